@@ -1,14 +1,14 @@
 // An entry of its own, because these files load a part of the simulator's package, which `bft run` must not.
+export { type Discarded, discardUnsynced } from "./discard.js";
 export { killAt, writePoints } from "./kill-at.js";
 export { layoutOf } from "./layout.js";
 export { whyNoParts, whyNoRestart, whyNoTwins } from "./limits.js";
 export { filesBelow, requireOwnFolder } from "./own-folder.js";
+export { SPARING_REASONS } from "./power/fate.js";
 export { whyNoPowerFailure } from "./power-self-test.js";
 export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
 export {
   beginTracking,
-  type Discarded,
-  discardUnsynced,
   diskOfNode,
   endTracking,
   hasTrackedWrites,

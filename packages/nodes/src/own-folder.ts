@@ -5,7 +5,7 @@ import { linkAt, textIfThere } from "@bft/modules";
 
 // A wipe or a twin must change nothing outside the folder of its node. These functions only look, and refuse.
 
-const isWithin = (path: string, folder: string) => join(path, "/").startsWith(join(folder, "/"));
+export const isWithin = (path: string, folder: string) => join(path, "/").startsWith(join(folder, "/"));
 const realOf = (path: string) => orNull(() => realpathSync.native(path));
 
 function refusal(path: string, kind: string): ClusterError {

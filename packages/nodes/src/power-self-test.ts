@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reasonOf } from "@bft/basics/errors";
 import { oneLine } from "./answers.js";
-import { beginTracking, discardUnsynced, diskOfNode, trackingWords } from "./tracked-disk.js";
+import { discardUnsynced } from "./discard.js";
+import { beginWithoutCopy, diskOfNode, trackingWords } from "./tracked-disk.js";
 
 const TRY_MS = 20_000;
 /** Writes a file, syncs it, renames it, and overwrites it without a sync. */
@@ -36,7 +37,7 @@ export function whyNoPowerFailure(): string | null {
 function whyTestFails(dir: string): string | null {
   const disk = diskOfNode(dir, join(dir, "node"));
   mkdirSync(disk.folder);
-  beginTracking(disk);
+  beginWithoutCopy(disk);
   const [program = "", ...words] = trackingWords(disk);
   const { pid, status, stdout, stderr } = spawnSync(program, [...words, "sh", "-c", SCRIPT], {
     cwd: disk.folder,
@@ -45,7 +46,8 @@ function whyTestFails(dir: string): string | null {
   if (!pid) return "a power failure needs the program strace; install it, such as with: apt install strace";
   const needs = "a power failure needs strace 5.13 or later, and the right to use it";
   if (status !== 0 || !/^Seccomp:\s*2/m.test(String(stdout))) return `${needs} (${oneLine(String(stderr))})`;
-  discardUnsynced(disk);
+  const { whySpared } = discardUnsynced(disk);
+  if (whySpared["file"] === "no-record") return `a power failure needs free space in ${tmpdir()}`;
   const left = readFileSync(join(disk.folder, "file"), "utf8");
   return left === "synced" ? null : `${needs} (a test has left "${oneLine(left)}" instead of "synced")`;
 }

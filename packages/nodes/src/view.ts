@@ -34,6 +34,8 @@ export interface NodeView {
   /** Set if `bft restart` has given it a slow disk, another program or another application. */
   readonly slowDiskMs?: number | undefined;
   readonly tracksWrites?: boolean | undefined;
+  /** Set if it has failed with tracked writes, perhaps because of them, and was started again without. */
+  readonly whyUntracked?: string | undefined;
   readonly program?: string | undefined;
   readonly app?: string | undefined;
 }
@@ -107,6 +109,8 @@ export interface NodesReading {
   readonly haveFaultsChanged: boolean;
   /** True if the supervisor had no time to spare while it waited for blocks, so that its relays were slow. */
   readonly wasOverloaded?: boolean;
+  /** The system calls that tracking has denied to a replica since its latest block. */
+  readonly denied?: readonly Readonly<{ replica: number; call: string }>[];
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { callsIn } from "../src/power/calls.js";
+import type { FollowedFile } from "../src/power/file.js";
 import { follow } from "../src/power/follow.js";
 import { type Change, lossOf } from "../src/power/loss.js";
 
@@ -41,6 +42,15 @@ describe("the changes that a trace shows", () => {
   const OPEN = '1 openat(AT_FDCWD</d>, "f", O_RDWR|O_CREAT, 0600) = 3</d/f>';
   const WRITE = '1 write(3</d/f>, "ab", 2) = 2';
 
+  const MAP = "1 mmap(NULL, 9, PROT_READ, MAP_SHARED, 3</d/f>, 0) = 0x1000";
+  const OPEN_SYNCING = '1 openat(AT_FDCWD</d>, "f", O_WRONLY|O_DSYNC) = 4</d/f>';
+  const WRITE_SYNCING = '1 write(4</d/f>, "ab", 2) = 2';
+
+  function stateOf({ isUnclear, isSyncInDoubt, synced, changes }: FollowedFile): string {
+    if (isUnclear) return "unclear";
+    return isSyncInDoubt ? "in doubt" : `${synced}/${changes.length}`;
+  }
+
   /** For each file, its synced and all its changes, as `1/2`. */
   function seen(...lines: readonly string[]) {
     const inHex = lines.map((line) => line.replace(/(?<=<)\/[^>]*|(?<=")\w[\w/]*(?=")/g, hex));
@@ -48,10 +58,9 @@ describe("the changes that a trace shows", () => {
       firstPaths: [],
       isData: (path) => path.startsWith("/d/"),
       realOf: (path) => path,
+      isOnOtherDisk: (path) => path.startsWith("/dev/"),
     });
-    return [...files]
-      .map(([path, file]) => `${path} ${file.isUnclear ? "unclear" : `${file.synced}/${file.changes.length}`}`)
-      .join();
+    return [...files].map(([path, file]) => `${path} ${stateOf(file)}`).join();
   }
 
   it("are synced by each kind of sync that has succeeded", () => {
@@ -71,6 +80,49 @@ describe("the changes that a trace shows", () => {
       "fsync(4</e>) = 0",
     ])
       expect(seen(OPEN, WRITE, `1 ${sync}`), sync).to.equal("/d/f 0/1");
+  });
+
+  it("are synced by O_DSYNC only if they go through that descriptor", () => {
+    expect(seen(OPEN, OPEN_SYNCING, WRITE)).to.equal("/d/f 0/1");
+    expect(seen(OPEN, OPEN_SYNCING, WRITE_SYNCING, WRITE)).to.equal("/d/f 1/2");
+    expect(seen(OPEN, OPEN_SYNCING, WRITE, "1 fsync(3</d/f>) = 0", WRITE_SYNCING)).to.equal("/d/f 2/2");
+    expect(seen(OPEN, OPEN_SYNCING, "1 dup2(4</d/f>, 3</d/f>) = 3</d/f>", WRITE)).to.equal("/d/f 1/1");
+  });
+
+  it("are in doubt if a synced write follows an unsynced one", () => {
+    expect(seen(OPEN, OPEN_SYNCING, WRITE, WRITE_SYNCING)).to.equal("/d/f in doubt");
+  });
+
+  it("are in doubt if another process might have the same descriptor with O_DSYNC", () => {
+    const inChild = '2 openat(AT_FDCWD</d>, "f", O_WRONLY) = 4</d/f>';
+    expect(seen(OPEN, OPEN_SYNCING, inChild, WRITE_SYNCING)).to.equal("/d/f in doubt");
+    expect(seen(OPEN, OPEN_SYNCING, inChild, WRITE_SYNCING.replace("1", "2"))).to.equal("/d/f 0/1");
+  });
+
+  it("are synced by an msync only with MS_SYNC, and only in the mapped part of the mapped file", () => {
+    expect(seen(OPEN, MAP, WRITE, "1 msync(0x1000, 9, MS_ASYNC) = 0")).to.equal("/d/f 0/1");
+    expect(seen(OPEN, MAP, WRITE, "1 msync(0x2000, 9, MS_SYNC) = 0")).to.equal("/d/f 0/1");
+    const far = '1 pwrite64(3</d/f>, "ab", 2, 8192) = 2';
+    expect(seen(OPEN, MAP, far, "1 msync(0x1000, 9, MS_SYNC) = 0")).to.equal("/d/f in doubt");
+    const grown = "1 mremap(0x1000, 9, 16384, MREMAP_MAYMOVE) = 0x8000";
+    expect(seen(OPEN, MAP, grown, far, "1 msync(0x8000, 16384, MS_SYNC) = 0")).to.equal("/d/f 1/1");
+  });
+
+  it("are synced only by a sync that begins after them", () => {
+    const [begins, returns] = ["2 fsync(3</d/f> <unfinished ...>", "2 <... fsync resumed>) = 0"];
+    expect(seen(OPEN, WRITE, begins, WRITE, returns)).to.equal("/d/f 1/2");
+    const slowWrite = '1 write(3</d/f>, "ab", 2 <unfinished ...>';
+    expect(seen(OPEN, slowWrite, begins, returns, "1 <... write resumed>) = 2")).to.equal("/d/f 1/1");
+  });
+
+  it("are in doubt after a syncfs of another device", () => {
+    expect(seen(OPEN, WRITE, "1 syncfs(4</dev/shm>) = 0")).to.equal("/d/f in doubt");
+  });
+
+  it("are not synced by the sync of another file that is being renamed", () => {
+    const other = ['1 openat(AT_FDCWD</d>, "x", O_RDWR|O_CREAT, 0600) = 5</d/x>', "1 fsync(5</d/x> <unfinished ...>"];
+    const rename = '2 renameat(AT_FDCWD</d>, "x", AT_FDCWD</d>, "y") = 0';
+    expect(seen(OPEN, WRITE, ...other, rename, "1 <... fsync resumed>) = 0")).to.equal("/d/f 0/1,/d/y 0/0");
   });
 
   it("follow a file through a rename, also during its sync", () => {

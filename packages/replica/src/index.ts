@@ -58,6 +58,7 @@ export {
   serviceOf,
   sourcesInUse,
 } from "./cluster/service.js";
+export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.js";
 export { crowdingOf } from "./cluster/timeouts.js";
 export {
   type KeptVerdict,

@@ -1,3 +1,4 @@
+import { sparedTexts } from "@bft/cluster/base/spared-text";
 import { clockTime, cut, fit, replicasNamed } from "@bft/cluster/base/text";
 import type { HistoryReport } from "@bft/cluster/check/history-file";
 import type { NodesReport } from "@bft/cluster/check/nodes/check";
@@ -22,11 +23,12 @@ export function checkLines(report: CheckReport, width: number): readonly Line[] 
 }
 
 /** What the verdict doesn't cover. */
-export function limitLines({ liars, since, before }: CheckReport, width: number): readonly Line[] {
+export function limitLines({ liars, since, before, spared }: CheckReport, width: number): readonly Line[] {
   return [
     ...(liars.length === 0 ? [] : [[span(`not judged, because set to lie in this run: ${replicasNamed(liars)}`, "dim")]]),
     ...(since === null ? [] : paragraph(sinceText(since), width, "dim")),
     ...(before === null ? [] : paragraph(`apart from violations, ${beforeText(before, "check")}`, width, "dim")),
+    ...sparedTexts(spared).flatMap((text) => paragraph(`not tested: ${text}`, width, "warn")),
   ];
 }
 

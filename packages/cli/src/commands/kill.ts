@@ -10,6 +10,9 @@ import { type Meant, replicasIn } from "../faults/roles.js";
 import { warnOfExcess } from "../faults/warning.js";
 import { anyClusterCommand } from "../running/command.js";
 
+const LOSS_IS_NORMAL =
+  "losing unsynced bytes is harmless unless a reply or a vote relied on them; after the restart, bft check tells whether one did";
+
 const isUp: Meant = ({ process }) => process !== "down";
 const killAtOnce = actingOn((replicas) => ({ kind: "kill", replicas }), "killed", "restart", isUp);
 
@@ -19,7 +22,7 @@ export default anyClusterCommand({
     "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
     `With --at-height, --at-log or --at-write, the command first waits for that moment (${manualPage("crashes")}). If the moment doesn't come, the replica keeps running, and the exit code is 1.`,
     `With --power-failure, the replica also loses what it has not synced. Start it with bft restart --track-writes first (${manualPage("power-failures")}).`,
-    'With --json: {replica, did: "killed"}. After a wait, the field "moment" says when, or is null. A power failure adds discarded: {bytes, files, spared}.',
+    'With --json: {replica, did: "killed"}. After a wait, the field "moment" says when, or is null. A power failure adds discarded: {bytes, files, spared, whySpared}.',
   ],
   examples: [
     "bft kill 0",
@@ -48,9 +51,11 @@ export default anyClusterCommand({
     // Each replica waits for its own moment, and is reported even if another one misses it.
     // But the power fails for all together.
     const ids = await replicasIn(args.replica, cluster, isUp);
+    let hasLost = false;
     const kills = (powerFailure ? [ids] : ids.map((id) => [id])).map(async (replicas) => {
       for (const { replica, moment, discarded } of await cluster.cause({ kind: "kill", replicas, ...options.value })) {
         const when = at === undefined ? "" : prefixed(" ", moment) || ", although the moment did not come";
+        hasLost ||= discarded !== undefined && discarded.files.length > 0;
         const loss = discarded === undefined ? "" : `; ${discardedText(discarded)}`;
         const undo = howToUndo(cluster, "restart", replica) + prefixed(" --only ", only ?? null);
         const text = `killed ${partText(only)}replica ${replica}${when}${loss}; ${undo}`;
@@ -58,6 +63,7 @@ export default anyClusterCommand({
       }
     });
     await Promise.allSettled(kills);
+    if (hasLost) output.hint(LOSS_IS_NORMAL);
     await warnOfExcess(cluster, output);
     await Promise.all(kills);
   },

@@ -1,3 +1,4 @@
+import { sparedTexts } from "@bft/cluster/base/spared-text";
 import { counted, fit, printable, replicasNamed, shorten, timeSpan } from "@bft/cluster/base/text";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, listed, median, range, stakesField } from "@bft/core";
@@ -77,11 +78,17 @@ export function shortCompareLines(outcomes: readonly Outcome[], columns: number,
     const what = outcome.agreement === "held" ? outcome.why?.split("\n")[0] : `agreement ${agreementText(outcome)}`;
     return what === undefined && failed.length === 0 ? [] : [...paragraph(what ?? "", columns, "plain", label), ...failed];
   });
+  const spared = outcomes.flatMap((outcome) =>
+    sparedTexts(outcome.spared).flatMap((text) =>
+      paragraph(`not tested on ${titleOf(outcome.protocol)}: ${text}`, columns, "warn"),
+    ),
+  );
   return [
     [],
     ...tableLines(outcomes, columns, labels),
     [],
     ...harm,
+    ...spared,
     ...paragraph(`for the steps, the causes and the costs: ${more}`, columns, "dim"),
     verdictLine(outcomes),
   ];
@@ -164,7 +171,7 @@ export function compareJson(outcomes: readonly Outcome[], place: "real" | "sim")
     const told = requests.map(({ step, client, operations, answer }) => {
       return { step, client, operations, results: answer?.results ?? null };
     });
-    return { ...facts, ...judged, ...figuresOf(outcome), told };
+    return { ...facts, ...judged, ...figuresOf(outcome), told, ...(outcome.spared && { spared: outcome.spared }) };
   });
   return { scenario: outcomes[0]?.scenario, withoutLies: outcomes[0]?.withoutLies, place, compared };
 }

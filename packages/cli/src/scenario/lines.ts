@@ -1,3 +1,4 @@
+import { sparedTexts } from "@bft/cluster/base/spared-text";
 import { counted, fit, printable, replicasNamed } from "@bft/cluster/base/text";
 import { sizeText } from "@bft/cluster/folder/stakes";
 import { listed } from "@bft/core";
@@ -75,11 +76,13 @@ export function outcomeLines(outcome: Outcome, columns: number): readonly Line[]
   const fact = (label: string, value: string, look: Tone) =>
     paragraph(value, columns, look, span(`    ${fit(label, LABEL)}`, "dim"));
   const head = [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)];
+  const spared = sparedTexts(outcome.spared).flatMap((each) => fact("not tested", each, "warn"));
   if (nodes !== undefined)
     return [
       head,
       ...outcome.violations.flatMap(({ checker, what }) => fact("violated", `${checker}: ${what}`, "warn")),
       ...nodes.unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn")),
+      ...spared,
       ...fact("not seen", nodes.unseen.join("; "), "dim"),
     ];
   return [
@@ -88,6 +91,7 @@ export function outcomeLines(outcome: Outcome, columns: number): readonly Line[]
     ...(why === null ? [] : fact("why", why, "warn")),
     ...fact("clients", clientsText(outcome), linearizable === false ? "warn" : "plain"),
     ...(liars.length === 0 ? [] : fact("liars", `${replicasNamed(liars)}, with ${counted(cost.lies, "lie")}`, "lying")),
+    ...spared,
     ...fact("cost", `${counted(cost.messages, "message")} for ${counted(cost.operations, "answered operation")}`, "dim"),
   ];
 }

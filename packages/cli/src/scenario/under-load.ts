@@ -6,6 +6,7 @@ import { WARM_UP_MS } from "@bft/cluster/loop/player";
 import { after, NOTHING } from "@bft/cluster/loop/steps";
 import { watch } from "@bft/cluster/loop/watch";
 import type { RunningCluster } from "@bft/cluster/running/interface";
+import { withSpared } from "@bft/cluster/running/power-failure";
 import type { Stage } from "@bft/sim/scenario";
 import { numberFlag, textFlag } from "../command-line/flags.js";
 
@@ -56,7 +57,7 @@ export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOp
       return ruling.violation.what;
     },
     async judge() {
-      const judgement = await judge.call(stage);
+      const judgement = withSpared(cluster.spared(), await judge.call(stage));
       if (found === null || judgement.violations.length > 0) return judgement;
       const { checker, what, replicas, height } = found;
       return { ...judgement, violations: [{ checker: titleOf(checker), at: checkedAtMs, what, replicas, seq: height }] };

@@ -1,3 +1,4 @@
+import type { SparedFiles } from "@bft/replica";
 import type { Before } from "../folder/cluster.js";
 import { titleOf } from "./rules.js";
 
@@ -32,6 +33,8 @@ export interface CheckReport {
   readonly since: { readonly seq: number; readonly time: string | null } | null;
   /** The time before the last change of the members, which the check did not judge. */
   readonly before: Before | null;
+  /** Only if a power failure has spared files. */
+  readonly spared?: readonly SparedFiles[];
 }
 
 /** A function that adds the verdicts of earlier checks (memory.ts). */

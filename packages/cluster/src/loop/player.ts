@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault, KillPoint } from "@bft/basics/faults";
+import { seriesOf } from "../base/spared-text.js";
 import type { RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";
@@ -212,7 +213,7 @@ export class Player {
       if (fault.kind === "kill" && fault.powerFailure) {
         for (const { discarded } of await this.#cluster.cause<"kill">(fault)) {
           this.discardedBytes += discarded?.bytes ?? 0;
-          for (const file of discarded?.spared ?? []) this.spared.add(file.replace(/\d+/g, "*"));
+          for (const file of discarded?.spared ?? []) this.spared.add(seriesOf(file));
         }
         if (this.#lacksAnswer) this.refusals.set("power-failure", "no request got through while the writes were tracked");
         this.caused.push(...(this.#lacksAnswer ? ["kill" as const] : names));
@@ -227,6 +228,7 @@ export class Player {
     } catch (error) {
       if (!(error instanceof ClusterError || error instanceof CliError)) throw error;
       for (const name of names) this.refusals.set(name, error.message);
+      if (fault.kind === "restart" && fault.tracksWrites) this.refusals.set("power-failure", error.message);
       // A replica has ended by itself, or cannot start. The next check says why.
       return error.code === "start-failed" || (error.code === "not-running" && fault.kind === "kill");
     }

@@ -2,7 +2,7 @@ import type { Fault, KillPoint } from "@bft/basics/faults";
 import type { QuorumSystem } from "@bft/core";
 import type { Turn, TwinsOutcome } from "@bft/nodes";
 import type { Discarded } from "@bft/nodes/faults";
-import type { ClusterConfig, SubmitOutcome } from "@bft/replica";
+import type { ClusterConfig, SparedFiles, SubmitOutcome } from "@bft/replica";
 import type { NodesReport } from "../check/nodes/check.js";
 import type { CheckReport } from "../check/report.js";
 import type { Members } from "../folder/cluster.js";
@@ -34,6 +34,8 @@ export interface RunningCluster {
   cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options?: CauseOptions): Promise<FaultOutcomes[Kind]>;
   /** Lines and writes that can be expected of the replica soon, judging by what this cluster has done so far. */
   killPoints(replica: number): Promise<readonly KillPoint[]>;
+  /** The files that its power failures have spared so far. */
+  spared(): readonly SparedFiles[];
 
   /** @param patienceMs how long to wait for a busy replica of our own */
   look(patienceMs?: number): Promise<ClusterModel>;

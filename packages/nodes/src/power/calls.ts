@@ -3,6 +3,9 @@
 /** A system call of a tracked program. */
 export interface Call {
   readonly name: string;
+  readonly thread: string;
+  /** The number of the line in which it has begun. */
+  readonly began: number;
   readonly args: readonly string[];
   /** Such as `12`, `-1` or `3<path>`. Null if the call has never returned to the program. */
   readonly result: string | null;
@@ -10,7 +13,7 @@ export interface Call {
   readonly renamed: readonly string[];
 }
 
-type Begun = { readonly text: string; readonly renamed: string[] };
+type Begun = Pick<Call, "thread" | "began"> & { readonly text: string; readonly renamed: string[] };
 
 const UNFINISHED = " <unfinished ...>";
 
@@ -23,7 +26,9 @@ function renamedIn(text: string): readonly string[] {
 export function* callsIn(lines: Iterable<string>): Generator<Call> {
   const running = new Map<string, Begun>();
   const cutOff: Call[] = [];
+  let lineNumber = 0;
   for (const line of lines) {
+    lineNumber += 1;
     const [prefix, thread, resumes] = /^(\d+) +(<\.\.\. \S+ resumed>)?/.exec(line) ?? [];
     if (prefix === undefined || thread === undefined) continue;
     const before = resumes === undefined ? undefined : running.get(thread);
@@ -31,11 +36,12 @@ export function* callsIn(lines: Iterable<string>): Generator<Call> {
     const text = (before?.text ?? "") + line.slice(prefix.length);
     for (const other of running.values()) other.renamed.push(...renamedIn(text));
     const renamed = before?.renamed ?? [...running.values()].flatMap((other) => renamedIn(other.text));
+    const began = before?.began ?? lineNumber;
     if (text.endsWith(UNFINISHED)) {
-      running.set(thread, { text: text.slice(0, -UNFINISHED.length), renamed });
+      running.set(thread, { thread, began, text: text.slice(0, -UNFINISHED.length), renamed });
       continue;
     }
-    const call = callOf({ text, renamed });
+    const call = callOf({ thread, began, text, renamed });
     if (call.result === null) cutOff.push(call);
     else yield call;
   }
@@ -43,12 +49,12 @@ export function* callsIn(lines: Iterable<string>): Generator<Call> {
   yield* [...running.values()].map(callOf);
 }
 
-function callOf({ text, renamed }: Begun): Call {
+function callOf({ text, ...begun }: Begun): Call {
   const open = text.indexOf("(");
   const ending = /\) += (\S+)/.exec(text);
   const args = text.slice(open + 1, ending?.index).replace(UNFINISHED, "");
   const result = ending?.[1] ?? "?";
-  return { name: text.slice(0, Math.max(0, open)), args: args.split(", "), result: result === "?" ? null : result, renamed };
+  return { ...begun, name: text.slice(0, Math.max(0, open)), args: args.split(", "), result: result === "?" ? null : result };
 }
 
 const fromHex = (text: string) => Buffer.from(text.replaceAll("\\x", ""), "hex");

@@ -31,6 +31,18 @@ export function lossOf(first: Buffer, { changes, synced, finished }: Changes, pr
   return null;
 }
 
+/** The most bytes that a file can have had during these changes. */
+export function sizeBound(firstSize: number, changes: readonly Change[]): number {
+  let size = firstSize;
+  let most = firstSize;
+  for (const change of changes) {
+    if (change.kind === "write") size = Math.max(size, (change.at === "end" ? size : change.at) + change.bytes.length);
+    else size = change.kind === "grow" ? Math.max(size, change.size) : change.size;
+    most = Math.max(most, size);
+  }
+  return most;
+}
+
 function contentAfter(first: Buffer, changes: readonly Change[]): Buffer {
   let content = Buffer.from(first);
   let size = first.length;

@@ -54,6 +54,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     olderRequests,
     progress,
     wasOverloaded: utilization > OVERLOADED,
+    denied: replicas.flatMap(({ node, deniedCall }) => (deniedCall === null ? [] : { replica: node.replica, call: deniedCall })),
     haveFaultsChanged: cluster.faultsChangedAtMs > beganMs,
   };
 }

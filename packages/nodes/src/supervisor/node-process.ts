@@ -16,6 +16,7 @@ import { type ProcessGroup, startGroup } from "../process-groups.js";
 import { type SlowDisk, slowDiskWords } from "../slow-disk.js";
 import { beginTracking, diskOfNode, endTracking, trackingWords } from "../tracked-disk.js";
 import type { NodeView } from "../view.js";
+import { DeniedCalls } from "./denied-calls.js";
 import { endingOf } from "./endings.js";
 import { NodeReader } from "./node-reader.js";
 import { type Program, Survivors } from "./survivors.js";
@@ -53,6 +54,12 @@ interface Run {
   /** The size of the disk's trace before the node answered. A kill would wait in vain for the files of its start. */
   startBytes?: number;
   readonly tracksWrites: boolean;
+  /** Null unless it tracks writes. */
+  readonly denied: DeniedCalls | null;
+  /** Set if it is in trouble, and tracking might be the cause. */
+  trackingTrouble?: string;
+  /** The `trackingTrouble` of the run that this one replaces. */
+  whyUntracked?: string | undefined;
   /** The line in which a wiped node has said that it reached no peer. */
   gaveUp: string | null;
   waitsFor?: string | undefined;
@@ -161,9 +168,18 @@ export class NodeProcess {
       isExcused: this.#owner.system.cannotStart?.some(({ why }) => why === this.#whyDown) === true,
       hangs: this.#run?.hangs,
       tracksWrites: (pid !== null && this.#run?.tracksWrites) || undefined,
+      whyUntracked: this.#run?.whyUntracked,
       log: logOf(node),
       ...changes,
     };
+  }
+
+  get deniedCall(): string | null {
+    return this.#run?.denied?.latest() ?? null;
+  }
+
+  noteHeight(): void {
+    this.#run?.denied?.noteHeight(this.height);
   }
 
   get victim(): Omit<Victim, "kill"> {
@@ -202,7 +218,9 @@ export class NodeProcess {
 
   #newRun(disk: SlowDisk | null, tracksWrites: boolean): Run {
     const { phrases, system } = this.#owner;
-    const run: Run = { programs: [], log: new LogReader(logOf(this.node)), disk, tracksWrites, gaveUp: null };
+    const tracked = diskOfNode(this.#owner.dir, this.node.dir);
+    const denied = tracksWrites ? new DeniedCalls(tracked) : null;
+    const run: Run = { programs: [], log: new LogReader(logOf(this.node)), disk, tracksWrites, denied, gaveUp: null };
     run.log.onLine = (line) => {
       phrases.add(this.#activity, line, performance.now());
       run.excuse ??= system.cannotStart?.find((each) => line.search(each.line) >= 0)?.why;
@@ -210,7 +228,7 @@ export class NodeProcess {
       if (retryAfter && line.search(retryAfter) >= 0) run.gaveUp = line;
     };
     // The records of an earlier run lack the syncs of this one.
-    endTracking(diskOfNode(this.#owner.dir, this.node.dir));
+    endTracking(tracked);
     this.#run = run;
     this.failure = null;
     this.#whyDown = null;
@@ -231,7 +249,7 @@ export class NodeProcess {
       if (usable.length === 0) await requireFreePorts(this.node);
       const commands = await this.reader.call("commands");
       if (isOver()) return;
-      if (run.tracksWrites) beginTracking(diskOfNode(this.#owner.dir, this.node.dir));
+      if (run.tracksWrites) await this.#beginTracking(isOver);
       for (const [index, command] of commands.entries()) {
         const part = index === commands.length - 1 ? "engine" : "app";
         const survivor = usable.find((each) => each.index === index);
@@ -244,6 +262,13 @@ export class NodeProcess {
       this.#whyDown = reasonOf(error);
       await this.end("SIGKILL");
     }
+  }
+
+  /** The next run waits for the copy, which would otherwise write into the records of that run. */
+  #beginTracking(isOver: () => boolean): Promise<void> {
+    const copying = beginTracking(diskOfNode(this.#owner.dir, this.node.dir), isOver);
+    this.#ending = Promise.allSettled([this.#ending, copying]).then(() => undefined);
+    return copying;
   }
 
   #usableSurvivors(): Promise<readonly Program[]> {
@@ -278,6 +303,7 @@ export class NodeProcess {
     if (await until(isOpen, OPENS_WITHIN_MS)) return;
     const late = `${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`;
     if (!this.#hasEverStarted) throw new Error(late);
+    if (this.#suspectsTracking(late) && this.retryUntracked()) return;
     // It might only be slow. So it keeps starting, and the checks decide when that is a stall.
     run.hangs = late;
     onWait?.();
@@ -293,6 +319,36 @@ export class NodeProcess {
     const run = this.#newRun(disk, tracksWrites);
     run.waitsFor = `it cannot join yet: ${oneLine(gaveUp)}`;
     void Promise.all([ended, setTimeout(JOIN_AGAIN_MS)]).then(() => this.#launch(run));
+    return true;
+  }
+
+  /**
+   * Whether tracking might have caused this trouble, which is then no failure of the node. That is so if the node has
+   * never worked under strace, or if it has got no block since tracking denied it a system call.
+   */
+  #suspectsTracking(trouble: string): boolean {
+    const run = this.#run;
+    if (!run?.tracksWrites || this.failure !== null) return false;
+    if (run.trackingTrouble !== undefined) return true;
+    const call = this.deniedCall;
+    if (call === null && this.reader.hasJoined) return false;
+    const cause = call === null ? "it did not start under strace" : `it failed after tracking had denied it ${call}`;
+    run.trackingTrouble = `bft cannot track its writes, because ${cause} (${oneLine(trouble)})`;
+    return true;
+  }
+
+  /** Starts it again without tracking, if that is suspected. A real failure can then show again. Returns whether it has. */
+  retryUntracked(): boolean {
+    const why = this.#run?.trackingTrouble;
+    if (why === undefined) return false;
+    const ended = this.end("SIGKILL");
+    const run = this.#newRun(null, false);
+    run.whyUntracked = why;
+    void ended.then(() => {
+      // What the tracked programs have printed while they ended is no failure of this run.
+      run.log.read();
+      return this.#launch(run);
+    });
     return true;
   }
 
@@ -350,7 +406,7 @@ export class NodeProcess {
     if (this.#run?.disk && !this.reader.hasJoined && this.reader.height === null)
       this.#run.startBytes = sizeOfFile(this.#run.disk.trace);
     const line = this.#run?.log[how](this.#owner.system.failure) ?? null;
-    if (line !== null) this.#fail(line);
+    if (line !== null && !this.#suspectsTracking(line)) this.#fail(line);
   }
 
   #signal(name: NodeJS.Signals): void {
@@ -367,6 +423,8 @@ export class NodeProcess {
     const lastLine = this.#run?.log.lastLine;
     const why = `${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`;
     const ending = this.failure === null ? endingOf(how, isMain, this.reader.hasJoined) : "failed";
+    const mightBeOwnFault = ending === "failed" || ending === "unexplained";
+    if (mightBeOwnFault && this.#suspectsTracking(why) && this.retryUntracked()) return;
     if (ending === "failed") this.#fail(why);
     if (ending === "unexplained" || ending === "missing") this.#whyDown = why;
     if (ending === "unexplained" || ending === "killed")

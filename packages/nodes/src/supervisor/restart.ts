@@ -30,12 +30,13 @@ export async function restart(cluster: Supervisor, replica: number, options: Res
   choosePrograms(cluster, replica, options);
   await node.start(slowDiskFor(cluster, node, options), options.tracksWrites);
   const recovers = options.noWait ? "the command has not waited for it" : await catchUp(cluster, node, signal);
-  const { pid, process, height, failure, whyDown, hangs, log } = node.view;
+  const { pid, process, height, failure, whyDown, hangs, log, whyUntracked } = node.view;
   if (process === "down" || failure !== null || (hangs !== undefined && !options.noWait))
     throw new ClusterError(
       "start-failed",
       `${node.name} did not start: ${failure ?? whyDown ?? hangs ?? "it was killed"}; see ${log}`,
     );
+  if (whyUntracked !== undefined && !options.noWait) throw new ClusterError("refused", `${node.name} runs, but ${whyUntracked}`);
   cluster.tell(`${node.name} has started; ${recovers ?? `it has caught up at height ${height}`}`);
   return { pid, wasRunning, recovers };
 }

@@ -142,9 +142,10 @@ export class Supervisor implements Owner {
     const reads = this.nodes.map(async (each) => {
       if (!each.isUp) return;
       each.readLog();
-      if (each.retryJoining()) return;
+      if (each.retryJoining() || each.retryUntracked()) return;
       const details = withPositions ? [each.reader.readPosition(), each.reader.readReadiness()] : [];
       await Promise.all([each.reader.readHeight(), ...details]);
+      each.noteHeight();
       if (each.isTwin) return;
       if (each.wipe !== null && each.takesRequests && (each.height ?? 0) >= each.wipe.upTo)
         this.record({ kind: "rejoined", replica: each.node.id });

@@ -190,7 +190,7 @@ export const CLUSTER: readonly OwnName[] = [
   ...["service.js", "protocol.js"].map((name) => file(name, isStoredCode)),
   file("service-in-use.json", orBlank(begins(/^\{"name":".*?","code":"/))),
   ...["initial-state", "initial-state.new"].map((name) => file(name, orBlank(begins(/^.{0,32}\{"(?:leaves|seq)":/s)))),
-  file("verdicts.json", orBlank(inCluster(begins(CONFIG)))),
+  ...["verdicts.json", "spared.jsonl"].map((name) => file(name, orBlank(inCluster(begins(CONFIG))))),
   file("successor", (path, cluster) => cluster.exists && basename(dirname(dirname(path))) === "earlier"),
   ...["start.json", "replica-#.collecting.json"].flatMap((name) => [file(name, orBlank(isLock)), ...LOCK_FILES(name)]),
   file("down-asked", begins(/^$/)),

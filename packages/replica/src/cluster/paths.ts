@@ -33,6 +33,7 @@ export class ClusterPaths extends Folder {
   readonly evidence = join(this.dir, "evidence");
   readonly history = join(this.dir, "history");
   readonly verdicts = join(this.dir, "verdicts.json");
+  readonly spared = join(this.dir, "spared.jsonl");
   /** Only for a classic: a file for each of the latest instances. */
   readonly instances = join(this.dir, "instances");
   readonly clients = join(this.dir, "clients");

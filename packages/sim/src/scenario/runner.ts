@@ -65,6 +65,7 @@ export async function runScenario(
     cost: { ...judgement.cost, lies: judgement.lies },
     elapsedMs: stage.now,
     ...(judgement.nodes && { nodes: judgement.nodes }),
+    ...(judgement.spared && { spared: judgement.spared }),
   };
 }
 
@@ -102,6 +103,7 @@ export interface Outcome {
   readonly cost: Judgement["cost"] & { readonly lies: number };
   readonly elapsedMs: number;
   readonly nodes?: NodeFindings;
+  readonly spared?: Judgement["spared"];
 }
 
 const START = { number: null, kind: "start", say: null } as const;

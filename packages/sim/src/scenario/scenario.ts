@@ -157,6 +157,8 @@ export interface Judgement extends Findings {
   readonly cost: { readonly messages: number; readonly operations: number };
   readonly lies: number;
   readonly nodes?: NodeFindings;
+  /** Only if a power failure of real processes has spared files. */
+  readonly spared?: readonly Readonly<{ replica: number; files: readonly string[] }>[];
 }
 
 /** What a stage of nodes reports in place of events. Its messages are not counted. */

@@ -1,11 +1,9 @@
-import { manualPage } from "@bft/basics/manual";
+import { sparedText } from "@bft/cluster/base/spared-text";
+import type { Player } from "@bft/cluster/loop/player";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
-import { filesNamed } from "@bft/cluster/running/power-failure";
-import { objectOf } from "@bft/core";
+import { objectOf, truthy } from "@bft/core";
 import { addedUp, type LiveCounts } from "../report/live-coverage.js";
 import type { ClusterRig } from "./one-run.js";
-
-const SPARED_NAMED_MAX = 8;
 
 /** What the runs of a search have done, including those that are going on. */
 export class FaultTally {
@@ -25,8 +23,17 @@ export class FaultTally {
       this.#active.delete(rig);
       this.#ended = addedUp([this.#ended, countsOfRig(rig)]);
       for (const [name, why] of rig.player.refusals) this.reasons.set(name, why);
-      for (const file of rig.player.spared) this.#spared.add(file);
+      this.noteSpared(rig.player);
     }
+  }
+
+  /** For a replay too, although its faults are not counted. */
+  noteSpared({ spared }: Player): void {
+    for (const file of spared) this.#spared.add(file);
+  }
+
+  get spared(): readonly string[] {
+    return [...this.#spared].sort();
   }
 
   get counts(): LiveCounts {
@@ -35,9 +42,9 @@ export class FaultTally {
 
   /** What the faults have left out, although they were caused. */
   get notTested(): readonly string[] {
-    if (this.#spared.size === 0) return [];
-    const files = filesNamed([...this.#spared].sort(), SPARED_NAMED_MAX);
-    return [`power failures in ${files}: bft could not always follow their writes (${manualPage("power-failures")})`];
+    // If there was no power failure at all, `notTried` has the reason.
+    const refusal = this.counts.faults["power-failure"] ? this.reasons.get("power-failure") : undefined;
+    return truthy([this.#spared.size > 0 && sparedText(this.spared), refusal && `some of the power failures: ${refusal}`]);
   }
 
   get notTried(): readonly FaultName[] {

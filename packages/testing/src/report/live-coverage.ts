@@ -19,6 +19,8 @@ export interface LiveCounts {
 export interface LiveCoverage extends LiveCounts {
   /** By fault, why it was not drawn, or was refused. */
   readonly whyNot: Readonly<Record<string, string>>;
+  /** Only if power failures have spared files. A star stands for a number. */
+  readonly spared?: readonly string[] | undefined;
   /** What `bft scenario run` needs to play a finding. */
   readonly scenarioFlags: string;
 }
@@ -40,5 +42,6 @@ export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
 export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | undefined {
   const [first] = parts;
   const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
-  return first && { ...first, ...addedUp(parts), whyNot };
+  const spared = distinct(parts.flatMap((part) => part.spared ?? []));
+  return first && { ...first, ...addedUp(parts), whyNot, ...(spared.length > 0 && { spared }) };
 }

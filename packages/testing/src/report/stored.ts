@@ -63,6 +63,7 @@ const LIVE = v.object({
   discardedBytes: v.optional(natural, 0),
   faults: v.record(text, natural),
   whyNot: v.record(text, text),
+  spared: v.optional(list(text)),
   scenarioFlags: text,
 });
 

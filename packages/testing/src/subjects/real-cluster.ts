@@ -73,6 +73,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       let refusal: string | undefined;
       const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async ({ player }) => {
         await player.play(steps);
+        this.#tally.noteSpared(player);
         [refusal] = player.refusals.values();
       });
       if (run.kind === "violated") {
@@ -173,7 +174,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
 
   coverage(): Partial<TestCoverage> {
     const { setup } = this.#live;
-    const { counts, clusters, notTried, notTested, reasons } = this.#tally;
+    const { counts, clusters, notTried, notTested, reasons, spared } = this.#tally;
     const obstacles = truthy([...this.#obstacles, this.#downReason]);
     return {
       tried: { clusters },
@@ -183,7 +184,12 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       notTested: [...notTested, ...notTestedIn(setup.system)],
       obstacles,
       hasFailed: obstacles.length > 0,
-      live: { ...counts, whyNot: Object.fromEntries(reasons), scenarioFlags: scenarioFlagsOf(setup) },
+      live: {
+        ...counts,
+        whyNot: Object.fromEntries(reasons),
+        ...(spared.length > 0 && { spared }),
+        scenarioFlags: scenarioFlagsOf(setup),
+      },
     };
   }
 

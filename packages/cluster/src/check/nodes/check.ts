@@ -171,6 +171,7 @@ function unseenIn(reading: NodesReading, honest: Honest): readonly string[] {
     probe?.refusal && `whether a new request gets into a block (the check's own was refused: ${probe.refusal})`,
     probe?.isServed && overdue && `why "${overdue.operation}" got no answer`,
     killed.length > 0 && `who killed ${replicasNamed(killed)} (it was not bft)`,
+    ...honest.map(({ replica, whyUntracked }) => whyUntracked && `power failures of replica ${replica}: ${whyUntracked}`),
     olderRequests > 0 && counted(olderRequests, "older request"),
     requests.some(({ found }) => found.includes("unlisted")) && "which operations a block contains",
     !readsLogs && "panics in the logs (set `failure` in the node's file)",

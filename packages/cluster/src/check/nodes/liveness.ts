@@ -64,7 +64,10 @@ function inclusion(checked: CheckLine, reading: NodesReading, due: readonly Node
 }
 
 /** The faults that allow a correct system to stand still, or null if there are none. */
-function excuseIn({ view, haveFaultsChanged, wasOverloaded, stranded = [] }: NodesReading, system: QuorumSystem): string | null {
+function excuseIn(
+  { view, haveFaultsChanged, wasOverloaded, stranded = [], denied = [] }: NodesReading,
+  system: QuorumSystem,
+): string | null {
   const together = mainGroup(view, system);
   // A failure is the system's own fault, so it excuses nothing.
   const faults = new Map([...nodeFaults(view, system)].filter(([, fault]) => fault !== "failed"));
@@ -78,6 +81,7 @@ function excuseIn({ view, haveFaultsChanged, wasOverloaded, stranded = [] }: Nod
     return `the others have pruned the next block of ${replicasNamed(stranded)}, which makes more than f faults`;
   if (haveFaultsChanged) return "the faults have changed during the check; try again";
   if (wasOverloaded) return "this machine is too busy for the relays of bft; try again";
+  if (denied[0] !== undefined) return `--track-writes denies ${denied[0].call} to ${replicasNamed(denied)}`;
   if (view.isArranging) return "bft byzantine holds back messages";
   const slow = view.nodes.filter(({ replica, slowDiskMs }) => slowDiskMs !== undefined && together.includes(replica));
   if (slow.length > 0) return replicasThat(slow, "has a slow disk", "have slow disks");

@@ -1,6 +1,7 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import type { Fault } from "@bft/basics/faults";
 import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
+import { sparedIn } from "@bft/replica";
 import { remembering } from "../../check/memory.js";
 import { judgeNodes } from "../../check/nodes/check.js";
 import { stoppedError } from "../../folder/cluster.js";
@@ -10,6 +11,7 @@ import { factsOfNodes } from "../../model/model.js";
 import { leaderIn, replicasOf } from "../../model/nodes.js";
 import { newModel, observe } from "../../model/observe.js";
 import type { FaultOf, RunningCluster } from "../interface.js";
+import { withSpared } from "../power-failure.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { nodeFaultHandlers } from "./faults.js";
 import { limitsOfNodes, whyNotForNodes } from "./limits.js";
@@ -50,6 +52,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
       return faults[kind](checked, options);
     },
     killPoints: (replica) => askNodes(dir, "killPoints", replica),
+    spared: () => sparedIn(cluster),
 
     look,
     lookUntilSure: look,
@@ -81,11 +84,8 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
     async check(withinMs, { onStep } = {}) {
       onStep?.("reading the nodes");
       const reading = await askNodes(dir, "examine", withinMs);
-      return {
-        dir,
-        auth: null,
-        ...judgeNodes(reading, quorumsOfNodes(cluster.config), (checks) => remembering(cluster, checks)),
-      };
+      const report = judgeNodes(reading, quorumsOfNodes(cluster.config), (checks) => remembering(cluster, checks));
+      return withSpared(sparedIn(cluster), { dir, auth: null, ...report });
     },
     close: async () => {},
   };

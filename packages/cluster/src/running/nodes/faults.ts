@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { ClusterError } from "@bft/basics/errors";
 import { type KillOptions, optionWords, type RestartOptions } from "@bft/basics/faults";
 import { askNodes, homeOfNode, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";
@@ -38,9 +39,11 @@ async function kill({ dir }: NodeCluster, replica: number, options: KillOptions)
 async function killWithPower(cluster: NodeCluster, replicas: readonly number[], options: KillOptions) {
   const { dir } = cluster;
   const { nodes } = await askNodes(dir, "look", null);
-  return failPower(replicas, options, {
+  return failPower(cluster, replicas, options, {
     async isTracked(id) {
       if (nodes[id]?.process === "down") throw downError(dir, id);
+      const why = nodes[id]?.whyUntracked;
+      if (why !== undefined) throw new ClusterError("refused", `replica ${id} cannot have a power failure: ${why}`);
       return nodes[id]?.tracksWrites === true;
     },
     // Unlike `kill`, this looks at no node again, so that the kills come together.

@@ -3,13 +3,14 @@ import type { Fault } from "@bft/basics/faults";
 import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes/faults";
-import { ClusterPaths, quorumsOf } from "@bft/replica";
+import { ClusterPaths, quorumsOf, sparedIn } from "@bft/replica";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
 import { loadOperation, trafficOperation } from "../../folder/examples.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";
 import { watchReplicas } from "../../look/watch-replicas.js";
 import { currentPrimary, factsOf } from "../../model/model.js";
 import type { FaultOf, RunningCluster } from "../interface.js";
+import { withSpared } from "../power-failure.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { clientOnDemand } from "./client.js";
 import { diskTraceOf } from "./disk.js";
@@ -50,6 +51,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
       return faults[kind](checked, options);
     },
     killPoints: async (replica) => writePoints(diskTraceOf(cluster, replica)),
+    spared: () => sparedIn(cluster),
 
     look: (patienceMs) => lookAt(cluster, patienceMs),
     lookUntilSure: () => lookUntilSure(cluster),
@@ -77,7 +79,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
       // Most commands never need the checkers.
       if (classic !== null) return (await import("../../check/classic.js")).checkInstances(cluster, classic, withinMs);
       const { checkCluster } = await import("../../check/check.js");
-      return checkCluster(cluster, withinMs, onStep, searchMs);
+      return withSpared(sparedIn(cluster), await checkCluster(cluster, withinMs, onStep, searchMs));
     },
     async close() {
       await Promise.all(Array.from(clients.values(), (client) => client.close()));

@@ -67,7 +67,7 @@ async function kill(cluster: Cluster, replica: number, options: KillOptions): Pr
 }
 
 function killWithPower(cluster: Cluster, replicas: readonly number[], options: KillOptions) {
-  return failPower(replicas, options, {
+  return failPower(cluster, replicas, options, {
     async isTracked(id) {
       const found = replicaProcess(cluster.dir, id);
       if (found === null) throw notRunning(cluster, id);
@@ -99,7 +99,7 @@ async function restart(
   if (tracksWrites) requireOwnFolder(dir, disk.folder);
   const wasRunning = await stopReplica(dir, id);
   if (isWiped) wipe(cluster, id);
-  if (tracksWrites) beginTracking(disk);
+  if (tracksWrites) await beginTracking(disk);
   else endTracking(disk);
   const slowing = slowDiskMs === undefined ? [] : slowedBy(cluster, id, slowDiskMs);
   const wrapper = tracksWrites ? trackingWords(disk) : slowing;

@@ -7,7 +7,8 @@ import type { Cluster } from "../../folder/cluster.js";
 /** Only what a replica recovers from can lose data. What it records for people and checkers stays. */
 export function trackedDiskOf({ dir }: Cluster, id: number): TrackedDisk {
   const folder = new ClusterPaths(dir).replica(id);
-  return { cluster: dir, folder, records: join(folder, "tracked"), isData: (name) => /^(log-|record\.json)/.test(name) };
+  const isData = (name: string) => /^(log-|record\.json)/.test(name);
+  return { cluster: dir, folder, records: join(folder, "tracked"), ignored: [dir], isData };
 }
 
 /** A real power failure also changes the boot id, which tells a replica that it might have lost records. */
