@@ -40,15 +40,16 @@ function sectionOf({ id, summary, description = "", examples = [], args, flags }
 
 /** @param {Word} flag */
 function placeholderOf({ helpValue, options }) {
-  return options === undefined ? String(helpValue ?? "<value>") : `<${options.join("|")}>`;
+  return String(helpValue ?? `<${options?.join("|") ?? "value"}>`);
 }
 
 /**
  * @param {string} word
  * @param {Word} about
  */
-function row(word, { summary, description, default: preset, env }) {
-  const text = plain(summary ?? description ?? "");
+function row(word, { summary, description, default: preset, env, options, helpValue }) {
+  const choices = options !== undefined && helpValue !== undefined ? `; one of: ${options.join(", ")}` : "";
+  const text = plain((summary ?? description ?? "") + choices);
   const usual = preset === undefined || preset === false ? "" : ` (default: ${preset})`;
   return `| \`${word.replaceAll("|", "\\|")}\` | ${text}${usual}${env === undefined ? "" : ` (variable: \`${env}\`)`} |`;
 }

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab, until } from "../support/lab.js";
 
 /** Writes Tendermint into `mine.ts`, with `declaration` in place of its stakes. */
 async function labWith(declaration: string): Promise<Lab> {
@@ -20,6 +20,18 @@ describe("a real cluster with one liar and one crash in its budgets @long", () =
     await lab.ok("up", "--detach", "--protocol", "./mine.ts");
   });
   after(() => lab.close());
+
+  it("can wipe one replica while another is down, but not two", async () => {
+    await lab.value("set y 1");
+    expect((await lab.run("restart", "2,3", "--wipe")).stderr).to.contain("would be without data, but f = 1");
+    await lab.ok("kill", "5");
+    await lab.ok("restart", "3", "--wipe");
+    await until("replica 3 votes again", async () => {
+      await lab.value("set y 2");
+      return (await lab.status(3)).machine.abstaining === null;
+    });
+    await lab.ok("restart", "5");
+  });
 
   it("serves with both, and passes its checks", async () => {
     await lab.ok("byzantine", "4", "silent");

@@ -11,6 +11,8 @@ const SUBJECT = "operations";
 const ANSWER_MS = 4000;
 const BLOCKS_AT_ONCE = 100;
 const DEAF_MS = 5000;
+/** NATS allows no more copies of a stream. */
+const COPIES_MAX = 5;
 
 /** The messages that arrive on a connection, as { subject, status, body }. */
 async function* messagesFrom(socket) {
@@ -84,22 +86,27 @@ async function wakeIfDeaf(node, cluster) {
     await call(node, `$JS.API.STREAM.UPDATE.${STREAM}`, JSON.stringify({ ...streamOf(cluster), allow_direct }));
 }
 
-function configOf(node, { replicas, portTo, app }) {
-  const peers = replicas.filter((peer) => peer.id !== node.id);
+function routingOf(node, peers, portTo) {
   // Another server must not answer a read of this server's copy.
   const ownReads = { deny: ["$JS.API.DIRECT.>"] };
+  return {
+    name: "bft",
+    listen: `127.0.0.1:${node.peerPort}`,
+    advertise: `127.0.0.1:${portTo(node, node)}`,
+    routes: peers.map((peer) => `nats://127.0.0.1:${portTo(peer, peer)}`),
+    permissions: { import: ownReads, export: ownReads },
+  };
+}
+
+function configOf(node, { replicas, portTo, app }) {
+  const peers = replicas.filter((peer) => peer.id !== node.id);
   return {
     server_name: `replica-${node.id}`,
     listen: `127.0.0.1:${node.clientPort}`,
     http: `127.0.0.1:${node.sparePorts[0]}`,
     jetstream: { store_dir: "store", sync_interval: app },
-    cluster: {
-      name: "bft",
-      listen: `127.0.0.1:${node.peerPort}`,
-      advertise: `127.0.0.1:${portTo(node, node)}`,
-      routes: peers.map((peer) => `nats://127.0.0.1:${portTo(peer, peer)}`),
-      permissions: { import: ownReads, export: ownReads },
-    },
+    // NATS refuses a cluster without routes, so a single server gets none.
+    ...(peers.length > 0 && { cluster: routingOf(node, peers, portTo) }),
   };
 }
 
@@ -116,6 +123,9 @@ export default {
   },
   failure: /^panic: |^fatal error: |\[FTL\]/,
 
+  setUp({ replicas }) {
+    if (replicas.length > COPIES_MAX) throw new Error(`a stream has at most ${COPIES_MAX} copies; use --f 2 or less`);
+  },
   commands(node, cluster) {
     writeFileSync(join(node.dir, "server.conf"), JSON.stringify(configOf(node, cluster), null, 2));
     return [{ words: ["nats-server", "--config", "server.conf"] }];
@@ -123,7 +133,10 @@ export default {
   async setUpRunning(cluster) {
     await call(cluster.replicas[0], `$JS.API.STREAM.CREATE.${STREAM}`, JSON.stringify(streamOf(cluster)));
   },
-  isReady: async (node) => Boolean((await streamOn(node))?.cluster?.leader),
+  async isReady(node, { replicas }) {
+    const stream = await streamOn(node);
+    return replicas.length === 1 ? stream !== undefined : Boolean(stream?.cluster?.leader);
+  },
   height,
   async blockAt(node, first, cluster) {
     const count = Math.min(BLOCKS_AT_ONCE, Math.max(1, (await height(node)) - first + 1));

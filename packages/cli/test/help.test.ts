@@ -35,6 +35,12 @@ async function helpPages(): Promise<ReadonlyMap<Command.Loadable, string>> {
 }
 
 describe("bft <command> --help", () => {
+  it("wraps the many values of a flag", async () => {
+    const [, page = ""] = [...(await helpPages())].find(([{ id }]) => id === "new") ?? [];
+    expect(page.split("\n").filter(({ length }) => length > COLUMNS)).to.eql([]);
+    expect(words(page)).to.contain("one of: pbft, hotstuff,").and.contain("etcd");
+  });
+
   it("shows the summary once, and the whole description", async () => {
     const pages = await helpPages();
     expect(pages.size).to.be.at.least(30);

@@ -15,6 +15,11 @@ export function oneLine(text: string): string {
   return plain.length > LINE_MAX ? `${plain.slice(0, LINE_MAX)}…` : plain;
 }
 
+/** Go's loggers put a panic and its stack trace into one line, with `\n` and `\t` as escapes. */
+export function withoutEscapes(line: string): string {
+  return line.replace(/(\\n)+goroutine \d.*/, "").replace(/ *(\\[nt])+ */g, " ");
+}
+
 export function problemOf([issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string {
   const path = v.getDotPath(issue);
   if (path === null) return oneLine(issue.message);

@@ -1,4 +1,4 @@
-export { oneLine } from "./answers.js";
+export { oneLine, withoutEscapes } from "./answers.js";
 export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes, whyNodesStopped } from "./client.js";
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";

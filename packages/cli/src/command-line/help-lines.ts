@@ -127,9 +127,12 @@ function exampleRow(example: Command.Example): Row {
 
 function flagRow(flag: Command.Flag.Cached): Row {
   const name = `${flag.char === undefined ? "" : `-${flag.char}, `}--${flag.type === "boolean" && flag.allowNo ? "[no-]" : ""}${flag.name}`;
-  const text = flag.summary ?? flag.description ?? "";
-  if (flag.type === "boolean") return [name, text];
-  const value = flag.options === undefined ? [flag.helpValue ?? "<value>"].flat().join(" ") : `<${flag.options.join("|")}>`;
+  const summary = flag.summary ?? flag.description ?? "";
+  if (flag.type === "boolean") return [name, summary];
+  const { options, helpValue } = flag;
+  const value = [helpValue ?? `<${options?.join("|") ?? "value"}>`].flat().join(" ");
+  // A flag with many options has a `helpValue`, and lists them in its text, which can be wrapped.
+  const text = options !== undefined && helpValue !== undefined ? `${summary}; one of: ${options.join(", ")}` : summary;
   const notes = truthy([
     flag.required === true && "required",
     flag.default !== undefined && `default: ${flag.default}`,

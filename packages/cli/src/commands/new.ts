@@ -71,6 +71,7 @@ export default command({
       "for a protocol, a node or an adapter: copy this one",
       {
         exclusive: ["tolerates"],
+        helpValue: "<name>",
       },
     ),
     language: choiceFlag(ADAPTER_LANGUAGES, "for an adapter: the language of your engine (default: go)"),

@@ -173,7 +173,7 @@ export function verdictLine(violation: Violation | null, undecided = false, miss
 /** If a user's program crashed, its last output follows the first line of the violation's text. */
 export function panicLines(violation: Violation | null): readonly Line[] {
   const [, ...lines] = violation?.what.split("\n") ?? [];
-  return lines.map((line) => [span(`  ${line}`)]);
+  return lines.map((line) => [span(`  ${line.replaceAll("\t", "  ")}`)]);
 }
 
 export function planLine(plan: Plan): Line {

@@ -51,6 +51,7 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a request that a dead replica cannot show", { ...request("unread", "present", "present", "present"), ...seen([DOWN]) }, ""],
   ["a request that a running replica does not show", request("unread", "present", "present", "present"), "durability unknown"],
   ["evidence from before the twin", seen([], { evidence: [{ ...EVIDENCE, hadNoTwin: true }], liars: [1] }), "evidence violated"],
+  ["a stall after a denied call", { ...seen(ALL_STUCK), denied: [{ replica: 0, call: "io_setup" }] }, "liveness unknown"],
   ["a fork", seen([], { fork: FORK }), "agreement violated"],
   ["blocks that could not be read", { compared: readUpTo(3) }, "agreement unknown"],
   ["a single honest replica", seen([], { liars: [0, 1, 2] }), "agreement unknown"],
@@ -137,6 +138,19 @@ describe("the verdict on nodes", () => {
     const textOf = (reading: Partial<NodesReading>) => nodesCheckLines(judge(reading), 100).map(lineText).join("\n");
     expect(textOf({})).to.contain("new blocks up to height 12");
     expect(textOf(seen([DOWN, DOWN, STUCK, STUCK]))).to.match(/^liveness +unknown +whether height 12 is reached/m);
+  });
+
+  it("says what it has compared if a single replica has replaced its block", () => {
+    const side = (hash: string) => ({ replica: 2, hash });
+    const view = viewOf([], { fork: { kind: "conflict", height: 7, sides: [side("old"), side("new")] } });
+    expect(judge({ view, compared: readUpTo(0) }).checks[0]?.looked).to.equal("the hashes of replica 2, at height 7");
+  });
+
+  it("quotes a panic of Go without its escapes, and keeps the line itself for the symptom", () => {
+    const why = String.raw`recovered from panic: no\n\tmoney\ngoroutine 7 [running]:\nmain.pay()\n\t/src/app.go:12`;
+    const broke = judge({ failures: [{ kind: "failure", replica: 1, why }] }).checks.find(({ name }) => name === "broke");
+    expect(broke?.why).to.contain("has failed: recovered from panic: no money; see");
+    expect(broke?.verbatim).to.contain(why);
   });
 
   it("does not count a check that had nothing to judge", () => {

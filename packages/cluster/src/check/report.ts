@@ -15,6 +15,8 @@ export interface CheckLine {
   readonly mightRecover?: true;
   /** What was violated, or what is missing. */
   readonly why: string | null;
+  /** Only if `why` has tidied up a line of a log: `why` with that line as it is. */
+  readonly verbatim?: string;
   readonly replicas: readonly number[];
   readonly seq: number | null;
 }

@@ -24,6 +24,8 @@ export interface Look {
 export interface Violation {
   readonly checker: string;
   readonly what: string;
+  /** See `CheckLine`. Symptoms come from this text. */
+  readonly verbatim?: string;
   readonly replicas: readonly number[];
   readonly height: number | null;
   /** For a stall: whether other replicas go on. */
@@ -95,10 +97,10 @@ function brokenIn({ checks }: Look): readonly CheckLine[] {
 }
 
 /** A crash beside a worse harm can be its cause. */
-function violatedBy({ name, why, replicas, seq }: CheckLine, broken: readonly CheckLine[] = []): Ruling {
+function violatedBy({ name, why, verbatim, replicas, seq }: CheckLine, broken: readonly CheckLine[] = []): Ruling {
   const crash = broken.find((each) => each.name === "broke" && name !== "broke");
   const what = truthy([why, crash?.why]).join("; also, ");
-  return { kind: "violated", violation: { checker: name, what, replicas, height: seq } };
+  return { kind: "violated", violation: { checker: name, what, ...(verbatim && { verbatim }), replicas, height: seq } };
 }
 
 /** A request is lost if a working cluster lacks it twice. */

@@ -18,12 +18,19 @@ export type Heights = readonly (number | null)[];
 
 /** What stays the same when a finding shows again, with other replicas, heights and hashes. */
 export function symptomOf(violation: Violation): string {
-  const headline = headlineOf(violation);
+  const headline = generalHeadlineOf({ ...violation, what: violation.verbatim ?? violation.what });
   const { cause } = violation;
   return wrongHashIn(headline) ?? (cause ? crashSymptom(cause) : withoutDetails(headline).slice(0, SYMPTOM_MAX));
 }
 
-export function headlineOf({ checker, what, isPartial, isAtStart, cause }: Violation): string {
+/** What people read in place of the symptom. */
+export function headlineOf(violation: Violation): string {
+  const isOfOneReplica = violation.checker === "agreement" && violation.replicas.length === 1;
+  return isOfOneReplica ? "a replica has replaced a block that it had decided" : generalHeadlineOf(violation);
+}
+
+/** Ids are hashes of these texts, so they must not change. */
+function generalHeadlineOf({ checker, what, isPartial, isAtStart, cause }: Violation): string {
   if (isAtStart) return "a replica does not start again";
   if (checker === "liveness") return isPartial ? "a replica stays behind the others" : "the cluster serves no requests";
   if (checker !== "broke") return SYMPTOMS[checker] ?? `${titleOf(checker)} is violated`;

@@ -57,5 +57,5 @@ export function discardedText({ bytes, files, spared, whySpared }: Discarded): s
   const lost = files.length === 0 ? "it has lost nothing" : `it has lost ${what} in ${filesNamed(files, NAMED_MAX)}`;
   const byReason = groupBy(spared, (file) => SPARING_REASONS[whySpared[file] ?? "untraced"]);
   const named = [...byReason].map(([why, same]) => `${sparedNamed(same)} (${why})`);
-  return named.length === 0 ? lost : `${lost}; bft has spared ${listed(named)}`;
+  return named.length === 0 ? lost : `${lost}; the power failure has spared ${listed(named)}`;
 }

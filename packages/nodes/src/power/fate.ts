@@ -10,12 +10,12 @@ export const FILE_BYTES_MAX = 1 << 30;
 
 /** Why a file has lost nothing, although it might have unsynced bytes. The keys are in the JSON of `bft kill`. */
 export const SPARING_REASONS = {
-  untraced: "changed in a way that bft could not follow",
+  untraced: "changed in a way that the trace does not show",
   "partly-synced": "perhaps synced in part",
   "hard-link": "has had a hard link",
   shared: "used by several programs",
   "too-large": "larger than 1 GiB",
-  inaccessible: "bft cannot read or write it",
+  inaccessible: "read-only or unreadable",
   outside: "outside the replica's folder",
   "no-record": "the record of writes is gone, or the disk is too full to trust it",
 } as const;

@@ -5,7 +5,7 @@ import type { KillPoint, NodePart } from "@bft/basics/faults";
 import { without } from "@bft/core";
 import { sizeOfFile } from "@bft/modules";
 import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
-import { type Answers, oneLine } from "../answers.js";
+import { type Answers, oneLine, withoutEscapes } from "../answers.js";
 import type { Fact, History } from "../history.js";
 import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
 import { type Victim, writePoints } from "../kill-at.js";
@@ -154,7 +154,13 @@ export class NodeProcess {
     const position = height === null ? null : reader.position;
     const problem = this.isUp ? reader.problem : null;
     const pid = this.pids.at(-1) ?? null;
-    const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
+    const health = {
+      failure: failure && withoutEscapes(failure),
+      hasHalted,
+      whyDown: this.#whyDown,
+      isReady: height !== null && reader.isReady,
+      problem,
+    };
     const changes = { ...this.#programs, slowDiskMs: this.#run?.disk?.delayMs, waitsFor: this.#run?.waitsFor };
     return {
       replica: node.replica,
@@ -333,7 +339,7 @@ export class NodeProcess {
     const call = this.deniedCall;
     if (call === null && this.reader.hasJoined) return false;
     const cause = call === null ? "it did not start under strace" : `it failed after tracking had denied it ${call}`;
-    run.trackingTrouble = `bft cannot track its writes, because ${cause} (${oneLine(trouble)})`;
+    run.trackingTrouble = `its writes cannot be tracked, because ${cause} (${withoutEscapes(oneLine(trouble))})`;
     return true;
   }
 

@@ -248,7 +248,7 @@ export class Supervisor implements Owner {
   onTrouble(node: NodeProcess, fact: Fact<"failure" | "ended">): void {
     if (this.#phase === "starting") return void this.#earlyTroubles.set(node, fact);
     // Screens show the failure of a replica elsewhere.
-    if (fact.kind === "failure") this.tell(`${node.name} has failed${node.isTwin ? `: ${fact.why}` : ""}`, "bad");
+    if (fact.kind === "failure") this.tell(`${node.name} has failed${node.isTwin ? `: ${node.view.failure}` : ""}`, "bad");
     this.record(fact);
   }
 

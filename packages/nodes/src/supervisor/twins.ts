@@ -202,7 +202,8 @@ class Attempts {
     const working = connected.filter(({ hasHalted }) => !hasHalted);
     const lost = copies.find(({ isUp, hasHalted }) => !isUp || hasHalted);
     if (lost?.failure === null && lost.view.whyDown !== null) return `${lost.name} is down: ${lost.view.whyDown}`;
-    if (lost !== undefined) return `${lost.name} ${lost.failure === null ? `is ${lost.process}` : `has failed: ${lost.failure}`}`;
+    if (lost !== undefined)
+      return `${lost.name} ${lost.failure === null ? `is ${lost.process}` : `has failed: ${lost.view.failure}`}`;
     if (!this.#cluster.isQuorum(working)) return "too few replicas work together to make a block";
     const alone = copies.find((copy) => !copy.isTwin && !connected.includes(copy));
     return alone === undefined ? null : `${alone.name} is cut off`;

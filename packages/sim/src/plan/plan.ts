@@ -188,6 +188,8 @@ export type UntimedAction = Readonly<
   | { kind: "cut-client"; client: number; replicas: Ids }
   /** A later `impair` of these links replaces the cut, unless the cut is part of a partition. */
   | { kind: "cut"; from: Ids; to: Ids; partition?: true }
+  /** Ends the cuts of these links that are part of a partition, and no other fault. */
+  | { kind: "rejoin"; from: Ids; to: Ids }
   | { kind: "clog"; from: Ids; to: Ids }
   /** With `view`, only messages about that view are lost, and `message` can be `ANY_MESSAGE`. */
   | { kind: "lose"; message: string; from: Ids; to: Ids; view?: number }

@@ -2,6 +2,7 @@ import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "@bft/basics/faults"
 import { idList, quoted, truthy } from "@bft/core";
 import { actionsOfFault } from "../plan/actions.js";
 import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.js";
+import { Partitions } from "./partitions.js";
 import { readIds, readNumber, readOperations, readValue, readWhole, refuse, Unreadable } from "./text.js";
 import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.js";
 
@@ -24,6 +25,7 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   "restart-client": "restart client {client}",
   revoke: "revoke the key of client {client}",
   cut: "part {from} from {to}",
+  rejoin: "rejoin {from} to {to}",
   clog: "clog the links from {from} to {to}",
   lose: "lose every {message}{view} from {from} to {to}",
   hold: "at height {height}, attempt {attempt}{onward}, hold back {message} from {from} to {to}{late}",
@@ -65,6 +67,7 @@ export const EXAMPLES = [
   "abandon the replacement of 2",
   "revoke the key of client 1",
   "part 0 from 1, 2",
+  "rejoin 0 to 1, 2",
   "clog the links from 0 to 2",
   "lose every vote of view 3 from 0 to 1, 2",
   "the 2nd prepare of view 1 from 0 to 3 takes 140 ms",
@@ -174,7 +177,20 @@ const PATTERNS = [...Object.entries(SENTENCES), ...Object.entries(IN_WORDS)].map
   return { kind, pattern: new RegExp(`^${groups}$`, "s") };
 });
 
-export function readUntimedActions(text: string, replicas: number): readonly UntimedAction[] {
+/** @param partitions those of the script so far */
+export function readUntimedActions(
+  text: string,
+  replicas: number,
+  partitions = new Partitions(replicas),
+): readonly UntimedAction[] {
+  const fault = parseFaultWith(text, IDS_OR_NONE);
+  if (fault.ok && fault.value.kind === "partition") return partitions.actionsOf(fault.value);
+  const actions = readSentence(text) ?? (fault.ok ? actionsOfFault(fault.value, replicas) : refuseLine(text, fault.error));
+  for (const action of actions) partitions.note(action);
+  return actions;
+}
+
+function readSentence(text: string): readonly UntimedAction[] | null {
   for (const { kind, pattern } of PATTERNS) {
     const found = pattern.exec(text);
     if (found === null) continue;
@@ -184,13 +200,15 @@ export function readUntimedActions(text: string, replicas: number): readonly Unt
     });
     return [{ kind, ...(kind === "cut" && { partition: true }), ...Object.fromEntries(fields) }];
   }
-  const fault = parseFaultWith(text, IDS_OR_NONE);
-  if (fault.ok) return actionsOfFault(fault.value, replicas);
+  return null;
+}
+
+function refuseLine(text: string, whyNoFault: string): never {
   const [first = ""] = text.split(" ", 1);
   const examples = EXAMPLES.filter((each) => each.startsWith(`${first} `));
   if (examples.length > 0) refuse(`this line must look like ${examples.map((each) => `'${each}'`).join(" or ")}`, text);
   throw new Unreadable(
-    `${fault.error}; a transcript can also contain: client … submits, client … reads, power-cut, wipe, damage, install, upgrade, at the next …, mislay, abandon, restart client, part, clog, lose, at height … hold back, isolate, cut client, slow, deliver, the 1st … takes, liar … tells, fire, replace, grow, shrink, end of faults`,
+    `${whyNoFault}; a transcript can also contain: client … submits, client … reads, power-cut, wipe, damage, install, upgrade, at the next …, mislay, abandon, restart client, part, rejoin, clog, lose, at height … hold back, isolate, cut client, slow, deliver, the 1st … takes, liar … tells, fire, replace, grow, shrink, end of faults`,
   );
 }
 

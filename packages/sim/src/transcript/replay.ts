@@ -4,6 +4,7 @@ import { outlastsFaults, type Plan, withoutDeadline } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
+import { NEEDS_DROP } from "../world/script/messages.js";
 import { CourseWatcher } from "./course.js";
 import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.js";
 import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
@@ -18,9 +19,11 @@ export interface Replay {
   readonly adapted: string | null;
   /** A line that is carried out without one of its fields. */
   readonly ignored: Misfit | null;
+  /** A line that no version of the protocol could carry out. Null if there is a violation. */
+  readonly mistake: Misfit | null;
 }
 
-type Outcome = Omit<Replay, "ignored">;
+type Outcome = Omit<Replay, "ignored" | "mistake">;
 
 /** A timeout that has changed by more than this factor is hardly the same one. */
 const FACTOR_MAX = 20;
@@ -38,7 +41,8 @@ export function replayOf(written: Transcript): Replay {
   const report = hasMissedOnlyItsScript(transcript, observed) ? simulate(withTimeToRecover(transcript.plan)) : observed.report;
   const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
-  return { ...outcome, ignored: ignoredFieldIn(observed) };
+  const mistake = outcome.misfit && (missedLines(observed).find(({ reason }) => reason === NEEDS_DROP) ?? null);
+  return { ...outcome, ignored: ignoredFieldIn(observed), mistake };
 }
 
 /** A livelock can also have switched off the repetition of lost messages, because its script needs none. */

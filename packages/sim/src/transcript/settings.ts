@@ -233,6 +233,26 @@ function replicasOf(protocol: string, faults: number): number | undefined {
   }
 }
 
+/** Why a module or a built-in name gives no protocol. Null if it does, and for what can be the command of a program. */
+export function whyUnloadable(protocol: string): string | null {
+  if (!/^\S+\.[cm]?[jt]s$|^[\w-]+$/.test(protocol)) return null;
+  try {
+    protocolNamed(protocol);
+    return null;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+/** A program can't be asked yet, and its transcripts speak of rounds. */
+export function wordForViewIn(protocol: string): string {
+  try {
+    return protocolNamed(protocol).words.view;
+  } catch {
+    return "round";
+  }
+}
+
 /** The value of a missing line, or undefined if the line is required. The settings before it must have been read. */
 export function defaultOf({ name, usual, write }: TranscriptSetting, head: Head): string | undefined {
   const { protocol, inputs } = head;

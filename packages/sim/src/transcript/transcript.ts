@@ -9,7 +9,17 @@ import { END_OF_RUN, readHeal, readUntimedActions, writeHeal, writeUntimedAction
 import { type Course, readCourse, writeCourse } from "./course.js";
 import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.js";
 import { readBlock, readMove, replicasIn, writeMoves } from "./moves.js";
-import { ALWAYS_WRITTEN, COUNT_MAX, defaultOf, faultsWithStakes, type Head, SETTINGS } from "./settings.js";
+import { Partitions } from "./partitions.js";
+import {
+  ALWAYS_WRITTEN,
+  COUNT_MAX,
+  defaultOf,
+  faultsWithStakes,
+  type Head,
+  SETTINGS,
+  whyUnloadable,
+  wordForViewIn,
+} from "./settings.js";
 import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
@@ -200,22 +210,28 @@ function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<s
     numbers.set(name, lines.number);
     setting.read(plan, value);
   }
+  /** A protocol that can't be loaded makes other settings look missing or wrong. */
+  function refuseSettings(why: string): never {
+    const ofProtocol = numbers.has("protocol") ? whyUnloadable(plan.protocol) : null;
+    if (ofProtocol !== null) lines.number = numbers.get("protocol") ?? lines.number;
+    throw new Unreadable(ofProtocol ?? why);
+  }
   for (const setting of SETTINGS.filter(({ name }) => !numbers.has(name))) {
     const usual = defaultOf(setting, plan);
-    if (usual === undefined) throw new Unreadable(missingText(setting.name, plan));
-    setting.read(plan, usual);
+    if (usual === undefined) refuseSettings(missingText(setting.name, plan));
+    else setting.read(plan, usual);
   }
   if (!areUneven(plan.stakes)) Reflect.deleteProperty(plan.settings, "leaders");
   const fault = settingsFault(plan);
   if (fault === null) return { head: plan, given: new Set(numbers.keys()) };
   lines.number = numbers.get(fault.setting) ?? lines.number;
-  throw new Unreadable(`${fault.setting}: ${fault.why}`);
+  return refuseSettings(`${fault.setting}: ${fault.why}`);
 }
 
 function missingText(name: string, { protocol, inputs }: Head): string {
   const why =
     name === "replicas" && inputs === undefined
-      ? `the size of ${clipped(protocol)} is unknown, because it is a program or cannot be loaded`
+      ? `the size of ${clipped(protocol)} is unknown, because it is a program`
       : `the setting ${name} is missing`;
   return `${why}; add a line such as "${name}: …" above the script`;
 }
@@ -232,6 +248,7 @@ function readScript(
   let processesMax = processes;
   const actions: Action[] = [];
   const scriptLines: number[] = [];
+  const partitions = new Partitions(replicas);
   for (;;) {
     const line = lines.nextOr(`the end of faults is missing; end the script with a line such as "5000 ms  end of faults"`);
     const [, time, text = ""] = /^\s*(\S+) ms +(.*)$/s.exec(line) ?? [];
@@ -251,7 +268,7 @@ function readScript(
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
       return { actions, heal, clients, scriptLines: [...scriptLines, lines.number], endsBeforeStart: isBeforeStart };
     }
-    for (const untimed of readUntimedActions(text, replicas)) {
+    for (const untimed of readUntimedActions(withUsualWord(text, plan.protocol), replicas, partitions)) {
       if (untimed.kind === "grow") processesMax = COUNT_MAX;
       if ("client" in untimed && !hasClients && untimed.client < COUNT_MAX) clients = Math.max(clients, untimed.client + 1);
       if ("client" in untimed) checkIds("client", [untimed.client], clients);
@@ -260,6 +277,17 @@ function readScript(
       scriptLines.push(lines.number);
     }
   }
+}
+
+const ABOUT_A_VIEW = /^((?:lose every|the \d+\w+) \S+ of )(\S+)(?= \d+ from )/;
+
+/** People can use their protocol's word for a view. Any other word, such as `height`, would mean something else. */
+function withUsualWord(text: string, protocol: string): string {
+  const [, , word = "view"] = ABOUT_A_VIEW.exec(text) ?? [];
+  if (word === "view") return text;
+  const own = wordForViewIn(protocol);
+  if (word === own) return text.replace(ABOUT_A_VIEW, "$1view");
+  throw new Unreadable(whyUnloadable(protocol) ?? `expected "of ${own}" in place of "of ${clipped(word)}"`);
 }
 
 /** Adds the number of each move's line to `scriptLines`. */

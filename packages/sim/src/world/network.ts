@@ -64,6 +64,7 @@ export interface Network {
   /** The message takes `ms`. Later ones on its link wait for it. */
   sendSlowly(from: number, to: number, ms: number, arrive: () => void): number;
   cut(from: Ids, to: Ids, isPartition?: boolean): void;
+  rejoin(from: Ids, to: Ids): void;
   /** For `ms`, no message from or to the process arrives, even if the message is already in transit. */
   isolate(process: number, ms: number): void;
   isIsolated(process: number): boolean;
@@ -183,6 +184,9 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     },
     cut(from: Ids, to: Ids, isPartition = false): void {
       for (const link of between(from, to)) link[isPartition ? "parted" : "cut"] = true;
+    },
+    rejoin(from: Ids, to: Ids): void {
+      for (const link of between(from, to)) link.parted = false;
     },
     isolate(process: number, ms: number): void {
       isolated.set(process, scheduler.now + ms);

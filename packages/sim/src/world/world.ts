@@ -330,6 +330,9 @@ export class World implements Environment {
       case "cut":
         say(`nothing passes ${links}`);
         return network.cut(untimed.from, untimed.to, untimed.partition);
+      case "rejoin":
+        say(`the partition ends ${links}`);
+        return network.rejoin(untimed.from, untimed.to);
       case "clog":
         say(`what is sent ${links} waits`);
         return network.clog(untimed.from, untimed.to);

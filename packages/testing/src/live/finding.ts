@@ -41,14 +41,20 @@ export function liveFinding(run: FailedRun, examined: Partial<Examination> = {})
 
 /** The file of a finding. */
 export function scenarioOf({ run }: LiveFinding, setup: ClusterSetup): string {
-  const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
+  const about = truthy([run.what, partingText(run) && `The replicas part ${partingText(run)}`]).join(". ");
   // The reader of scenarios counts open brackets, even in comments.
   const mark = run.checker === "broke" ? `${SYMPTOM_MARK}${oneLine(run.symptom).replace(/[[{]/g, "(")}\n` : "";
   return mark + scenarioText(setup, run.id, about, run.steps);
 }
 
+/** A single replica can't part from another. */
+function partingText({ parting, logs }: FailedRun): string | null {
+  return logs.length > 1 ? (parting?.text ?? null) : null;
+}
+
 function counterexampleOf(run: FailedRun, examination: Examination): CounterexampleLines {
-  const { what, parting, steps } = run;
+  const { what, steps } = run;
+  const parting = partingText(run);
   const { repeated, shownAgain } = examination;
   const shrinking = shrinkingText(run, examination);
   const hidden = steps.length - STEPS_SHOWN;
@@ -57,7 +63,7 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
   const rows = truthy([
     hidden > 0 && `    (${counted(hidden, "earlier step")})`,
     ...steps.slice(-STEPS_SHOWN).map((step) => `    ${stepLine(step)}`),
-    parting && `  they part  ${parting.text}`,
+    parting && `  they part  ${parting}`,
     shrinking && `  shrunk     ${shrinking}`,
     `  repeated   ${again}`,
   ]);

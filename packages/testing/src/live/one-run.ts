@@ -7,7 +7,7 @@ import { failureIn, headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/s
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
 import { range } from "@bft/core";
-import { createNodes } from "@bft/nodes";
+import { createNodes, withoutEscapes } from "@bft/nodes";
 import { createCluster } from "@bft/replica";
 import { isAboutToStop } from "../base/signals.js";
 import { idOf } from "../folder/ids.js";
@@ -120,14 +120,14 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
     return { kind: "unknown", what: portable(what), steps, logs, stayedDown };
   }
   const { checker, replicas } = ruling.violation;
-  const failure = failureIn(ruling.violation.what);
+  const failure = failureIn(ruling.violation.verbatim ?? ruling.violation.what);
   const cause = nodes && checker === "broke" ? causeOf(failure, logs[replicas[0] ?? 0] ?? "") : null;
   const violation = { ...ruling.violation, cause };
   const symptom = symptomOf(violation);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] });
   const parting = partingOf(violation, lastSeen);
-  const title = portable(headlineOf(violation));
+  const title = portable(withoutEscapes(headlineOf(violation)));
   const what = portable(cause ? violation.what.replace(/(?<=has failed: ).*(?=; see )/s, () => title) : violation.what);
   await killAll(cluster);
   const data = logs.map((_, replica) => readData(cluster.homeOf(replica), DATA_BYTES_MAX / logs.length));

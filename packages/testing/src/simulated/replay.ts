@@ -1,4 +1,4 @@
-import { asMisuse } from "@bft/basics/cli-error";
+import { asMisuse, CliError } from "@bft/basics/cli-error";
 import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
 
 /** The line of its file from which a script no longer applies. */
@@ -15,7 +15,11 @@ export interface TranscriptReplay {
 
 /** @param scriptLines the line in the file of each action, and of the end of faults */
 export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): TranscriptReplay {
-  const { report, misfit, adapted, ignored } = asMisuse(() => replayOf(transcript), `${file}: `);
+  const { report, misfit, adapted, ignored, mistake } = asMisuse(() => replayOf(transcript), `${file}: `);
+  if (mistake !== null) {
+    const why = `${mistake.reason}; add that line above the script`;
+    throw new CliError("bad-transcript", `${file}, line ${scriptLines[mistake.action]}: ${why}`, 2);
+  }
   return {
     report,
     stale: misfit && { line: scriptLines[misfit.action] ?? 0, reason: misfit.reason },

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { causeOf } from "@bft/cluster/loop/cause";
-import { symptomOf } from "@bft/cluster/loop/symptom";
+import { headlineOf, symptomOf } from "@bft/cluster/loop/symptom";
 import { expect } from "chai";
 import { readData, writeData } from "../../src/live/data.js";
 import { isSameCrash } from "../../src/live/former-ids.js";
@@ -58,6 +58,20 @@ describe("the cause of a node's crash", () => {
     expect(isSameCrash(former(LOST), wrongHash, "old.yaml")).to.equal(false);
     expect(isSameCrash(former(LOST), { ...exception, checker: "durability" }, "old.yaml")).to.equal(false);
     expect(isSameCrash(former(ended("KeyError: 7")), exception, "old.yaml")).to.equal(false);
+  });
+});
+
+describe("the symptom of a finding", () => {
+  it("stays that of a fork if one replica has replaced its block, but the title doesn't", () => {
+    const violation = { checker: "agreement", what: "", replicas: [0], height: 1 };
+    expect(symptomOf(violation)).to.equal("replicas have decided differently");
+    expect(headlineOf(violation)).to.equal("a replica has replaced a block that it had decided");
+    expect(headlineOf({ ...violation, replicas: [0, 1] })).to.equal("replicas have decided differently");
+  });
+
+  it("comes from the line of the log as it is", () => {
+    const violation = { checker: "broke", what: String.raw`panic: a\n\tb`, replicas: [0], height: null };
+    expect(symptomOf({ ...violation, what: "panic: a b", verbatim: violation.what })).to.equal(symptomOf(violation));
   });
 });
 

@@ -1,6 +1,6 @@
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
-import { evidenceText, forkText, type Loss, type NodesReading, type NodeView } from "@bft/nodes";
+import { evidenceText, forkText, type Loss, type NodesReading, type NodeView, withoutEscapes } from "@bft/nodes";
 import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../base/text.js";
 import { replicasOf } from "../../model/nodes.js";
 import {
@@ -60,8 +60,13 @@ function agreement({ view, compared }: NodesReading, honest: Honest): CheckLine 
     "agreement",
     shared === 0 ? "nothing" : `the hashes of ${replicasNamed(readAt(shared))}, up to height ${shared}`,
   );
-  if (view.fork !== null)
-    return violated(checked, forkText(view.fork), { replicas: distinct(idsOf(view.fork.sides)), seq: view.fork.height });
+  if (view.fork !== null) {
+    const { height, sides } = view.fork;
+    const replicas = distinct(idsOf(sides));
+    // The replicas might have lost or pruned the blocks since, or there might be only one.
+    const looked = shared > 0 ? checked.looked : `the hashes of ${replicasNamed(replicas)}, at height ${height}`;
+    return violated({ ...checked, looked }, forkText(view.fork), { replicas, seq: height });
+  }
   const late = read.find(({ to, wanted }) => to < wanted);
   if (late === undefined && compared.length === 1) return unlessEmpty(line("agreement", "there is only one replica"), 0);
   if (late === undefined) return orUnknown(checked, shared > 0 ? null : "no two honest replicas have a block to compare");
@@ -139,7 +144,9 @@ function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest
           "has",
           "have",
         )} failed too`;
-  return violated(checked, `replica ${first.replica} has failed: ${first.why}; see ${log}${more}`, { replicas: idsOf(failures) });
+  const whyWith = (quote: string) => `replica ${first.replica} has failed: ${quote}; see ${log}${more}`;
+  const [why, verbatim] = [whyWith(withoutEscapes(first.why)), whyWith(first.why)];
+  return { ...violated(checked, why, { replicas: idsOf(failures) }), ...(verbatim !== why && { verbatim }) };
 }
 
 /** A replica that signs twice without a twin or a wipe has forgotten its vote, for example in a crash. */

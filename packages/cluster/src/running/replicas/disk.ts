@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
-import { stakeOf } from "@bft/core";
+import { mostMissing, stakeOf } from "@bft/core";
 import { makeFolder, textIfThere } from "@bft/modules";
 import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords } from "@bft/nodes/faults";
 import { ClusterPaths, contentOf, removeOwn, replicaProcess } from "@bft/replica";
@@ -36,14 +36,21 @@ export function diskTraceOf({ dir }: Cluster, id: number): string | null {
   return found !== null && hasSlowDisk(found.pid) ? traceOf(dir, id) : null;
 }
 
-/** The cluster can hold real data, so a wipe needs proof that all but f replicas still have theirs. */
+/**
+ * The cluster can hold real data, so a wipe needs proof that enough replicas still have theirs.
+ * A replica without data counts against f. A silent one can also use the budget for crashes.
+ */
 export async function refuseRiskyWipe(cluster: Cluster, ids: readonly number[]): Promise<void> {
   for (const id of ids) requireOwnFolder(cluster.dir, new ClusterPaths(cluster.dir).replica(id));
   const { replicas, facts } = await lookAt(cluster);
   const lacking = idsOf(replicas.filter(({ id, status }) => ids.includes(id) || status?.machine.abstaining !== null));
-  if (stakeOf(facts, lacking) <= facts.faults) return;
-  const why = `${replicasNamed(lacking)} would be silent or without data, but f = ${facts.faults}`;
-  throw new ClusterError("not-now", `${replicasNamed(ids)} cannot be wiped now, because ${why}`);
+  const empty = lacking.filter((id) => ids.includes(id) || replicas[id]?.status !== null);
+  const refusal = (why: string) => new ClusterError("not-now", `${replicasNamed(ids)} cannot be wiped now, because ${why}`);
+  const budget = facts.crashes ? `f + c = ${facts.faults} + ${facts.crashes}` : `f = ${facts.faults}`;
+  if (stakeOf(facts, lacking) > mostMissing(facts))
+    throw refusal(`${replicasNamed(lacking)} would be silent or without data, but ${budget}`);
+  if (stakeOf(facts, empty) > facts.faults)
+    throw refusal(`${replicasNamed(empty)} would be without data, but f = ${facts.faults}`);
 }
 
 /** The replica must be down. What it has recorded for people and checkers stays. */

@@ -5,6 +5,8 @@ import { type Content, contentOf } from "./content.js";
 import { Forger, Inapplicable, type KeyOf } from "./forger.js";
 import { Overheard, unknownFields } from "./overheard.js";
 
+export const NEEDS_DROP = 'a script can deliver messages only with "drop: 1"';
+
 /** A message that has been sent, and how to deliver it. */
 export type Sent = Readonly<{ signed: Signed; deliver: (receiver: ReplicaId) => void }>;
 
@@ -59,7 +61,7 @@ export class ScriptedMessages {
 
   sentFor(action: Delivery): Sent | null {
     const { message } = action;
-    if (!this.#canDeliver) return this.#miss(action, 'a script can deliver messages only with "drop: 1"');
+    if (!this.#canDeliver) return this.#miss(action, NEEDS_DROP);
     if (typeof message === "string")
       return this.#sent.get(message) ?? this.#miss(action, "nobody has sent a message with exactly these bytes");
     return this.#attempt(action, () => {
