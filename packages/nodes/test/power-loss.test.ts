@@ -137,6 +137,11 @@ describe("the changes that a trace shows", () => {
     expect(seen(OPEN.replace("O_CREAT", "O_TRUNC"), WRITE)).to.equal("/d/f unclear");
   });
 
+  it("stay clear if a file without a name is linked into the folder", () => {
+    const link = '1 linkat(5</d/#12>(deleted), "", AT_FDCWD</d>, "g", AT_EMPTY_PATH) = 0';
+    expect(seen(OPEN, WRITE, link)).to.equal("/d/f 0/1");
+  });
+
   it("are unclear if the file can change unseen, or if a position is unknown", () => {
     for (const call of [
       "mmap(NULL, 9, PROT_READ|PROT_WRITE, MAP_SHARED, 3</d/f>, 0) = 0x1",

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted, outputLinesOf } from "@bft/cluster/base/text";
 import { sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
@@ -12,7 +12,7 @@ export function testLines(result: TestResult, program: string, { world, seed }: 
   const again = `bft grade ${program} --stage ${stage} --test ${test} --world ${failed.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
   return [
     [failed.isUnfinished ? span("  …  ", "dim") : span("  ✗  ", "bad"), span(`${score}  ${title}`)],
-    ...failed.because.split("\n").flatMap((text) => paragraph(text, columns, "plain", indent)),
+    ...outputLinesOf(failed.because).flatMap((text) => paragraph(text, columns, "plain", indent)),
     ...(world !== null || failed.isUnfinished ? [] : [[indent, span("see it  ", "dim"), span(again)]]),
   ];
 }
@@ -20,7 +20,7 @@ export function testLines(result: TestResult, program: string, { world, seed }: 
 /** Refers to an earlier test instead of printing the same stack trace again. */
 export function withoutRepetition(result: TestResult, earlier: readonly TestResult[]): TestResult {
   const { failed } = result;
-  const [first = "", ...trace] = failed?.because.split("\n") ?? [];
+  const [first = "", ...trace] = outputLinesOf(failed?.because ?? "");
   if (failed === null || trace.length === 0) return result;
   const same = earlier.find((each) => each.failed?.because.endsWith(`\n${trace.join("\n")}`));
   if (same === undefined) return result;

@@ -1,3 +1,4 @@
+import { outputLinesOf } from "@bft/cluster/base/text";
 import {
   budgetOf,
   type Choice,
@@ -68,7 +69,7 @@ export async function runGrade(
     const unusable = programs.whyUnusable(command);
     programs.isTimeUp = budgetOf(budget);
     if (unusable !== null) {
-      details?.lines(`${name} ${unusable}`.split("\n").map((text) => [span(text, "bad")]));
+      details?.lines(outputLinesOf(`${name} ${unusable}`).map((text) => [span(text, "bad")]));
       return report(ungraded(choice, unusable), unusable);
     }
     const protocol = programProtocol(name, () => programs.start(command));

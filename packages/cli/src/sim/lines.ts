@@ -1,4 +1,4 @@
-import { compact, counted, fit, printable, shorten, timeSpan } from "@bft/cluster/base/text";
+import { compact, counted, fit, outputLinesOf, printable, shorten, timeSpan } from "@bft/cluster/base/text";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, isCustomModule, listed, quorumsIn, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
@@ -172,8 +172,8 @@ export function verdictLine(violation: Violation | null, undecided = false, miss
 
 /** If a user's program crashed, its last output follows the first line of the violation's text. */
 export function panicLines(violation: Violation | null): readonly Line[] {
-  const [, ...lines] = violation?.what.split("\n") ?? [];
-  return lines.map((line) => [span(`  ${line.replaceAll("\t", "  ")}`)]);
+  const [, ...lines] = outputLinesOf(violation?.what ?? "");
+  return lines.map((line) => [span(`  ${line}`)]);
 }
 
 export function planLine(plan: Plan): Line {

@@ -68,6 +68,20 @@ describe("a run to replay or shrink", () => {
     expect(await refusal(() => subjectOf("x.txt", { f: "1" }))).to.match(/omit either the file/);
   });
 
+  it("names the mistake in a transcript's protocol, whichever settings the transcript has", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "bft-typo-"));
+    const [file, protocol] = [join(folder, "run.txt"), join(folder, "mine.js")];
+    writeFileSync(protocol, "export default typo(;");
+    try {
+      for (const settings of ["", "replicas: 4", "stakes: 1,2,3,4"]) {
+        writeFileSync(file, `protocol: ${protocol}\n${settings}\nscript:\n0 ms  end of faults\n`);
+        expect(await refusal(() => subjectOf(file, {})), settings).to.contain("mine.js:1:");
+      }
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   it("runs a program that a transcript names only if the user names it, too", async () => {
     const folder = mkdtempSync(join(tmpdir(), "bft-pins-"));
     const file = join(folder, "run.txt");

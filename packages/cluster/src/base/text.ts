@@ -15,6 +15,11 @@ export function printable(text: string): string {
   return text.replace(unprintable, escaped);
 }
 
+/** The lines of what a program has printed. Go and Java indent with tabs, which `printable` would show as escapes. */
+export function outputLinesOf(text: string): readonly string[] {
+  return text.replaceAll("\t", "  ").split("\n");
+}
+
 function escaped(character: string): string {
   if (character === "\n") return "\\n";
   if (character === "\t") return "\\t";

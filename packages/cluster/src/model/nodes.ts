@@ -179,7 +179,11 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   const size = missingStake(facts, facts.addresses.length, faults.keys());
   const count = facts.stakes ? `faulty stake ${size}` : counted(size, "fault");
   const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${missingText(view, facts, faults)}`;
-  if (view.fork !== null) return truthy([excess, `correct replicas disagree for good; see: bft check${at}`]);
+  if (view.fork !== null) {
+    const [a, b] = view.fork.sides;
+    const what = a.replica === b.replica ? `replica ${a.replica} has replaced a block` : "correct replicas disagree for good";
+    return truthy([excess, `${what}; see: bft check${at}`]);
+  }
   const failed = replicasOf(view).find(({ failure }) => failure !== null);
   if (failed !== undefined) {
     // The check ignores liars.

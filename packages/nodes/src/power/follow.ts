@@ -48,6 +48,7 @@ class Follower implements Followed {
   readonly #folder: Folder;
   readonly #doubted = new Set<string>();
   readonly #changedNames = new Set<string>();
+  readonly #linkedElsewhere = new Set<string>();
   /** The latest handle with each descriptor, because strace shows no path for a read. */
   readonly #handles = new Map<number, Handle>();
   readonly #mappings = new Mappings();
@@ -59,7 +60,11 @@ class Follower implements Followed {
   }
 
   hasChangedName(path: string): boolean {
-    return this.#changedNames.has(path) || (path !== "/" && this.hasChangedName(dirname(path)));
+    return this.#linkedElsewhere.has(path) || this.#isBelowChangedName(path);
+  }
+
+  #isBelowChangedName(path: string): boolean {
+    return this.#changedNames.has(path) || (path !== "/" && this.#isBelowChangedName(dirname(path)));
   }
 
   take(call: Call): void {
@@ -220,8 +225,12 @@ class Follower implements Followed {
       const path = resolve(pathIn(args[index - 1]) ?? this.#cwd, bytesIn([arg]).toString());
       return join(this.#folder.realOf(dirname(path)), basename(path));
     });
-    for (const path of paths) this.#changedNames.add(path);
     const [from = "", to = ""] = paths;
+    if (name.startsWith("link")) {
+      this.#link(from, to, result !== null);
+      return;
+    }
+    for (const path of paths) this.#changedNames.add(path);
     const found = [...this.files].filter(([path]) => path === from || path.startsWith(`${from}/`));
     const isPlain = result !== null && found.length > 0 && !args.join().includes("RENAME_EXCHANGE");
     if (name.startsWith("unlink")) {
@@ -230,15 +239,26 @@ class Follower implements Followed {
     } else if (isPlain && name.startsWith("rename")) {
       for (const [path] of found) this.files.delete(path);
       this.#addNames(found, from, to);
-    } else if (isPlain && name.startsWith("link")) {
-      for (const [, file] of found) {
-        file.wasLinked = true;
-        file.isUsed = true;
-      }
-      this.#addNames(found, from, to);
     } else {
       this.#doubt([...paths, this.#folder.realOf(from)]);
     }
+  }
+
+  /** A file can also be named by a descriptor, as `/proc/self/fd/3`, or have no name at all (O_TMPFILE). */
+  #link(from: string, to: string, hasReturned: boolean): void {
+    this.#changedNames.add(to);
+    const descriptor = Number(/\/fd\/(\d+)$/.exec(from)?.[1]);
+    const sources = [from, this.#folder.realOf(from)];
+    for (const [path, file] of this.files) {
+      if (!sources.includes(path) && file.handleOf(descriptor) === undefined) continue;
+      file.wasLinked = true;
+      file.isUsed = true;
+    }
+    const known = hasReturned ? this.files.get(from) : undefined;
+    if (known !== undefined) this.#addNames([[from, known]], from, to);
+    else this.#doubt([to]);
+    // Another program can have created the file.
+    if (known === undefined) this.#linkedElsewhere.add(from);
   }
 
   #addNames(found: readonly (readonly [string, File])[], from: string, to: string): void {

@@ -1,4 +1,4 @@
-import { areUneven, faultyStake, range, type TraceEvent, without } from "@bft/core";
+import { areUneven, faultyStake, isCustomModule, range, type TraceEvent, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
 import type { Move } from "../plan/moves.js";
 import { type Action, lyingReplicas, type Plan, type Trial, type UntimedAction } from "../plan/plan.js";
@@ -210,11 +210,13 @@ function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<s
     numbers.set(name, lines.number);
     setting.read(plan, value);
   }
-  /** A protocol that can't be loaded makes other settings look missing or wrong. */
+  /** A protocol that can't be loaded makes other settings look missing or wrong. But a single word can also be a program. */
   function refuseSettings(why: string): never {
     const ofProtocol = numbers.has("protocol") ? whyUnloadable(plan.protocol) : null;
-    if (ofProtocol !== null) lines.number = numbers.get("protocol") ?? lines.number;
-    throw new Unreadable(ofProtocol ?? why);
+    if (ofProtocol === null) throw new Unreadable(why);
+    if (!isCustomModule(plan.protocol)) throw new Unreadable(`${ofProtocol}; or else ${why}`);
+    lines.number = numbers.get("protocol") ?? lines.number;
+    throw new Unreadable(ofProtocol);
   }
   for (const setting of SETTINGS.filter(({ name }) => !numbers.has(name))) {
     const usual = defaultOf(setting, plan);

@@ -61,7 +61,7 @@ describe("a transcript that is written by hand", () => {
   });
 
   it("is refused for a protocol that can't be loaded, and not for the settings that depend on it", () => {
-    expect(errorOf([REQUEST], "seed: 1\nprotocol: tendermnt")).to.match(/^line 2: unknown protocol "tendermnt"/);
+    expect(errorOf([REQUEST], "protocol: tendermnt")).to.contain('unknown protocol "tendermnt"');
     expect(errorOf([REQUEST], "protocol: python3 mine.py")).to.contain('add a line such as "replicas: …"');
   });
 
