@@ -20,7 +20,7 @@ export function testLines(result: TestResult, program: string, { world, seed }: 
 /** Refers to an earlier test instead of printing the same stack trace again. */
 export function withoutRepetition(result: TestResult, earlier: readonly TestResult[]): TestResult {
   const { failed } = result;
-  const [first = "", ...trace] = outputLinesOf(failed?.because ?? "");
+  const [first = "", ...trace] = failed?.because.split("\n") ?? [];
   if (failed === null || trace.length === 0) return result;
   const same = earlier.find((each) => each.failed?.because.endsWith(`\n${trace.join("\n")}`));
   if (same === undefined) return result;
