@@ -27,7 +27,10 @@ const FREE_BYTES_MIN = 16 << 20;
 /** What looks like a file there holds no data. */
 const KERNEL_FOLDERS = ["/proc", "/sys"];
 
-/** What a power failure has done. Paths are relative to the folder of the replica, or absolute if outside the cluster's folder. */
+/**
+ * What a power failure has done. Paths are relative to the folder of the replica, or absolute if outside the
+ * cluster's folder.
+ */
 export interface Discarded {
   readonly bytes: number;
   readonly files: readonly string[];

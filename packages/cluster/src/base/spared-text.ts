@@ -15,7 +15,10 @@ export function filesNamed(files: readonly string[], most: number): string {
   return names.join(", ") + (files.length > most ? ` and ${counted(files.length - most, "other file")}` : "");
 }
 
-/** If the files are too many, the first of each numbered series stands for the rest, so that no series hides another file. */
+/**
+ * If the files are too many, the first of each numbered series stands for the rest, so that no series hides another
+ * file.
+ */
 export function sparedNamed(files: readonly string[]): string {
   const firsts = [...groupBy(files, seriesOf).values()].map(([first]) => first);
   if (files.length <= NAMED_MAX) return filesNamed(files, NAMED_MAX);

@@ -72,7 +72,10 @@ export class File implements FollowedFile {
     if (result !== null) this.finished = this.#entries.length;
   }
 
-  /** A sync covers the changes that have begun before it, because the program can see a change before its call returns. */
+  /**
+   * A sync covers the changes that have begun before it, because the program can see a change before its call
+   * returns.
+   */
   sync(call: Call): void {
     this.#syncBegan = Math.max(this.#syncBegan, call.began);
     this.syncSome(call, () => true);
@@ -93,7 +96,10 @@ export class File implements FollowedFile {
     return this.#descriptors.get(descriptor)?.handle;
   }
 
-  /** A trace doesn't tell processes from threads, so an earlier descriptor with this number might still be open elsewhere. */
+  /**
+   * A trace doesn't tell processes from threads, so an earlier descriptor with this number might still be open
+   * elsewhere.
+   */
   setHandle(descriptor: number, handle: Handle, { thread }: Call): void {
     const before = this.#descriptors.get(descriptor)?.syncs ?? null;
     const own = handle.canWrite ? handle.syncs : before;

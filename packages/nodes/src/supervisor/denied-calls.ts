@@ -6,7 +6,8 @@ const DENIED = new RegExp(`^\\d+ +(?:<\\.\\.\\. )?(${HIDING_CALLS.replaceAll(","
 
 /**
  * Tracking makes some system calls fail, so a tracked node can fail by no fault of its own.
- * But many programs only try such a call, and then do without. A node has shown that once it has got a block after the call.
+ * But many programs only try such a call, and then do without. A node has shown that once it has got a block after
+ * the call.
  */
 export class DeniedCalls {
   readonly #disk: TrackedDisk;

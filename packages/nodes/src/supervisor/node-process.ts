@@ -343,7 +343,10 @@ export class NodeProcess {
     return true;
   }
 
-  /** Starts it again without tracking, if that is suspected. A real failure can then show again. Returns whether it has. */
+  /**
+   * Starts it again without tracking, if that is suspected. A real failure can then show again. Returns whether it
+   * has.
+   */
   retryUntracked(): boolean {
     const why = this.#run?.trackingTrouble;
     if (why === undefined) return false;

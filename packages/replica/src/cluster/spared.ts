@@ -7,7 +7,9 @@ import type { Lineage } from "./verdicts.js";
 
 const lineSchema = v.object({ clusterId: v.string(), replica: v.number(), files: v.array(v.string()) });
 
-/** The files of one replica that power failures have spared, so that no later verdict says anything about their syncs. */
+/**
+ * The files of one replica that power failures have spared, so that no later verdict says anything about their syncs.
+ */
 export type SparedFiles = Readonly<{ replica: number; files: readonly string[] }>;
 
 /** For all power failures of the cluster so far. */

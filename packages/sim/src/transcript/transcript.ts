@@ -210,7 +210,10 @@ function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<s
     numbers.set(name, lines.number);
     setting.read(plan, value);
   }
-  /** A protocol that can't be loaded makes other settings look missing or wrong. But a single word can also be a program. */
+  /**
+   * A protocol that can't be loaded makes other settings look missing or wrong. But a single word can also be a
+   * program.
+   */
   function refuseSettings(why: string): never {
     const ofProtocol = numbers.has("protocol") ? whyUnloadable(plan.protocol) : null;
     if (ofProtocol === null) throw new Unreadable(why);
