@@ -1,10 +1,20 @@
 import type { Cluster, Step } from "../cluster.js";
 import type { Post } from "../envelopes.js";
 
-/** How often a timer fires without news: one that resends, and a silent one, whose ticks the rules might count. */
-const FIRINGS_MAX = { resending: 2, silent: 64 };
+/** How often a timer fires without news: one that resends, and one whose ticks the rules might count. */
+const FIRINGS_MAX = { resending: 2, counted: 64 };
 
 type TimerStep = Step & { readonly kind: "timer" };
+
+const kindInView = ({ envelope: { from, message, view, seq } }: Post) => `${from} ${message.kind} ${view} ${seq}`;
+const contentOf = ({ envelope }: Post) => envelope.content;
+
+/** Returns whether any of the texts is new. */
+function addsTo(known: Set<string>, texts: readonly string[]): boolean {
+  const { size } = known;
+  for (const text of texts) known.add(text);
+  return known.size > size;
+}
 
 /** Like the simulator (sim/src/run/stalls/idle-time.ts), this lets a timer sleep while it causes nothing new. */
 export class IdleTimers {
@@ -13,7 +23,7 @@ export class IdleTimers {
   readonly #used = new Map<string, number>();
   #asleep: TimerStep[] = [];
   /** What the correct replicas have said. Null until a timer fires twice, because the texts take time. */
-  #said: Set<string> | null = null;
+  #said: Readonly<Record<"kinds" | "contents", Set<string>>> | null = null;
   readonly #haveFired = new Set<string>();
 
   constructor(cluster: Cluster) {
@@ -22,7 +32,8 @@ export class IdleTimers {
 
   putsToSleep(step: TimerStep): boolean {
     const key = `${step.to} ${step.timer}`;
-    if (this.#haveFired.has(key)) this.#said ??= new Set(this.#cluster.log.map(({ envelope }) => envelope.content));
+    const { log } = this.#cluster;
+    if (this.#haveFired.has(key)) this.#said ??= { kinds: new Set(log.map(kindInView)), contents: new Set(log.map(contentOf)) };
     this.#haveFired.add(key);
     const isIdle =
       (this.#used.get(key) ?? 0) >= 1 || (!this.#cluster.isCorrect(step.to) && this.#said !== null && this.#used.has(key));
@@ -31,16 +42,20 @@ export class IdleTimers {
     return isIdle;
   }
 
-  /** Call this after each step of a correct replica. */
+  /** Call this after each step of a correct replica. As in the simulator, a numbered heartbeat is news once in a view. */
   isNews(step: Step, said: readonly Post[]): boolean {
-    const known = this.#said;
-    const size = known?.size;
-    for (const { envelope } of known === null ? [] : said) known?.add(envelope.content);
-    if (known === null ? said.length > 0 : known.size !== size) return true;
+    if (this.#said === null ? said.length > 0 : addsTo(this.#said.kinds, said.map(kindInView))) return true;
     if (step.kind !== "timer") return false;
+    const isNumbered = this.#said !== null && addsTo(this.#said.contents, said.map(contentOf));
+    const mightCount = said.length === 0 || (isNumbered && !this.#runsOtherTimer(step));
     const key = `${step.to} ${step.timer}`;
-    this.#used.set(key, (this.#used.get(key) ?? 0) + 1 / (said.length > 0 ? FIRINGS_MAX.resending : FIRINGS_MAX.silent));
+    this.#used.set(key, (this.#used.get(key) ?? 0) + 1 / (mightCount ? FIRINGS_MAX.counted : FIRINGS_MAX.resending));
     return false;
+  }
+
+  #runsOtherTimer({ timer }: TimerStep): boolean {
+    const cluster = this.#cluster;
+    return cluster.roles.correct.some((id) => cluster.node(id).state.timers.some(({ name, fired }) => name !== timer && !fired));
   }
 
   /** Returns the timers that have slept. They are due `now`. */
