@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy, sum } from "../../../base/collections.js";
+import { getOrCreate, groupBy, sameItems, sum } from "../../../base/collections.js";
 import { type QuorumSystem, votesNeeded } from "../../../base/quorum.js";
 import { firstWith, type Staked, stakeIn } from "../../../base/stakes.js";
 import type { ReplicaConfig } from "../../replication/config.js";
@@ -33,12 +33,18 @@ const { heard: BY_SENDER, heardOfSlots: BY_SLOT } = MEMORY_BOUNDS;
 const TRIMMED_AT_ONCE = 32;
 /** A search divides a pile with more messages than this, which happens when many views fail at one height. */
 const SMALL_PILE = 48;
+const SEARCHES_KEPT = 8;
+
+type Search = Readonly<{ names: readonly string[]; fields: Fields; found: ReadonlyMap<number, Message> }>;
+const NO_SEARCHES: readonly Search[] = [];
 
 /** The oldest message comes first. */
 interface Pile {
   readonly messages: SignedVote[];
   /** The same messages in the same order, by the value of each field by which a search has divided them. */
   parts: Map<string, Map<unknown, SignedVote[]>> | null;
+  /** The latest slow searches since the messages have last changed. */
+  searches: readonly Search[];
   bytes: number;
   /** How many messages remained after the last `trim`. */
   trimmed: number;
@@ -152,13 +158,17 @@ export class HeardMessages {
   }
 
   find(fields: Fields): Map<number, Message> {
-    const found = new Map<number, Message>();
     const names = Object.keys(fields);
     const pile = this.#pileFor(fields["kind"], names, fields);
-    if (pile === undefined) return found;
-    for (const { from, message } of this.#candidates(pile, names, fields))
-      if (areAlike(names, message, fields)) found.set(from, message);
-    return found;
+    if (pile === undefined) return new Map();
+    const candidates = this.#candidates(pile, names, fields);
+    if (candidates.length <= SMALL_PILE) return latestAmong(candidates, names, fields);
+    // The rules repeat their searches after each event, even after a mere tick.
+    const known = pile.searches.find((search) => sameItems(search.names, names) && areAlike(names, search.fields, fields));
+    if (known !== undefined) return new Map(known.found);
+    const found = latestAmong(candidates, names, fields);
+    pile.searches = [{ names, fields: { ...fields }, found }, ...pile.searches.slice(0, SEARCHES_KEPT - 1)];
+    return new Map(found);
   }
 
   /** A part of the pile that has all messages with these fields. */
@@ -212,12 +222,28 @@ export class HeardMessages {
   }
 }
 
+/** Of each sender, the latest message with these fields. */
+function latestAmong(heard: readonly SignedVote[], names: readonly string[], fields: Fields): Map<number, Message> {
+  const found = new Map<number, Message>();
+  for (const { from, message } of heard) if (areAlike(names, message, fields)) found.set(from, message);
+  return found;
+}
+
 function put<K>(piles: Map<K, Pile>, key: K, heard: SignedVote): void {
   const pile = piles.get(key);
-  if (pile === undefined) piles.set(key, { messages: [heard], parts: null, bytes: heard.payload.length, trimmed: 0, formed: [] });
+  if (pile === undefined)
+    piles.set(key, {
+      messages: [heard],
+      parts: null,
+      searches: NO_SEARCHES,
+      bytes: heard.payload.length,
+      trimmed: 0,
+      formed: [],
+    });
   else {
     pile.messages.push(heard);
     pile.bytes += heard.payload.length;
+    pile.searches = NO_SEARCHES;
     for (const [field, parts] of pile.parts ?? []) getOrCreate(parts, heard.message[field], () => []).push(heard);
   }
 }
@@ -230,6 +256,7 @@ function takeOut<K>(piles: Map<K, Pile>, key: K, heard: SignedVote): void {
   const { messages, formed } = pile;
   messages.splice(position, 1);
   pile.bytes -= heard.payload.length;
+  pile.searches = NO_SEARCHES;
   for (const [field, parts] of pile.parts ?? []) {
     const part = parts.get(heard.message[field]) ?? [];
     part.splice(part.indexOf(heard), 1);
