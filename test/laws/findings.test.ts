@@ -116,7 +116,11 @@ describe("what is saved can be played, and a repair passes", () => {
   it("for a livelock, also after bft sim shrink @long", async () => {
     const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000);
     if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
-    const { plan } = await shrunk(found.plan, found.violation, 500, { stopped: never });
+    const { plan } = await shrunk(found.plan, found.violation, 500, {
+      stopped: never,
+      trying: (work) => work(),
+      checking: (work) => work(),
+    });
     const violation = simulate(plan).violation ?? expect.fail("the small plan passes");
     await expectLawful(identified({ plan, violation }), join(dir, "tendermint.ts"), 0);
   });

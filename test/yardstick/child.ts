@@ -12,6 +12,7 @@ import type { Program } from "@bft/sim/program";
 import { compileLess } from "@bft/testing/base/compiler";
 import { stopwatch } from "@bft/testing/runner/clock";
 import * as ownLoop from "@bft/testing/runner/loop";
+import { UNFINISHED_STALL, type UnconfirmedRun } from "@bft/testing/runner/unconfirmed";
 import * as ownSearches from "@bft/testing/simulated/searches";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import type { Simulator } from "../mutants/modules.js";
@@ -39,10 +40,11 @@ const { campaignOf, explorationOf, USUAL_BOUND } = hasTesting
 function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>): Result {
   const usedMs = stopwatch("cpu");
   let result: Result = { ms: limitMs, found: null };
-  const isOver = () => result.found !== null || usedMs() >= limitMs;
+  const isOver = () => result.found !== null;
 
   function onFound({ violation: { checker }, by }: Finding & Partial<Pick<Found, "by">>): void {
-    if (isOver()) return;
+    // A finding in the overtime counts as a miss.
+    if (isOver() || usedMs() >= limitMs) return;
     if (untilHarm && isLead(checker)) result = { leadMs: usedMs(), ...result };
     else result = { ...result, ms: usedMs(), found: `${checker}, ${by}` };
   }
@@ -50,10 +52,15 @@ function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>
   const loop = new SearchLoop({ unit: "cpu", ms: limitMs });
   const thread = { ...loop, onFound, onLead: onFound };
   const order = { fixed: { f: 1, ...pins }, options: { seed, bound: USUAL_BOUND, withoutIdeas: contender.without, ...limits } };
-  const { step, progress } = explores ? explorationOf(order, thread, simulator) : campaignOf(order, thread, simulator);
-  // A miss counts as the limit, so paused stalls get no overtime.
-  Array.from(loop.slices<unknown>({ step, progress, isOver }));
-  return result;
+  const stepped = explores ? explorationOf(order, thread, simulator) : campaignOf(order, thread, simulator);
+  const slices = [...loop.slices<unknown>({ ...stepped, isOver })];
+  const isUnconfirmed = slices.some(({ unconfirmed }) => unconfirmed.some(hasNoVerdict));
+  return { ...result, overrunMs: Math.max(0, usedMs() - limitMs), isUnconfirmed: result.found === null && isUnconfirmed };
+}
+
+/** Up to release 0.9.0, only the text tells that the time was up. */
+function hasNoVerdict({ unjudged, suspicion }: UnconfirmedRun): boolean {
+  return unjudged !== undefined || suspicion === UNFINISHED_STALL;
 }
 
 async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchOptions>): Promise<Result> {

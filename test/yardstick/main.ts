@@ -8,7 +8,17 @@ import { distinct, groupBy, range } from "@bft/core";
 import { IDEAS, type Idea } from "@bft/search";
 import { inProject } from "../support/project.js";
 import { CASES, type Case, SAMPLE } from "./cases.js";
-import { type Contender, cellOf, comparisonOf, harmOf, isSlower, type Result, rowOf, type Trial } from "./table.js";
+import {
+  budgetLinesOf,
+  type Contender,
+  cellOf,
+  comparisonOf,
+  harmOf,
+  isSlower,
+  type Result,
+  rowOf,
+  type Trial,
+} from "./table.js";
 
 /** Even if nothing is found, one contender then needs at most about an hour of one core. */
 const FULL = { seeds: 3, limitSeconds: 10 };
@@ -79,7 +89,7 @@ async function resultOf(trial: Trial): Promise<Result> {
     const search = `the search of ${trial.subject.name} in ${trial.contender.title} with seed ${trial.seed}`;
     if ((error as { killed?: boolean }).killed !== true) refuse(`${search} has failed:\n${error}`);
     process.stderr.write(`${search} did not end, and counts as a miss\n`);
-    return { ms: trial.limitMs, found: null };
+    return { ms: trial.limitMs, found: null, overrunMs: (CLOCK_FACTOR - 1) * trial.limitMs };
   }
 }
 
@@ -103,6 +113,7 @@ const explores = values.explore === true;
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
 print(`Found, and the processor time (geometric mean). A miss counts as ${limitMs / 1_000} s.`);
+const allRows: Row[] = [];
 for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "held out" : "for tuning"))) {
   const titles = contenders.map((contender) => contender.title);
   const rows: Row[] = [];
@@ -122,6 +133,11 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
   }
   printSum(`all ${title}`, rows);
   for (const [harm, some] of groupBy(rows, ({ columns }) => harmOf(columns.flat()))) printSum(`${harm} ${title}`, some);
+  allRows.push(...rows);
+}
+for (const [i, { title }] of contenders.entries()) {
+  print(`\n${title}`);
+  for (const line of budgetLinesOf(allRows.map(({ name, columns }) => ({ name, results: columns[i] ?? [] })))) print(`  ${line}`);
 }
 
 /** The results of one case, with a column for each contender. */

@@ -18,8 +18,26 @@ export type Trial = Readonly<{
 /**
  * `found` names the broken rule and the search. A miss has null there, and the whole limit as its processor time.
  * `leadMs` is when a search for harm found an inner rule broken, in a run without harm.
+ * `overrunMs` is how long the search went on after its limit. A miss `isUnconfirmed` if a run has got no verdict.
  */
-export type Result = Readonly<{ ms: number; found: string | null; leadMs?: number | undefined }>;
+export type Result = Readonly<{
+  ms: number;
+  found: string | null;
+  leadMs?: number | undefined;
+  overrunMs?: number;
+  isUnconfirmed?: boolean;
+}>;
+
+/** What the results of one contender say about the budget. */
+export function budgetLinesOf(cases: readonly Readonly<{ name: string; results: readonly Result[] }>[]): readonly string[] {
+  const overruns = cases.flatMap(({ name, results }) => results.map(({ overrunMs = 0 }) => ({ name, overrunMs })));
+  const { name, overrunMs } = overruns.reduce((a, b) => (b.overrunMs > a.overrunMs ? b : a), { name: "", overrunMs: 0 });
+  const unconfirmed = cases.filter(({ results }) => results.some(({ isUnconfirmed }) => isUnconfirmed === true));
+  return [
+    `longest overrun of the limit: ${overrunMs === 0 ? "none" : `${(overrunMs / 1_000).toFixed(1)} s, in ${name}`}`,
+    `ended unconfirmed: ${unconfirmed.map((each) => each.name).join(", ") || "none"}`,
+  ];
+}
 
 /** `2/3 4.1 s`: how often something was found, and the geometric mean of the times. */
 export function cellOf(results: readonly Result[]): string {

@@ -1,6 +1,8 @@
-import { writeSync } from "node:fs";
+import { readSync, writeSync } from "node:fs";
+import { Socket } from "node:net";
 import { Writable } from "node:stream";
 import { isatty, WriteStream } from "node:tty";
+import { ignoring } from "@bft/basics/errors";
 
 /** What a command tells its supervisor (cli/src/command-line/supervisor.ts). */
 export type SupervisorMessage =
@@ -14,6 +16,9 @@ export type SupervisorMessage =
 export const SUPERVISED = "BFT_SUPERVISED";
 /** The supervisor's own standard error. Descriptor 2 gets only what Node.js prints when it crashes. */
 const STDERR_FD = 3;
+/** The supervisor closes this pipe when the command shall stop. */
+export const STOP_FD = 5;
+const LOOK_EVERY_MS = 50;
 
 /** start.ts and the commands are bundled apart, so each has its own copy of this module's variables. */
 const IS_SUPERVISED = Symbol.for("bft.isSupervised");
@@ -41,6 +46,24 @@ function write(chunk: Buffer, _: unknown, done: (error?: Error) => void): void {
     }
   }
   done();
+}
+
+let isStopPipeOpen = false;
+let lookedAtMs = Number.NEGATIVE_INFINITY;
+let isToldToStop = false;
+
+/**
+ * Whether the supervisor has got a signal, or has died. Node.js delivers signals only between two tasks, and one run of
+ * the simulator can be a task of minutes. This answers in the middle of a task.
+ */
+export function hasSupervisorStopped(): boolean {
+  if (!hasSupervisor() || isToldToStop || performance.now() - lookedAtMs < LOOK_EVERY_MS) return isToldToStop;
+  lookedAtMs = performance.now();
+  // A socket makes its descriptor non-blocking.
+  if (!isStopPipeOpen) new Socket({ fd: STOP_FD, readable: false, writable: true }).unref();
+  isStopPipeOpen = true;
+  isToldToStop = ignoring(["EAGAIN"], () => readSync(STOP_FD, Buffer.alloc(1))) === 0;
+  return isToldToStop;
 }
 
 /** Only the main thread reaches the supervisor. */

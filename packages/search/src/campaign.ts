@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import type { Pins, Plan } from "@bft/sim";
+import { type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
 import { merged, type Survey } from "./driver/survey.js";
@@ -55,10 +55,14 @@ export class Campaign {
     return [...this.#searches.values()].flatMap(({ stalling }) => stalling);
   }
 
-  /** Works for a moment. `onFinding` also gets broken inner rules, and its time counts for the lane that has found. */
-  step(onFinding: (finding: Finding) => void): void {
+  /**
+   * Works for a moment, as `Portfolio` does. `onFinding` also gets broken inner rules, and its time counts for the lane
+   * that has found.
+   */
+  step(onFinding: (finding: Finding) => void, onlyStalling = false): void {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
-    const [lane, turn] = [...this.#turns].reduce((a, b) => (b[1] < a[1] ? b : a));
+    const isReady = (lane: Lane) => !onlyStalling || (this.#searches.get(lane)?.stalling.length ?? 0) > 0;
+    const [lane, turn] = [...this.#turns].filter(([each]) => isReady(each)).reduce((a, b) => (b[1] < a[1] ? b : a));
     const beganMs = this.#now();
     const search = this.#searches.get(lane);
     const report = (finding: Finding) => {
@@ -66,7 +70,8 @@ export class Campaign {
       onFinding(finding);
       search?.first.charge(this.#now() - foundMs);
     };
-    const found = search === undefined ? this.#nearby.next() : search.step(report);
+    // The lane pays for a step that is cut short, too.
+    const found = unlessCut(() => (search === undefined ? this.#nearby.next() : search.step(report, onlyStalling)));
     if (found !== null) report(found);
     const usedMs = this.#now() - beganMs;
     this.repeats.charge(usedMs, found !== null);

@@ -1,5 +1,6 @@
 import { Checks, harmOf, isLead, type Violation } from "@bft/observe";
-import { factsOf, invariantsOf, type Pins, type Plan, simulate } from "@bft/sim";
+import { factsOf, invariantsOf, type Pins, type Plan, unlessCut } from "@bft/sim";
+import { judged } from "./driver/referee.js";
 import { merged, type Survey } from "./driver/survey.js";
 import { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
 
@@ -53,13 +54,14 @@ export class HarmSearch {
     return (this.#second ?? this.first).isOver;
   }
 
-  /** Works for a moment. `onLead` gets each finding without harm. @throws RangeError as `Portfolio` does */
-  step(onLead?: (lead: Found) => void): Harmful | null {
+  /** Works for a moment, as `Portfolio` does. `onLead` gets each finding without harm. */
+  step(onLead?: (lead: Found) => void, onlyStalling = false): Harmful | null {
     const beganMs = this.#now();
     // The complete search ends with its first finding. If only its bound matters, the second search takes over.
-    const isSecond = this.lead !== null && (this.#creditMs < 0 || this.#options.aloneMs !== undefined);
-    const found = (isSecond ? this.#secondAfter(this.lead as Found) : this.first).step();
-    const harmful = found && this.#judged(found);
+    const isTurnOfSecond = this.lead !== null && (this.#creditMs < 0 || this.#options.aloneMs !== undefined);
+    const isSecond = onlyStalling ? this.first.stalling.length === 0 : isTurnOfSecond;
+    const found = (isSecond ? this.#secondAfter(this.lead as Found) : this.first).step(onlyStalling);
+    const harmful = found && this.#harmIn(found);
     this.#creditMs += (isSecond ? 1 : -1) * (this.#now() - beganMs);
     if (found !== null && harmful === null && this.lead === null) {
       this.lead = found;
@@ -79,12 +81,19 @@ export class HarmSearch {
     return this.#second;
   }
 
+  /** If the further runs are cut short, the finding counts as it is. */
+  #harmIn(found: Found): Harmful | null {
+    const asItIs = isLead(found.violation.checker) ? null : { ...found, lead: null };
+    const result = unlessCut(() => ({ harmful: this.#judged(found) }));
+    return result === null ? asItIs : result.harmful;
+  }
+
   /** Runs the plan past the inner rules that it breaks. Null if nothing else follows. */
   #judged(found: Found): Harmful | null {
     const isFinal = !isLead(found.violation.checker);
     if (isFinal && this.#second === null && !isDetail(found.violation.checker)) return { ...found, lead: null };
     const whole = leavingOut(found.plan, this.#pins.without ?? []);
-    const first = { plan: whole, violation: simulate(whole).violation };
+    const first = { plan: whole, violation: judged(whole).violation };
     const { plan, violation } = past(first, isLead);
     // The searches take care that a stall lasts. The time limit of another finding can be too short to show that.
     if (violation === null || (violation.checker === "liveness" && !isFinal)) return null;
@@ -102,7 +111,7 @@ type Run = Readonly<{ plan: Plan; violation: Violation | null }>;
 function past({ plan, violation }: Run, isPassed: (checker: string) => boolean): Run {
   if (violation === null || !isPassed(violation.checker)) return { plan, violation };
   const next = leavingOut(plan, [...(plan.without ?? []), violation.checker]);
-  return past({ plan: next, violation: simulate(next).violation }, isPassed);
+  return past({ plan: next, violation: judged(next).violation }, isPassed);
 }
 
 /** Whether the checker judges single requests and replies, and not the clients' whole history. */

@@ -4,6 +4,7 @@ export type { HasVariables } from "./complete/variables.js";
 export type { Finding, Route } from "./driver/finding.js";
 export { FREEDOMS, type Freedom } from "./driver/freedoms.js";
 export { planFor } from "./driver/plan.js";
+export { refereed, type UnjudgedRun, workingOn } from "./driver/referee.js";
 export { merged, type ProgramSurvey, type Progress, type Survey } from "./driver/survey.js";
 export { type Harmful, HarmSearch } from "./harm.js";
 export { type Found, Portfolio, type SearchOptions } from "./portfolio.js";

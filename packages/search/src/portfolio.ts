@@ -128,19 +128,29 @@ export class Portfolio {
     return this.#options.aloneMs !== undefined && this.latest.views === this.#options.bound?.views;
   }
 
-  /** Works for a moment. @throws RangeError if only the bound matters, and the protocol allows no complete search */
-  step(): Found | null {
+  /**
+   * Works for a moment. With `onlyStalling`, it only continues a run that is `stalling`, of which there must be one.
+   * @throws RangeError if only the bound matters, and the protocol allows no complete search
+   */
+  step(onlyStalling = false): Found | null {
     const beganMs = this.#now();
-    const elapsedMs = beganMs - this.#beganMs;
-    const ready = this.#parts.filter(({ share, search }) => share(elapsedMs) > 0 && search.isOver !== true);
-    const part = ready.reduce((a, b) => (b.turn < a.turn ? b : a));
+    // If the complete search was to run alone, and has been cut short, the others begin at once.
+    const hasEndedAlone = this.#options.aloneMs !== undefined && this.#complete?.isOver === true;
+    const elapsedMs = hasEndedAlone ? Number.POSITIVE_INFINITY : beganMs - this.#beganMs;
+    const isReady = ({ share, search }: Part) =>
+      onlyStalling ? search.stalling : share(elapsedMs) > 0 && search.isOver !== true;
+    const part = this.#parts.filter(isReady).reduce((a, b) => (b.turn < a.turn ? b : a));
+    const { search, by } = part;
     this.#latestPart = part;
-    const found = part.search.next();
-    // A part that has had no share yet must not catch up afterwards.
-    for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
-    const least = part.search.stalling ? TUNING.portfolio.stalling : 0;
-    part.turn += (this.#now() - beganMs) / Math.max(least, part.share(elapsedMs));
-    return found && { ...found, by: part.by };
+    try {
+      const found = onlyStalling && search.resume !== undefined ? search.resume() : search.next();
+      return found && { ...found, by };
+    } finally {
+      // A part that has had no share yet must not catch up afterwards.
+      for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
+      const least = search.stalling ? TUNING.portfolio.stalling : 0;
+      part.turn += (this.#now() - beganMs) / Math.max(least, part.share(elapsedMs));
+    }
   }
 
   /** Counts the time that the caller has spent on the latest finding for the search that has made it. */

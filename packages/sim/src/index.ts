@@ -1,7 +1,7 @@
 export { finished, type Pausable } from "./base/pausable.js";
 export { timeText } from "./base/time-text.js";
 export { valueText } from "./base/value-text.js";
-export { countWork } from "./base/work.js";
+export { countWork, throwIfCut, unlessCut } from "./base/work.js";
 export { ask, at, cut, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
 export { withBriefLimit } from "./plan/brief-limit.js";
 export { planOfAttack } from "./plan/classic.js";
@@ -52,7 +52,7 @@ export { ONLY_REPEATS, shortTimeoutText } from "./run/stalls/witness.js";
 export { simulateVariation } from "./run/variations.js";
 export { isWithinFaults } from "./shrink/passes.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
-export { PROBES, shrinkSteps } from "./shrink/shrink.js";
+export { PROBES, type ShrinkStep, shrinkSteps } from "./shrink/shrink.js";
 export { type Attack, type AttackOptions, attackOf, type Culprit, culpritsOf } from "./slowdown/attack.js";
 export { measureSlowdown, type Slowdown, WAIT_MIN_MS } from "./slowdown/measure.js";
 export { writeUntimedAction } from "./transcript/actions.js";

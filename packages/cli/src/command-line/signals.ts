@@ -1,4 +1,4 @@
-import { hasSupervisor } from "@bft/modules/supervised";
+import { hasSupervisor, hasSupervisorStopped } from "@bft/modules/supervised";
 
 type StopReason = NodeJS.Signals | "output-closed";
 
@@ -7,6 +7,7 @@ export interface Signals {
   readonly first: Promise<StopReason>;
   /** Resolves at the second request to stop. The command should then exit immediately. */
   readonly second: Promise<StopReason>;
+  /** With a supervisor, this also answers in the middle of synchronous work. */
   stopped(): boolean;
   dispose(): void;
 }
@@ -31,10 +32,10 @@ export function catchSignals(): Signals {
   return {
     first,
     second,
-    stopped: () => reasons.length > 0,
+    stopped: () => reasons.length > 0 || hasSupervisorStopped(),
     dispose() {
       // Ctrl-C reaches the supervisor too, which passes it on a moment later.
-      if (reasons.length > 0 && hasSupervisor()) return;
+      if ((reasons.length > 0 && hasSupervisor()) || hasSupervisorStopped()) return;
       for (const name of names) process.off(name, onReason);
       process.stdout.off("error", closed);
     },

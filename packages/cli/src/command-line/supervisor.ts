@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { SUPERVISED, type SupervisorMessage } from "@bft/modules/supervised";
+import { STOP_FD, SUPERVISED, type SupervisorMessage } from "@bft/modules/supervised";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** After a signal, a command has this long to save its results. */
@@ -19,15 +19,18 @@ type Failure = Readonly<{ code: string; message: string; exitCode: number }>;
 /** The reasons why a command has a supervisor. */
 type Duties = Readonly<{ watchesCode: boolean; ignoresHangUp: boolean }>;
 
-/** True if the command might simulate a user's module. Killing one with real replicas would leave those running. */
+/**
+ * True if the command might simulate a user's module, or must hear of a signal in the middle of a long run.
+ * Killing a command with real replicas would leave those running.
+ */
 export function needsSupervisor(argv: readonly string[]): boolean {
   const [command, subcommand] = argv;
   const isDebugged = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].some((option) => option.includes("--inspect"));
   if (process.platform === "win32" || isDebugged) return false;
   if (command === "test" && argv.some((word) => /^--(node(=|$)|live$)/.test(word))) return false;
+  if (command === "test" || (command === "sim" && subcommand === "explore")) return true;
   const hasTranscript = (subcommand === "replay" || subcommand === "shrink") && /^(?:[^-]|--strict$)/.test(argv[2] ?? "");
-  if (command === "sim" || command === "test")
-    return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));
+  if (command === "sim") return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));
   if (command === "experiment") return (subcommand === "run" || subcommand === "verify") && !argv.includes("--live");
   return (command === "scenario" || command === "compare") && argv.includes("--sim");
 }
@@ -38,7 +41,7 @@ export function needsSupervisor(argv: readonly string[]): boolean {
  */
 export async function supervise({ watchesCode, ignoresHangUp }: Duties, wantsJson: boolean): Promise<void> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    stdio: [0, 1, "pipe", 2, "ipc"],
+    stdio: [0, 1, "pipe", 2, "ipc", "pipe"],
     env: { ...process.env, [SUPERVISED]: "1" },
     // A shell hangs up on a job's whole process group, which would include the programs that the command starts.
     detached: ignoresHangUp,
@@ -92,6 +95,7 @@ export async function supervise({ watchesCode, ignoresHangUp }: Duties, wantsJso
     process.on(signal, () => {
       if (signal === "SIGHUP" && ignoresHangUp) return;
       child.kill(signal);
+      child.stdio.at(STOP_FD)?.destroy();
       const message = () => `interrupted without a result, because ${code()} blocks or is very slow`;
       const why = () => ({ code: "interrupted", message: message(), exitCode: 130 });
       stopping ??= { timer: endAfter(STOPPING_MS, why), untilMs: performance.now() + STOPPING_MS_MAX };

@@ -1,7 +1,8 @@
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
+import { truthy } from "@bft/core";
 import type { UnconfirmedFile } from "@bft/testing/folder/files";
-import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/testing/runner/loop";
+import { firstDoubts, type UnconfirmedRun } from "@bft/testing/runner/unconfirmed";
 import { unconfirmedFile } from "@bft/testing/simulated/transcripts";
 import { ResultsFolder } from "../sim/results.js";
 
@@ -9,19 +10,25 @@ import { ResultsFolder } from "../sim/results.js";
 export function saveUnconfirmedIn(out: string, runs: readonly UnconfirmedRun[]): readonly Omit<UnconfirmedFile, "transcript">[] {
   if (runs.length === 0) return [];
   const folder = new ResultsFolder(path.join(out, "unconfirmed"));
-  return runs
-    .slice(0, UNCONFIRMED_MAX)
+  return firstDoubts(runs)
     .map(unconfirmedFile)
-    .map(({ file, transcript, suspicion }) => ({ file: folder.write(file, transcript), suspicion }));
+    .map(({ file, transcript, ...doubt }) => ({ file: folder.write(file, transcript), ...doubt }));
 }
 
-/** What such runs mean, and then a text for each saved one. */
-export function unconfirmedTexts(repeated: number, saved: readonly Omit<UnconfirmedFile, "transcript">[]): readonly string[] {
-  const count = Math.max(repeated, saved.length);
-  if (count === 0) return [];
+/**
+ * What such runs mean, and a text for each saved one.
+ * @param total how many runs the searches have counted. Only some of those are saved
+ */
+export function unconfirmedTexts(total: number, saved: readonly Omit<UnconfirmedFile, "transcript">[]): readonly string[] {
+  const textOf = ({ file, suspicion }: (typeof saved)[number]) => `${file} (${suspicion})`;
+  const unjudged = saved.filter((run) => run.unjudged !== undefined);
+  const refuted = saved.filter((run) => run.unjudged === undefined);
+  const count = Math.max(total - unjudged.length, refuted.length);
   const meaning = "That is no finding, but can be a near miss of one, code that doesn't always do the same, or a bug of bft";
-  return [
-    `${counted(count, "run")} looked wrong to the search, but the simulator has seen no violation. ${meaning}`,
-    ...saved.map(({ file, suspicion }) => `${file} (${suspicion})`),
-  ];
+  return truthy([
+    unjudged.length > 0 && `${counted(unjudged.length, "run")} got no verdict. That is no finding, and no pass`,
+    ...unjudged.map(textOf),
+    count > 0 && `${counted(count, "run")} looked wrong to the search, but the simulator has seen no violation. ${meaning}`,
+    ...refuted.map(textOf),
+  ]);
 }

@@ -70,7 +70,7 @@ export function fateText(fate: MutantFate): string {
     fate.actsDifferently === true && "a replica acted differently",
     fate.actsDifferently === false && "no difference seen",
     excused > 0 && `${excused} might show a known finding`,
-    unfinished > 0 && `${unfinished} did not end in time`,
+    unfinished > 0 && `${unfinished} got no verdict`,
     unconfirmed > 0 && `${unconfirmed} looked wrong, but did not repeat`,
   ]).join("; ");
 }

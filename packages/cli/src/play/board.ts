@@ -13,7 +13,7 @@ import { isProgram } from "@bft/testing/user-code/custom-code";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
 import { verdictLine } from "../sim/lines.js";
-import { hasLeftScript, staleLine } from "../sim/outcome.js";
+import { doubtLine, hasLeftScript } from "../sim/outcome.js";
 import { storyFor } from "../sim/story.js";
 import { explaining, subjectOf } from "../sim/subject.js";
 import { type Line, span } from "../terminal/line.js";
@@ -86,7 +86,7 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
   }
   const { report, stale } = replayed(file, transcript as Transcript, scriptLines);
   const story = report.violation && storyFor(report.plan);
-  const notes = report.violation === null ? [[span(`${file}: `), ...(stale ? staleLine(stale) : verdictLine(null))]] : [];
+  const notes = report.violation === null ? [[span(`${file}: `), ...(doubtLine(report, stale) ?? verdictLine(null))]] : [];
   const why = whyNotPlayable(report.plan);
   if (why === null) return playable(findingPage({ name, story, retrial: retrialOf(stale) }, report.plan), notes);
   if (story === null)

@@ -65,6 +65,9 @@ function amounts({ done, elapsedMs, totals: { simulatedMs, delivered, lies } }: 
   return [speed, `${timeSpan(simulatedMs)} simulated`, `${compact(delivered)} messages`, `${compact(lies)} lies`];
 }
 
+/** A seed in which the replicas haven't finished, but for which waiting longer might help. */
+export type UnconfirmedSeed = Readonly<{ seed: number; reason: string; replay: string }>;
+
 export interface HuntEnd extends HuntCounts {
   readonly from: number;
   readonly interrupted: boolean;
@@ -74,6 +77,7 @@ export interface HuntEnd extends HuntCounts {
   readonly missing: string | null;
   /** The seeds that were interrupted. */
   readonly unfinished?: readonly number[];
+  readonly unconfirmed?: readonly UnconfirmedSeed[];
   /** The checkers that were left out. */
   readonly without?: readonly string[];
 }
@@ -87,11 +91,13 @@ export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
 
 /** Short searches miss most reasons. So if `never` has more entries than this, only --json lists them. */
 const NEVER_SHOWN = 5;
+/** The same for unconfirmed seeds, which usually have one cause. */
+const UNCONFIRMED_SHOWN = 3;
 
 export function huntLines(end: HuntEnd): readonly Line[] {
   const { from, done, seeds, violations, elapsedMs, interrupted, folder, totals, missing } = end;
-  const { unfinished = [], without = [] } = end;
-  const isWhole = !interrupted && done > 0 && without.length === 0;
+  const { unfinished = [], unconfirmed = [], without = [] } = end;
+  const isWhole = !interrupted && done > 0 && without.length === 0 && unconfirmed.length === 0;
   const passed =
     missing === null ? span(done === 0 ? "no verdict" : "no violation", isWhole ? "good" : "warn") : span("unknown", "warn");
   const verdict = violations > 0 ? span(counted(violations, "violation"), "bad") : passed;
@@ -109,8 +115,13 @@ export function huntLines(end: HuntEnd): readonly Line[] {
   const refused = `replicas refused messages in ${compact(situations)} situations`;
   const unseen = never.length === 0 || never.length > NEVER_SHOWN ? "" : `, never for: ${never.join(", ")}`;
   const undecided = `${counted(totals.undecided, "seed")} with a client history that was too long to check; all other checks were done`;
+  const doubt = unconfirmed.length === 0 ? "" : `; ${counted(unconfirmed.length, "suspected stall")} unconfirmed`;
   return truthy([
-    [verdict, span(missing === null ? ` in ${range}${left}` : `: in ${range}, ${missing}${left}`)],
+    [verdict, span(missing === null ? ` in ${range}${doubt}${left}` : `: in ${range}, ${missing}${doubt}${left}`)],
+    ...unconfirmed.slice(0, UNCONFIRMED_SHOWN).flatMap(({ seed, reason, replay }) => [
+      [span(`seed ${seed}: `, "strong"), span("unconfirmed", "warn"), span(`: ${printable(reason)}`)],
+      [span("  replay   ", "dim"), span(replay)],
+    ]),
     unfinished.length > 0 && [span(running, "warn")],
     without.length > 0 && [span(`not checked: ${listed(without)}`, "warn")],
     ...excusedWaitLines(totals.excusedWaits > 0),

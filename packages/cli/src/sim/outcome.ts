@@ -1,5 +1,5 @@
 import { printable } from "@bft/cluster/base/text";
-import { uncheckedIn } from "@bft/sim";
+import { type SimulationReport, uncheckedIn } from "@bft/sim";
 import { outcomeOf, type StaleScript, type TranscriptReplay } from "@bft/testing/simulated/replay";
 import { type Line, span } from "../terminal/line.js";
 
@@ -13,6 +13,12 @@ export function outcomeFields(replay: TranscriptReplay) {
 /** False if the replay is stale only because the check of its finding is missing. */
 export function hasLeftScript(stale: StaleScript | null): boolean {
   return stale !== null && uncheckedIn(stale.reason) === null;
+}
+
+/** For a run without a violation. Null if it has passed, and has followed its script. */
+export function doubtLine({ unconfirmed }: SimulationReport, stale: StaleScript | null): Line | null {
+  if (unconfirmed !== undefined) return [span("unconfirmed", "warn"), span(`: ${printable(unconfirmed)}`)];
+  return stale && staleLine(stale);
 }
 
 export function staleLine({ line, reason }: StaleScript): Line {

@@ -5,12 +5,12 @@ import { orNull, shellWord } from "@bft/basics/errors";
 import { counted, printable } from "@bft/cluster/base/text";
 import { distinct, mapFields, truthy } from "@bft/core";
 import type { Plan, Transcript } from "@bft/sim";
-import { outcomeOf, replayed } from "@bft/testing/simulated/replay";
+import { isUnconfirmedStall, outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { excusedWaitLines, verdictLine } from "./lines.js";
-import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "./outcome.js";
+import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "./outcome.js";
 import { notTestedField, notTestedLines } from "./program-lines.js";
 import { storyWidth } from "./story.js";
 import { subjectOf } from "./subject.js";
@@ -30,10 +30,18 @@ function transcriptsIn(folder: string): readonly string[] {
 
 type Flags = Parameters<typeof subjectOf>[1] & { readonly strict: boolean };
 
+type FilesByOutcome = Record<ReturnType<typeof outcomeOf>, string[]>;
+
+/** Scripts compare the three usual counts as a whole, so the rare fourth one is left out if it is 0. */
+function countsOf({ unconfirmed, ...usual }: FilesByOutcome) {
+  return { ...mapFields(usual, ({ length }) => length), ...(unconfirmed.length > 0 && { unconfirmed: unconfirmed.length }) };
+}
+
 /** Runs each transcript as a test. It passes if its attack is delivered and does no harm. Returns the exit code. */
 export async function replayFolder(folder: string, flags: Flags, output: Output): Promise<number> {
   const files = transcriptsIn(folder).toSorted();
-  const outcomes: Record<ReturnType<typeof outcomeOf>, string[]> = { passed: [], failed: [], stale: [] };
+  const outcomes: FilesByOutcome = { passed: [], failed: [], stale: [], unconfirmed: [] };
+  let hasUnconfirmedStall = false;
   const plans: Plan[] = [];
   let outdated = 0;
   for (const file of files) {
@@ -43,19 +51,21 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     const program = programNamed(plan.protocol);
     if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
-    if (hasLeftScript(replay.stale)) outdated += 1;
+    if (outcomeOf(replay) === "stale" && hasLeftScript(replay.stale)) outdated += 1;
+    hasUnconfirmedStall ||= isUnconfirmedStall(transcript as Transcript, replay.report);
     output.object({
       kind: "verdict",
       file,
       violated: violation?.checker ?? null,
       violation,
       undecided,
+      unconfirmed: replay.report.unconfirmed,
       ...outcomeFields(replay),
       ...(program && notTestedField(program)),
       // Scripts expect one line for each file, so the counts get no line of their own.
-      ...(file === files.at(-1) && { counts: mapFields(outcomes, ({ length }) => length) }),
+      ...(file === files.at(-1) && { counts: countsOf(outcomes) }),
     });
-    const verdict = replay.stale === null ? verdictLine(violation, undecided) : staleLine(replay.stale);
+    const verdict = doubtLine(replay.report, replay.stale) ?? verdictLine(violation, undecided);
     output.lines(
       truthy([[span(`${printable(file)}: `, "strong"), ...verdict], replay.adapted && [span(`  ${replay.adapted}`, "dim")]]),
     );
@@ -63,21 +73,23 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     // Node cleans up the programs that have ended only between two tasks.
     await setImmediate();
   }
-  const { passed, failed, stale } = outcomes;
+  const { passed, failed, stale, unconfirmed } = outcomes;
   const [first] = failed;
   const counts = truthy([
     `${passed.length} of ${counted(files.length, "transcript")} passed`,
     failed.length > 0 && `${failed.length} failed`,
     outdated > 0 && `${outdated} no longer ${outdated === 1 ? "applies" : "apply"}`,
     stale.length > outdated && `${stale.length - outdated} not judged`,
+    unconfirmed.length > 0 && `${unconfirmed.length} unconfirmed`,
   ]);
-  const unharmed = stale.length === 0 ? "good" : "warn";
+  const unharmed = stale.length + unconfirmed.length === 0 ? "good" : "warn";
   const programs = truthy(distinct(plans.map(({ protocol }) => protocol)).map((name) => programNamed(name)));
   output.lines(programs.flatMap((each) => notTestedLines(each, storyWidth())));
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
   if (outdated > 0) output.hint(STALE_HINT);
-  if (first === undefined) return flags.strict && stale.length > 0 ? 1 : 0;
+  if (first === undefined && flags.strict && stale.length > 0) return 1;
+  if (first === undefined) return hasUnconfirmedStall ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the story: bft sim replay ${shellWord(first)}${program}`);
   return 1;

@@ -19,21 +19,25 @@ export type JunitCase = Readonly<{
   lines?: readonly Line[];
 }>;
 
-/** A known finding and a stale transcript count as skipped, because neither has passed. */
+/** A known finding, a stale transcript and a run without a verdict count as skipped, because none has passed. */
 function casesOf(verdict: TestVerdict): readonly JunitCase[] {
   const findings = verdict.findings.map((entry): JunitCase => {
     if (entry.known !== null) return { name: entry.id, result: "skipped", message: `known: ${entry.known}` };
     return { name: entry.id, result: "failure", message: signatureText(entry), lines: entryLines(verdict, entry) };
   });
   const absent = verdict.absent.map((each): JunitCase => ({ name: each.id, result: "skipped", message: absentText(each) }));
-  const replays = verdict.replays.flatMap(({ file, outcome, reason }): JunitCase[] => {
+  const replays = verdict.replays.flatMap(({ file, outcome, reason, wasStall }): JunitCase[] => {
     // Readers follow a test from build to build by its name.
     const name = path.relative(pathsIn(verdict.folder).findings, file);
     if (outcome === "stale") return [{ name, result: "skipped", message: uncheckedIn(reason) ?? `no longer applies ${reason}` }];
+    if (outcome === "unconfirmed") return [{ name, result: wasStall ? "error" : "skipped", message: `unconfirmed: ${reason}` }];
     if (outcome === "not-shown") return [{ name, result: "skipped", message: reason ?? "" }];
     return outcome === "passed" ? [{ name }] : [];
   });
-  return [...findings, ...absent, ...replays, { name: "the search has finished", ...resultOfSearch(verdict) }];
+  const unjudged = verdict.unconfirmedRuns
+    .filter((run) => run.unjudged !== undefined)
+    .map(({ file, suspicion }): JunitCase => ({ name: path.basename(file), result: "skipped", message: suspicion }));
+  return [...findings, ...absent, ...replays, ...unjudged, { name: "the search has finished", ...resultOfSearch(verdict) }];
 }
 
 function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: TestVerdict): Omit<JunitCase, "name"> {

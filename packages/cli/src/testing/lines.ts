@@ -9,7 +9,7 @@ import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
 import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
-import type { AbsentFinding, TestVerdict } from "@bft/testing/report/verdict";
+import { type AbsentFinding, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
@@ -36,7 +36,7 @@ export function entryLines(
   { protocol, live, singleShot, folder, shards }: TestVerdict,
   { id, counterexample, what, file }: ReportedFinding,
 ): readonly Line[] {
-  // A job describes no finding if it is ended, and neither does a shard that knows the finding.
+  // A job describes no finding if it is ended or out of time, and neither does a shard that knows the finding.
   const told = counterexample.length > 0 ? withTones(counterexample) : what.split("\n").map((text) => [span(text)]);
   if (live !== undefined) {
     const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
@@ -86,9 +86,13 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
   // Users of a single-shot protocol expect that every attack was tried.
   const isSample = outcome === "passed" && verdict.singleShot?.isComplete === false;
-  const caveat = tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT;
+  const caveats = truthy([unjudgedIn(verdict), tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT]);
   return [
-    caveat === false ? [span(word, tone), counts] : [span(word, "warn"), counts, span(`; ${caveat}`, "warn")],
+    [
+      span(word, tone === "good" && caveats.length > 0 ? "warn" : tone),
+      counts,
+      ...caveats.map((each) => span(`; ${each}`, "warn")),
+    ],
     ...rows("new", fresh, "bad"),
     ...rows("known", known, "warn"),
     ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
@@ -97,6 +101,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...rows("replayed", [replays.length > 0 && replaysText(replays, verdict.format)]),
     ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
     ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
+    ...replayRows("unconfirmed", ({ file, reason }) => `${file}: ${reason}`, "warn"),
     ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
     ...rows("holds", [listed(verdict.singleShot?.holds ?? [])], "good"),
     ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),

@@ -5,13 +5,17 @@ const TICK_MS = 250;
 /** A line of progress that stays up to date by itself. A file or a pipe gets it now and then. */
 export class ProgressTicker implements Disposable {
   readonly #line = new ProgressLine(true);
-  #timer: NodeJS.Timeout | undefined;
+  readonly #timer = setInterval(() => this.draw(), TICK_MS);
+  #text: (() => string) | null = null;
 
-  /** Draws the line at once, too, because no timer fires during a long run of the simulator. */
   show(text: () => string): void {
-    clearInterval(this.#timer);
-    this.#timer = setInterval(() => this.#line.update(text), TICK_MS);
-    this.#line.update(text);
+    this.#text = text;
+    this.draw();
+  }
+
+  /** No timer fires during a long run of the simulator, so that run must call this. */
+  draw(): void {
+    if (this.#text !== null) this.#line.update(this.#text);
   }
 
   [Symbol.dispose](): void {

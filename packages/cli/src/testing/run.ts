@@ -27,8 +27,13 @@ export function testAndAnnounce(target: TestTarget, flags: Flags, { output, sign
     const subject = await target.load();
     // Until here, a signal ends the process at once. From here on, there are findings to lose.
     const stopping = new AbortController();
-    void signals().first.then(() => stopping.abort());
+    const { first, stopped } = signals();
+    void first.then(() => stopping.abort());
     using progress = new ProgressTicker();
+    function onPulse(): void {
+      if (stopped()) stopping.abort();
+      progress.draw();
+    }
     return await runTest(subject, {
       folder,
       budget: target.budget,
@@ -39,6 +44,7 @@ export function testAndAnnounce(target: TestTarget, flags: Flags, { output, sign
       release: version,
       isInteractive: process.stdout.isTTY === true,
       signal: stopping.signal,
+      onPulse,
       onWarning: (text) => output.warn(text),
       onProgress: (text) => progress.show(text),
     });

@@ -9,7 +9,7 @@ import { turnIn } from "../report/stalls/lasso.js";
 export const VIEWS_MAX = 24;
 
 /** The result of a whole run. `seq` is the number that its violation is about. */
-export type BoardJudgement = Readonly<{ violation: Violation | null; seq: number }>;
+export type BoardJudgement = Readonly<{ violation: Violation | null; seq: number; unconfirmed?: string | undefined }>;
 
 /** How far a run goes after the faults, if the correct replicas execute no request. */
 export interface Reach {

@@ -39,6 +39,8 @@ export interface BoardVerdict {
   readonly text: string;
   /** The run goes on beyond the picture, and might still turn out to be a stall. */
   readonly isPending: boolean;
+  /** Why the run has no verdict, if the replicas haven't finished, but waiting longer might help. */
+  readonly unconfirmed?: string;
   /** The text says what the picture shows. Otherwise a report's headline can say it better. */
   readonly isDrawn: boolean;
 }

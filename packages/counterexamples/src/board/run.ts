@@ -70,13 +70,13 @@ export class BoardRun {
     this.protocol = protocolNamed(plan.protocol);
     this.liars = lyingReplicas(plan);
     this.correct = without(range(plan.replicas), ...this.liars);
-    const { violation } = simulate(plan, recording.observe, [], recording);
+    const { violation, unconfirmed } = simulate(plan, recording.observe, [], recording);
     this.isCut = cutoff !== null && cutoff.reason !== null;
     this.violation = this.isCut ? (judgement?.violation ?? null) : violation;
     const lasso = this.violation && lassoOf(plan, run, this.violation);
     const whole = this.violation && new TraceSlice(plan, run, this.violation, lasso?.endsAt);
     this.slice = whole;
-    this.judgement = this.isCut ? judgement : { violation, seq: whole?.seq ?? 1 };
+    this.judgement = this.isCut ? judgement : { violation, seq: whole?.seq ?? 1, ...(unconfirmed && { unconfirmed }) };
     this.seq = seq ?? this.judgement?.seq ?? this.#firstOpenSeq();
     // After a move, the violation can be about another number than the board.
     const slice = this.judgement?.seq === this.seq ? whole : null;

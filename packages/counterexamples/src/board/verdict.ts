@@ -21,6 +21,8 @@ export function verdictOf(run: BoardRun): BoardVerdict {
     const start = harm === null ? `The rule ${violation.checker} is broken` : `A ${harm}`;
     return { ...common, isDrawn: false, text: `${start}: ${violation.what}` };
   }
+  const unconfirmed = run.judgement?.unconfirmed;
+  if (unconfirmed !== undefined) return { ...common, unconfirmed, text: `A stall is unconfirmed. ${unconfirmed}` };
   const idle = correct.filter((id) => executions.every(({ replica }) => replica !== id));
   if (sides.length === 0) return { ...common, text: `No replica executes anything${at}${common.isPending ? " yet" : ""}.` };
   const others = idle.length === 0 ? "" : `, and ${replicasDo(idle, "execute")} nothing yet`;

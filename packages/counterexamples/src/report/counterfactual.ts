@@ -56,11 +56,12 @@ export function isHarmless(slice: TraceSlice, plan: Plan, watcher: Omit<Watcher,
     };
   };
   const without = distinct([...(plan.without ?? []), ...others]);
-  const { violation, undecided } = simulate({ ...plan, without }, null, [], { ...watcher, onWorld });
+  const { violation, undecided, unconfirmed } = simulate({ ...plan, without }, null, [], { ...watcher, onWorld });
   stepsSpent.set(slice, steps);
   const isSettled = behind.size === 0 || steps - lastChange > RESTING_STEPS;
   const isFinished = steps < lastStep || (isSettled && harmOf(checker) !== "stall");
-  return violation === null && !undecided && isFinished;
+  const mightStall = unconfirmed !== undefined && harmOf(checker) === "stall";
+  return violation === null && !undecided && !mightStall && isFinished;
 }
 
 function isHarmlessWithout(slice: TraceSlice, isWithheld: (replica: number, input: Input, now: number) => boolean): boolean {

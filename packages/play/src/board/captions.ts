@@ -147,7 +147,7 @@ function lackIn(label: string, { tally }: PictureCell): string | null {
 
 function findingCaption({ picture, moves }: Scene, topic: Extract<Topic, { kind: "finding" }>): Caption {
   const { retrial, had } = topic;
-  const { violation, isPending } = picture.verdict;
+  const { violation, isPending, unconfirmed } = picture.verdict;
   const text = verdictText(picture, topic);
   const isRetrial = retrial !== undefined && moves.length === 0;
   if (violation !== null) {
@@ -158,7 +158,7 @@ function findingCaption({ picture, moves }: Scene, topic: Extract<Topic, { kind:
       : `In place of the ${retrial.violation}, this run has a ${violation}.`;
     return { tone: "bad", lead, text: "", detail: text };
   }
-  if (isPending) return { tone: "plain", lead: "", text, detail: "" };
+  if (isPending || unconfirmed !== undefined) return { tone: "plain", lead: "", text, detail: "" };
   if (isRetrial) return retrialCaption(retrial, text);
   return {
     tone: had === null ? "plain" : "good",

@@ -1,4 +1,5 @@
 import { type Attack, type Breach, type Classic, type ClassicRun, isMisuse, judge, play } from "@bft/core/classics";
+import { throwIfCut } from "@bft/sim/work";
 import type { Work } from "./task.js";
 
 /** An attack that breaks a promise. */
@@ -19,6 +20,7 @@ export function runOrError(classic: Classic, attack: Attack): ClassicRun | strin
   try {
     return play(classic, attack);
   } catch (error) {
+    throwIfCut();
     if (isMisuse(error)) throw error;
     return String(error);
   }

@@ -13,6 +13,7 @@ import {
   type Seat,
   testedBy,
 } from "@bft/core/classics";
+import { throwIfCut } from "@bft/sim/work";
 
 /** Work that pauses after each few steps of the rules. */
 export type Work<Result = void> = Generator<void, Result, void>;
@@ -70,6 +71,7 @@ export function replicaAfter(seat: Seat, step: () => ClassicState): CorrectRepli
   try {
     return { seat, state: step(), error: null };
   } catch (error) {
+    throwIfCut();
     if (isMisuse(error) || error instanceof TooLarge) throw error;
     return { seat, state: halted(BLANK), error: String(error) };
   }

@@ -1,4 +1,5 @@
 import { countWork } from "@bft/sim";
+import { CutShort } from "@bft/sim/work";
 import type { Search } from "../driver/contract.js";
 import { type Finding, failing } from "../driver/finding.js";
 import type { Survey } from "../driver/survey.js";
@@ -53,6 +54,8 @@ export class CompleteSearch implements Search {
       counts.complete =
         value.views > counts.complete.views ? { ...value } : { ...counts.complete, unconfirmed: value.unconfirmed };
     } catch (error) {
+      // A generator can't go on after an error. What it has completed so far still counts.
+      if (error instanceof CutShort) this.isOver = true;
       if (!(error instanceof RangeError)) throw error;
       if (this.#isRequired)
         throw new RangeError(`${error.message}; omit --views and --timeouts to search by samples`, { cause: error });

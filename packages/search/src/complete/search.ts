@@ -1,9 +1,10 @@
 import { getOrCreate, range, type Signed, type UntimedEvent } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Action, type Pins, type Plan, simulate, simulating } from "@bft/sim";
+import type { Action, Pins, Plan } from "@bft/sim";
 import type { SampleOptions } from "../driver/options.js";
 import { extend, planFor, withScript } from "../driver/plan.js";
+import { judged, judging } from "../driver/referee.js";
 import { NO_PROGRESS, type Progress } from "../driver/survey.js";
 import { proofsIn, withProofs } from "../replicas/contents.js";
 import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.js";
@@ -76,7 +77,7 @@ function* search(
 
   /** A run that stalls can be long, so the other searches get their turns in between. */
   function* fails(script: Plan): Generator<Progress, boolean> {
-    const run = simulating(script);
+    const run = judging(script);
     for (;;) {
       const { done, value } = run.next();
       if (done === true) return value.violation !== null;
@@ -141,7 +142,7 @@ function* search(
   /** Simulates the run to this state, and continues without faults. Returns the run if it breaks a rule. */
   function failing(cluster: Cluster, hasRestarts: boolean): Plan | null {
     const script = scripted(plan, replicas, runTo(graph, cluster), hasRestarts);
-    return script === null || simulate(script).violation === null ? null : script;
+    return script === null || judged(script).violation === null ? null : script;
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Plan } from "@bft/sim";
 import { TUNING } from "../tuning/table.js";
-import type { Confirmation, Finding } from "./finding.js";
+import type { Confirmation, ConfirmationPause, Finding } from "./finding.js";
 
 /** A confirmation that has begun. */
 export interface Case {
@@ -13,30 +13,33 @@ export interface Case {
   fail(): void;
 }
 
+/** `suspected` is the run to save if the confirmation never ends. */
+type PausedCase = Case & { suspected: Plan | null };
+
 /**
  * The simulator can need minutes for one stall, for example if the replicas decide the same batch again and again.
  * Such a confirmation is paused, and takes turns with new tries, which often lead to a shorter one.
  */
 export class Confirmations {
-  readonly #paused: (Case & { readonly plan: Plan | null })[] = [];
+  readonly #paused: PausedCase[] = [];
   #turns = 0;
 
   /** The oldest paused run that looks wrong. */
   get suspected(): Plan | null {
-    return this.#paused.find(({ plan }) => plan !== null)?.plan ?? null;
+    return this.#paused.find(({ suspected }) => suspected !== null)?.suspected ?? null;
   }
 
   /** Returns the finding if it comes soon. */
   begin(begun: Case): Finding | null {
     const { piecesAtOnce, pausedMax } = TUNING.confirmations;
+    let pause: ConfirmationPause;
     for (let piece = 0; piece < piecesAtOnce; piece++) {
       const { done, value } = begun.work.next();
-      if (done !== true) continue;
-      if (value === null) begun.fail();
-      return value;
+      if (done === true) return concluded(begun, value);
+      pause = value;
     }
-    if (this.#paused.length < pausedMax) this.#paused.push({ ...begun, plan: begun.script?.() ?? null });
-    else begun.fail();
+    if (this.#paused.length >= pausedMax) return concluded(begun, null);
+    this.#paused.push({ ...begun, suspected: begun.script?.() ?? stallingIn(pause) });
     return null;
   }
 
@@ -45,14 +48,33 @@ export class Confirmations {
     this.#turns += 1;
     const { triesPerPiece } = TUNING.confirmations;
     if (this.#paused.length === 0 || this.#turns % triesPerPiece !== 0) return null;
-    const index = (this.#turns / triesPerPiece) % this.#paused.length;
-    const paused = this.#paused[index] as Case;
+    return this.#advance((this.#turns / triesPerPiece) % this.#paused.length);
+  }
+
+  /** Does one piece of the confirmation that is `suspected`. */
+  resumeSuspected(): Finding | null {
+    const index = this.#paused.findIndex(({ suspected }) => suspected !== null);
+    return index < 0 ? null : this.#advance(index);
+  }
+
+  #advance(index: number): Finding | null {
+    // A confirmation that is cut short must not stay in the list.
+    const [paused] = this.#paused.splice(index, 1) as [PausedCase];
     return paused.resume(() => {
       const { done, value } = paused.work.next();
-      if (done !== true) return null;
-      this.#paused.splice(index, 1);
-      if (value === null) paused.fail();
-      return value;
+      if (done === true) return concluded(paused, value);
+      if (paused.script === null) paused.suspected = stallingIn(value);
+      this.#paused.splice(index, 0, paused);
+      return null;
     });
   }
+}
+
+function concluded({ fail }: Case, found: Finding | null): Finding | null {
+  if (found === null) fail();
+  return found;
+}
+
+function stallingIn(pause: ConfirmationPause): Plan | null {
+  return pause?.isStalling === true ? pause.plan : null;
 }

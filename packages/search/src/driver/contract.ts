@@ -6,7 +6,10 @@ import type { Confirmation, Finding } from "./finding.js";
 import type { Freedom, Freedoms } from "./freedoms.js";
 import type { Survey } from "./survey.js";
 
-/** A part of the portfolio. The same seed always gives the same search. */
+/**
+ * A part of the portfolio. The same seed always gives the same search.
+ * The budget can end any call with `CutShort`. The search must then give up that run, and be ready for the next call.
+ */
 export interface Search {
   /** What it has tried so far. */
   readonly counts: Partial<Survey>;
@@ -16,6 +19,8 @@ export interface Search {
   readonly stalling?: Plan | null;
   /** Works for a moment. Returns a finding that the ordinary simulator has confirmed, or null. */
   next(): Finding | null;
+  /** Like `next`, but works only on the run that is `stalling`. Without this method, `next` does that anyway. */
+  resume?(): Finding | null;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { type Pausable, type Plan, type SimulationPause, simulate, simulating } from "@bft/sim";
+import type { Pausable, Plan, SimulationPause } from "@bft/sim";
+import { judged, judging } from "./referee.js";
 
 /** A run in which the ordinary simulator has seen a rule break. */
 export interface Finding {
@@ -10,17 +11,20 @@ export interface Finding {
   readonly route?: Route | undefined;
 }
 
+/** A pause outside of the simulator has no run. */
+export type ConfirmationPause = SimulationPause | null | undefined;
+
 /** The simulator's work on a run, with pauses. */
-export type Confirmation = Pausable<Finding | null, unknown>;
+export type Confirmation = Pausable<Finding | null, ConfirmationPause>;
 
 export function failing(plan: Plan, onEvent: ((event: TraceEvent) => void) | null = null): Finding | null {
-  const { violation } = simulate(plan, onEvent);
+  const { violation } = judged(plan, onEvent);
   return violation && { plan, violation };
 }
 
 /** Like `failing`, with pauses. */
 export function* findingIn(plan: Plan): Pausable<Finding | null, SimulationPause> {
-  const { violation } = yield* simulating(plan);
+  const { violation } = yield* judging(plan);
   return violation && { plan, violation };
 }
 

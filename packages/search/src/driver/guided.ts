@@ -1,21 +1,26 @@
 import { Random } from "@bft/basics/random";
 import { ascending, invariant } from "@bft/core";
 import type { Plan } from "@bft/sim";
+import { workSoFar } from "@bft/sim/work";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";
 import { Archive, pickWeighted } from "./archive.js";
-import { Confirmations } from "./confirmations.js";
+import { type Case, Confirmations } from "./confirmations.js";
 import type { Confirm, Search, Suspicion, Target, Try } from "./contract.js";
 import type { Confirmation, Finding, Route } from "./finding.js";
 import type { Freedom } from "./freedoms.js";
 import type { SampleOptions } from "./options.js";
 import type { Choice, Pool } from "./pool.js";
+import { workingOn } from "./referee.js";
 import { RoutedTries } from "./routes.js";
 import { Stalls } from "./stalls.js";
 import type { Survey } from "./survey.js";
 
 /** What a try has handed to the simulator. `script` is null if the run doesn't count as unconfirmed. */
 type Question = Readonly<{ kind: string; look: string; script: Suspicion["script"] | null; route: Route | undefined }>;
+
+/** The kinds of suspicions about liveness begin with one of these words. */
+const STALLS = ["stall", "livelock"];
 
 /** The search view by view: the one loop that chooses, keeps and confirms the runs of every target. */
 export class GuidedSearch<State = unknown, Played extends Target<State> = Target<State>> implements Search {
@@ -35,6 +40,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #onUnconfirmed: SampleOptions["onUnconfirmed"];
   readonly #confirmations = new Confirmations();
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
+  /** For each kind of suspicion: the count of work until which it is not examined. */
+  readonly #restsUntil = new Map<string, number>();
 
   constructor(options: SampleOptions, targetFor: (common: Tuning) => Played) {
     const { seed, withoutIdeas, leads } = options;
@@ -72,6 +79,10 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     if (this.#routed !== undefined) return this.#routed.next();
     const choice = this.#choose();
     return this.target.play(choice.from.state, this.#tryOf(choice));
+  }
+
+  resume(): Finding | null {
+    return this.#confirmations.resumeSuspected();
   }
 
   #choose(): Choice<State> {
@@ -139,18 +150,32 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   #confirm(question: Question, confirm: Confirm): Finding | null {
     const { kind } = question;
     const { until, refuted } = this.#pauses.get(kind) ?? { until: 0, refuted: 0 };
-    if (this.views < until) return null;
-    const found = this.#begin(question, confirming(confirm));
+    if (this.views < until || workSoFar() < (this.#restsUntil.get(kind) ?? 0)) return null;
+    const found = this.#restingIfCut(kind, () => this.#begin(question, confirming(confirm)));
     if (found === null) this.#pauses.set(kind, { until: this.views + refuted * this.target.pauseViews, refuted: refuted + 1 });
     return found;
   }
 
+  /** The next suspicion of this kind would probably be cut short, too. So other tries first get as much work. */
+  #restingIfCut(kind: string, confirm: () => Finding | null): Finding | null {
+    const beganAt = workSoFar();
+    try {
+      return confirm();
+    } catch (error) {
+      const used = workSoFar() - beganAt;
+      this.#restsUntil.set(kind, workSoFar() + used);
+      throw error;
+    }
+  }
+
   #begin({ kind, look, script, route }: Question, work: Confirmation): Finding | null {
-    return this.#confirmations.begin({
+    const isStall = STALLS.some((word) => kind.startsWith(word));
+    const watched = (piece: () => Finding | null) => (script === null ? piece() : workingOn({ script, isStall }, piece));
+    const begun: Case = {
       work,
       script,
       resume: (piece) => {
-        const found = this.#repeats === undefined ? piece() : this.#repeats.count(look, piece);
+        const found = watched(() => (this.#repeats === undefined ? piece() : this.#repeats.count(look, piece)));
         return found && { ...found, route };
       },
       fail: () => {
@@ -158,7 +183,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
         this.unconfirmed += 1;
         this.#onUnconfirmed?.(script(), kind);
       },
-    });
+    };
+    return watched(() => this.#confirmations.begin(begun));
   }
 }
 

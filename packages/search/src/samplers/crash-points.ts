@@ -13,11 +13,11 @@ import {
   type Plan,
   powerCut,
   restart,
-  simulating,
   type UntimedAction,
 } from "@bft/sim";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import type { SampleOptions } from "../driver/options.js";
+import { judging } from "../driver/referee.js";
 import type { Survey } from "../driver/survey.js";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";
@@ -72,7 +72,7 @@ export class CrashPoints extends Sampler {
     const repeated = this.#waiting.pop();
     const plan = repeated ?? this.#withoutCrashes();
     const events: TraceEvent[] = [];
-    const { violation, stats } = yield* simulating(plan, repeated === undefined ? (event) => events.push(event) : null);
+    const { violation, stats } = yield* judging(plan, repeated === undefined ? (event) => events.push(event) : null);
     if (repeated === undefined) this.#waiting = this.#withCrashes(plan, events);
     this.runs += 1;
     for (const freedom of freedomsIn(plan, stats.executed)) this.used.add(freedom);

@@ -1,7 +1,8 @@
 import { Random } from "@bft/basics/random";
-import { drawPlan, type Pins, type Plan, Steering, simulating } from "@bft/sim";
+import { drawPlan, type Pins, type Plan, Steering } from "@bft/sim";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import type { SampleOptions } from "../driver/options.js";
+import { judging } from "../driver/referee.js";
 import type { Survey } from "../driver/survey.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
@@ -39,7 +40,7 @@ export class RandomPlans extends Sampler {
   protected *run(): Run {
     const seed = this.#seed++;
     const plan = this.#draw(seed);
-    const report = plan && (yield* simulating(plan));
+    const report = plan && (yield* judging(plan));
     this.#steering.learn(seed, report?.situations ?? []);
     if (report === null) return null;
     this.runs += 1;

@@ -19,13 +19,84 @@ const COSTS = {
   "step of a search": 20,
 };
 
-let microseconds = 0;
+/** A cheaper step than this shares its look at the limits with the next ones. */
+const LOOK_EVERY_MICROSECONDS = 20;
 
+let microseconds = 0;
+let nextLookAt = 0;
+let limits: readonly WorkLimit[] = [];
+/** The cut that is on its way up to `unlessCut`. */
+let pending: CutShort | null = null;
+
+/**
+ * Everything that simulates calls this before each step of a replica: runs, searches, shrinking and reports. So this is
+ * the one place that enforces a budget, and no loop needs a check of its own.
+ * @throws CutShort if a limit is reached
+ */
 export function countWork(what: keyof typeof COSTS, times = 1): void {
   microseconds += times * COSTS[what];
+  if (limits.length === 0 || microseconds < nextLookAt) return;
+  nextLookAt = microseconds + LOOK_EVERY_MICROSECONDS;
+  for (const limit of limits) pending ??= limit();
+  throwIfCut();
 }
 
 /** All that this thread has counted, in microseconds. No run reads it, so a seed still gives one run. */
 export function workSoFar(): number {
   return microseconds;
+}
+
+/** Ends work that has reached a limit. A run that is cut short has no report, so nobody can take it for a pass. */
+export class CutShort extends Error {
+  override readonly name = "CutShort";
+  readonly by: "signal" | "deadline" | "share of the time" | "share of the memory";
+
+  constructor(by: CutShort["by"]) {
+    super(`the work was cut short by its ${by}`);
+    this.by = by;
+  }
+}
+
+/** Returns null while the work may go on. It is asked very often. */
+export type WorkLimit = () => CutShort | null;
+
+/** Does `work` under one more limit. @throws CutShort even if `work` has caught it, because its result is then false */
+export function limited<T>(limit: WorkLimit, work: () => T): T {
+  return under([...limits, limit], work);
+}
+
+/** Does `work` without the limits of its caller. */
+export function apartFromLimits<T>(work: () => T): T {
+  return under([], work);
+}
+
+function under<T>(inner: readonly WorkLimit[], work: () => T): T {
+  throwIfCut();
+  const outer = limits;
+  limits = inner;
+  try {
+    const result = work();
+    throwIfCut();
+    return result;
+  } finally {
+    limits = outer;
+  }
+}
+
+/** The result of `work`, or null if a limit has cut it short. Only this function may stop a cut. */
+export function unlessCut<T>(work: () => T): T | null {
+  throwIfCut();
+  try {
+    return under(limits, work);
+  } catch (error) {
+    if (pending === null) throw error;
+    return null;
+  } finally {
+    pending = null;
+  }
+}
+
+/** Call this in a `catch` that blames the protocol for any error. */
+export function throwIfCut(): void {
+  if (pending !== null) throw pending;
 }

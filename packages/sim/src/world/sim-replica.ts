@@ -24,7 +24,7 @@ import {
   without,
 } from "@bft/core";
 import { type Behaviour, simulatedLiar } from "@bft/lies";
-import { countWork } from "../base/work.js";
+import { countWork, throwIfCut } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
 import { breakdownOf } from "../program/program.js";
@@ -387,6 +387,7 @@ export abstract class SimReplica {
     try {
       return run();
     } catch (error) {
+      throwIfCut();
       if (error instanceof Crashed) throw error;
       this.machine = null;
       this.timers.clear();

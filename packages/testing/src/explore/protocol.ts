@@ -1,13 +1,14 @@
 import { CliError } from "@bft/basics/cli-error";
 import { range, truthy } from "@bft/core";
 import { type Finding, type Harmful, planFor, type SearchOptions, type Survey } from "@bft/search";
-import { type Pins, type Plan, simulate } from "@bft/sim";
+import { type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
 import { cpuTimeMs } from "../base/cpu-time.js";
 import { isAboutToStop } from "../base/signals.js";
 import { type NeverRan, neverRanIn } from "../report/never-ran.js";
 import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import type { UnconfirmedRun } from "../runner/loop.js";
 import { runSearch, STUCK } from "../runner/search.js";
+import { Timetable } from "../runner/timetable.js";
+import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import {
   type ExplorationProgress,
   type FaultLimits,
@@ -16,7 +17,7 @@ import {
   type ThreadOrder,
   USUAL_BOUND,
 } from "../simulated/searches.js";
-import { transcriptOf } from "../simulated/transcripts.js";
+import { transcriptInTime } from "../simulated/transcripts.js";
 import { programNamed, renewPrograms } from "../user-code/custom-code.js";
 
 /** With a bound: the share of the time for the exhaustive search. If that is not enough, the rest goes to samples. */
@@ -58,6 +59,8 @@ export interface Exploration {
   readonly elapsedMs: number;
   /** The CPU time of all threads together. */
   readonly processorMs: number;
+  /** Limits the runs that explain the finding. */
+  readonly timetable: Timetable;
 }
 
 /**
@@ -66,7 +69,9 @@ export interface Exploration {
  * @throws CliError if the options are invalid
  */
 export async function exploreProtocol(order: ExploreOptions): Promise<Exploration> {
-  const { fixed, faults, budget, seed, jobs, bound, stopped, onProgress } = order;
+  const { fixed, faults, budget, seed, jobs, bound, onProgress } = order;
+  const timetable = new Timetable(budget, order);
+  const { stopped } = timetable;
   const elapsedMs = stopwatch("clock");
   const earlierMs = cpuTimeMs();
   const helpers = bound === null ? range(jobs - 1, 1) : [];
@@ -85,7 +90,7 @@ export async function exploreProtocol(order: ExploreOptions): Promise<Exploratio
     onProgress,
   });
   const { progress: threads, first } = outcome;
-  const violation = first !== null && (await isCausedBySignal(first, stopped)) ? null : first;
+  const violation = first !== null && (await isCausedBySignal(first, timetable)) ? null : first;
   const lead = leadIn(threads);
   const found = violation ?? (lead && { ...lead, lead: lead.violation });
   if (found === null && outcome.isStuck) throw new CliError("module-failed", STUCK, 2);
@@ -104,7 +109,8 @@ export async function exploreProtocol(order: ExploreOptions): Promise<Exploratio
     elapsedMs: Math.round(elapsedMs()),
     processorMs: Math.round(cpuTimeMs() - earlierMs),
     // This repeats the run, which shall not count as the time of the search.
-    found: found && { ...found, transcript: transcriptOf(found) },
+    found: found && { ...found, transcript: writeTranscript(transcriptInTime(found.violation.what, found, timetable)) },
+    timetable,
   };
 }
 
@@ -114,8 +120,8 @@ export function leadIn(threads: readonly ExplorationProgress[]): ExplorationProg
 }
 
 /** True if bft has been told to stop, and new processes of the program don't repeat this violation. */
-async function isCausedBySignal({ plan, violation }: Finding, stopped: () => boolean): Promise<boolean> {
-  if (programNamed(plan.protocol) === null || !(await isAboutToStop(stopped))) return false;
+async function isCausedBySignal({ plan, violation }: Finding, timetable: Timetable): Promise<boolean> {
+  if (programNamed(plan.protocol) === null || !(await isAboutToStop(timetable.stopped))) return false;
   renewPrograms();
-  return simulate(plan).violation?.checker !== violation.checker;
+  return timetable.within("identifying", () => simulate(plan))?.violation?.checker !== violation.checker;
 }

@@ -4,6 +4,7 @@ import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
 import { beginsLike, decodeText, isPresent, namesIn, unfinishedFor } from "@bft/modules";
+import type { Doubt } from "../runner/unconfirmed.js";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
   const at = (name: string) => path.join(folder, name);
@@ -87,8 +88,8 @@ export function whyGitIgnores(folder: string): string | null {
   return null;
 }
 
-/** A run that looked wrong, but has no verdict: the name of its file, why it looked wrong, and the text of the file. */
-export type UnconfirmedFile = Readonly<{ file: string; suspicion: string; transcript: string }>;
+/** A run that looked wrong, but is no finding, with the name of its file, and the text of the file. */
+export type UnconfirmedFile = Doubt & Readonly<{ file: string; transcript: string }>;
 
 /** Of all tests together. The oldest ones are deleted. */
 const UNCONFIRMED_FILES_MAX = 100;

@@ -24,8 +24,10 @@ export function mightBeKnown(failure: Finding, known: ReadonlySet<string>): bool
 }
 
 /** The same run with another protocol, if it breaks the same rule there. */
-export function sameFailureOf(protocol: string, failure: Finding): Finding | null {
-  const { plan, violation } = runWith(protocol, failure);
+export function sameFailureOf(protocol: string, failure: Finding): Finding | "unconfirmed" | null {
+  const { plan, violation, unconfirmed } = runWith(protocol, failure);
+  // An unconfirmed run has broken no rule of safety, so it leaves only a stall in doubt.
+  if (unconfirmed !== undefined && harmOf(failure.violation.checker) === "stall") return "unconfirmed";
   return violation?.checker === failure.violation.checker ? { plan, violation } : null;
 }
 

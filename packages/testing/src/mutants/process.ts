@@ -12,8 +12,8 @@ import type { BaselineFinding, TrialMessage, TrialOrder } from "./trial.js";
 const TICK_MS = 100;
 /** A loop in the mutant's own code ends after 4 s. This limit is for code that blocks in a library or a system call. */
 const SILENCE_MS = 45_000;
-/** A step that has begun gets this long after the mutant's time. That includes the runner's wait for paused stalls. */
-const OVERTIME_MS = 90_000;
+/** A trial keeps to its timetable. This is how long after the mutant's time the process is ended if it doesn't. */
+const OVERTIME_MS = 40_000;
 /** A process keeps each mutant that it has loaded. */
 const TRIALS_MAX = 100;
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];

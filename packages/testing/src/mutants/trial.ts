@@ -1,11 +1,13 @@
 import type { Bundle } from "@bft/modules";
 import type { Finding, SearchOptions } from "@bft/search";
-import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
+import { type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
 import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import { type SearchThread, UNFINISHED_STALL } from "../runner/loop.js";
+import type { SearchThread } from "../runner/loop.js";
 import { runSearch } from "../runner/search.js";
-import { identified } from "../simulated/finding.js";
+import { Timetable } from "../runner/timetable.js";
+import { identifiedInTime } from "../simulated/finding.js";
 import { type CampaignProgress, campaignOf, countsOf } from "../simulated/searches.js";
+import { transcriptInTime } from "../simulated/transcripts.js";
 import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
 import { MutantComparison } from "./comparison.js";
 import { faultlessPlans } from "./faultless.js";
@@ -61,6 +63,7 @@ let comparison: MutantComparison | undefined;
 export class MutantTrial {
   readonly #order: TrialOrder;
   readonly #tell: (progress: TrialMessage) => void;
+  readonly #timetable: Timetable;
   readonly #processorMs = stopwatch("cpu");
   readonly #workMs = stopwatch("work");
   #threads: readonly CampaignProgress[] = [];
@@ -74,6 +77,7 @@ export class MutantTrial {
   constructor(order: TrialOrder, tell: (progress: TrialMessage) => void) {
     this.#order = order;
     this.#tell = tell;
+    this.#timetable = new Timetable(order.budget, { stopped: () => false });
     Reflect.set(globalThis, PROBE, (value: unknown) => {
       this.#isReached = true;
       return value;
@@ -110,7 +114,8 @@ export class MutantTrial {
       this.#simulate({ ...plan, protocol }, true);
     }
     comparison ??= new MutantComparison({ ...fixed, protocol: original.name }, options);
-    if (compares && mutant !== null && !this.#isOver) this.#differs = comparison.differs(protocol, mutant.kind);
+    if (compares && mutant !== null && !this.#isOver)
+      this.#differs = this.#timetable.within("identifying", () => comparison?.differs(protocol, mutant.kind)) ?? undefined;
     // On a busy machine, a short search can end before its first run.
     for (
       let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs());
@@ -121,8 +126,10 @@ export class MutantTrial {
   }
 
   #simulate(plan: Plan, hasFaults: boolean): void {
-    const violation = this.#isOver ? null : simulate(plan).violation;
-    if (violation !== null) this.#judge({ plan, violation }, hasFaults);
+    if (this.#isOver) return;
+    const report = this.#timetable.within("identifying", () => simulate(plan));
+    if (report === null || report.unconfirmed !== undefined) this.#unfinished += 1;
+    else if (report.violation !== null) this.#judge({ plan, violation: report.violation }, hasFaults);
   }
 
   async #search(fixed: Pins, budget: SearchBudget): Promise<void> {
@@ -133,11 +140,11 @@ export class MutantTrial {
       stopped: () => this.#isOver,
       onFound: (finding) => {
         this.#judge(finding, true);
-        const plan = this.#ending?.state === "caught" ? planToShare(finding) : null;
+        const plan = this.#ending?.state === "caught" ? this.#timetable.within("reporting", () => planToShare(finding)) : null;
         if (plan !== null) this.#tell({ kind: "catch", plan });
       },
-      onUnconfirmed: ({ suspicion }) => {
-        if (suspicion === UNFINISHED_STALL) this.#unfinished += 1;
+      onUnconfirmed: ({ unjudged }) => {
+        if (unjudged !== undefined) this.#unfinished += 1;
       },
       onProgress: (latest) => {
         this.#threads = latest;
@@ -149,21 +156,30 @@ export class MutantTrial {
 
   #judge(failure: Finding, hasFaults: boolean): void {
     if (this.#isOver) return;
+    const isJudged = this.#timetable.within("reporting", () => this.#blame(failure, hasFaults));
+    if (isJudged !== true) this.#unfinished += 1;
+  }
+
+  /** False if the unchanged file has no verdict in this run, which then says nothing about the mutant. */
+  #blame(failure: Finding, hasFaults: boolean): boolean {
     const { original, mutant, known } = this.#order;
     const shared = mutant === null ? failure : sameFailureOf(original.name, failure);
+    if (shared === "unconfirmed") return false;
     // If only the mutant fails without a fault, that is its own doing, whatever it looks like.
     const isKnown = (hasFaults || shared !== null) && mightBeKnown(shared ?? failure, known);
     if (isKnown) this.#excused += 1;
     else if (shared === null) this.#ending = endingOf(failure.violation, hasFaults);
     else {
+      const finding = baselineFindingOf(shared, this.#timetable);
       this.#hasBaselineFinding = true;
-      this.#tell({ kind: "baseline finding", finding: baselineFindingOf(shared) });
+      this.#tell({ kind: "baseline finding", finding });
     }
+    return true;
   }
 }
 
-function baselineFindingOf(failure: Finding): BaselineFinding {
-  const { id, plan, violation } = identified(failure);
-  const { what } = violation;
-  return { id, what, transcript: writeTranscript({ ...keptTranscript(what, plan, violation), trace: null }) };
+function baselineFindingOf(failure: Finding, timetable: Timetable): BaselineFinding {
+  const finding = identifiedInTime(failure, timetable);
+  const { what } = finding.violation;
+  return { id: finding.id, what, transcript: writeTranscript({ ...transcriptInTime(what, finding, timetable), trace: null }) };
 }

@@ -7,8 +7,8 @@ import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../f
 import { whyKnown } from "../folder/known.js";
 import { fileNameFor, readSaved } from "../folder/saved.js";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "../report/report.js";
-import { UNCONFIRMED_MAX } from "../runner/loop.js";
-import type { FindingGroup, FindingSink, SubjectReplay, TestFinding, TestSubject } from "./subject.js";
+import { hasRoomFor } from "../runner/unconfirmed.js";
+import type { FindingGroup, FindingSink, SavingContext, SubjectReplay, TestFinding, TestSubject } from "./subject.js";
 
 /** All runs with one id, and their file. */
 interface Group<F> extends FindingGroup<F> {
@@ -42,21 +42,23 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   readonly unconfirmedRuns: UnconfirmedFile[] = [];
   readonly #groups = new Map<string, Group<F>>();
   readonly #subject: TestSubject<F>;
+  readonly #saving: SavingContext;
   readonly #folder: string;
   readonly #known: ReadonlyMap<string, string>;
   readonly #onChange: () => void;
 
   /** @param onChange is called before a file is written. So a shard that has left a finding has left a report, too */
-  constructor(subject: TestSubject<F>, folder: string, known: ReadonlyMap<string, string>, onChange: () => void) {
+  constructor(subject: TestSubject<F>, saving: SavingContext, known: ReadonlyMap<string, string>, onChange: () => void) {
     this.#subject = subject;
-    this.#folder = folder;
+    this.#saving = saving;
+    this.#folder = saving.folder;
     this.#known = known;
     this.#onChange = onChange;
   }
 
   /** Takes the result of a saved file, which has this `text`. Of several files with one id, the first counts. */
-  addReplay(file: string, { outcome, reason, finding, text }: SubjectReplay<F> & { readonly text: string }): void {
-    this.replays.push({ file, outcome, reason });
+  addReplay(file: string, { finding, text, ...result }: SubjectReplay<F> & { readonly text: string }): void {
+    this.replays.push({ file, ...result });
     if (finding === undefined) return;
     const present = this.#groups.get(finding.id);
     this.#learnFrom(finding, present ?? this.#newGroup(finding, { file, text, isReplayed: true }));
@@ -77,7 +79,7 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
     // A file with this id can be there already, if its replay has not failed. The new run then gets `<id>-2`.
     const isFree = (name: string) => this.replays.every(({ file }) => file.toLowerCase() !== name);
     const file = fileNameFor(finding.id, this.#subject.format, isFree);
-    const text = this.#subject.serialize(finding, this.#folder);
+    const text = this.#subject.serialize(finding, this.#saving);
     const group = this.#newGroup(finding, { file, text, isReplayed: false });
     group.runs = 1;
     this.#learnFrom(finding, group);
@@ -100,7 +102,7 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
 
   #save(group: Group<F>): void {
     const earlier = group.text;
-    group.text = this.#subject.serialize(group.finding, this.#folder);
+    group.text = this.#subject.serialize(group.finding, this.#saving);
     if (group.text !== earlier) this.#onChange();
     this.#write(group, earlier);
   }
@@ -128,19 +130,24 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   }
 
   addUnconfirmed(run: UnconfirmedFile): boolean {
-    if (this.unconfirmedRuns.length >= UNCONFIRMED_MAX) return false;
+    if (!hasRoomFor(run, this.unconfirmedRuns)) return false;
     saveUnconfirmed(this.#folder, run);
     this.unconfirmedRuns.push(run);
     return true;
   }
 
-  /** Asks for the counterexample of each finding that known.txt doesn't mark. */
-  describeNew(describe: (finding: F) => CounterexampleLines | undefined): void {
-    for (const group of this.#listed) if (!group.isKnown) group.counterexample = describe(group.finding);
+  /** Asks for the counterexample of each finding that known.txt doesn't mark. `left` counts that finding, too. */
+  describeNew(describe: (finding: F, left: number) => CounterexampleLines | undefined): void {
+    const fresh = this.#listed.filter(({ isKnown }) => !isKnown);
+    for (const [index, group] of fresh.entries()) group.counterexample = describe(group.finding, fresh.length - index);
   }
 
   has(id: string): boolean {
     return this.#groups.has(id);
+  }
+
+  hasViolationOf(checker: string): boolean {
+    return [...this.#groups.values()].some(({ finding }) => finding.checker === checker);
   }
 
   countsText(): string {

@@ -16,8 +16,9 @@ import { toStored } from "../report/stored.js";
 import { type TestVerdict, verdictOf } from "../report/verdict.js";
 import type { SearchBudget } from "../runner/clock.js";
 import { GRACE_MS } from "../runner/search.js";
+import { Timetable } from "../runner/timetable.js";
 import { FindingStore } from "./findings.js";
-import type { FindingSink, TestContext, TestFinding, TestSubject } from "./subject.js";
+import type { FindingSink, SavingContext, TestContext, TestFinding, TestSubject } from "./subject.js";
 
 /** The folder of a subject, and the reason for each mark in its known.txt. */
 export type TestFolder = Readonly<{ path: string; known: ReadonlyMap<string, string> }>;
@@ -37,6 +38,8 @@ export interface TestOptions {
   /** A person who has pressed Ctrl+C waits for the counterexamples. A CI service kills its job a few seconds later. */
   readonly isInteractive: boolean;
   readonly signal: AbortSignal;
+  /** Called now and then during a long run of the simulator, which lets no timer fire and no signal arrive. */
+  onPulse?(): void;
   onWarning(text: string): void;
   onProgress(text: () => string): void;
 }
@@ -58,15 +61,18 @@ export function openFolder(path: string, shard: Shard | null): TestFolder {
 export async function runTest<F extends TestFinding>(subject: TestSubject<F>, options: TestOptions): Promise<TestVerdict> {
   const { folder, budget, shard, signal } = options;
   const head = beginReport(subject, options);
-  const findings = new FindingStore(subject, folder.path, folder.known, () => {
+  const timetable = new Timetable(budget, { stopped: () => signal.aborted, onPulse: () => options.onPulse?.() });
+  const saving = { folder: folder.path, timetable };
+  const findings = new FindingStore(subject, saving, folder.known, () => {
     if (shard !== null) saveReport(folder.path, shard, toStored(reportOf(head, subject, findings, true)));
   });
-  const context = contextOf(options, head.seed, findings);
+  const context = contextOf(options, head.seed, findings, saving);
 
   // 1. Replay. Saved findings are regression tests, so they run whatever the budget is.
   await withinBudget(GRACE_MS, () => replaySaved(subject, findings, context));
 
   // 2. Search and group. The subject adds each run that fails to the store, which keeps one run for each id.
+  timetable.begin();
   if (budget.ms > 0 && !signal.aborted) await subject.search(context);
   const isInterrupted = signal.aborted;
 
@@ -77,9 +83,12 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   await withinBudget(GRACE_MS, async () => {
     findings.saveAll();
     const isHurried = signal.aborted && !options.isInteractive;
-    findings.describeNew((finding) => {
+    findings.describeNew((finding, left) => {
       context.onProgress(() => `describing ${finding.id}`);
-      return subject.describe?.(finding, isHurried);
+      const describe = () => subject.describe?.(finding, isHurried);
+      // To explain a saved finding belongs to its replay, which is all that a test without a budget does.
+      if (budget.ms === 0) return timetable.within("replaying", describe) ?? undefined;
+      return timetable.within("reporting", describe, timetable.endOfTurn("reporting", left)) ?? undefined;
     });
   });
 
@@ -115,11 +124,11 @@ function unreadable(error: unknown) {
   return { outcome: "unreadable", reason: whyUnreadable(error), text: "" } as const;
 }
 
-function contextOf<F>(options: TestOptions, seed: number, findings: FindingSink<F>): TestContext<F> {
-  const { folder, budget, jobs, shard, signal, onProgress } = options;
+function contextOf<F>(options: TestOptions, seed: number, findings: FindingSink<F>, saving: SavingContext): TestContext<F> {
+  const { budget, jobs, shard, signal, onProgress } = options;
   const shardIndex = shard?.index ?? 1;
   return {
-    folder: folder.path,
+    ...saving,
     budget,
     jobs,
     shardIndex,

@@ -4,6 +4,7 @@ import type { SavedFormat } from "../folder/saved.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "../report/report.js";
 import type { SearchBudget } from "../runner/clock.js";
+import type { Timetable } from "../runner/timetable.js";
 
 /**
  * Something that `bft test` can test. The pipeline (run-test.ts) knows a subject only through this interface, and calls
@@ -38,12 +39,15 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
   shrink?(groups: readonly FindingGroup<F>[], context: TestContext<F>): Promise<void>;
 
   /** The text of the finding's file, which `replay` gets in later tests. */
-  serialize(finding: F, folder: string): string;
+  serialize(finding: F, context: SavingContext): string;
 
   /** Saves further evidence, just before the finding's file is written, and after a replay that has failed. */
   saveLogs?(finding: F, folder: string): void;
 
-  /** The counterexample of a finding that is not known. If `isHurried`, the process has only seconds left. */
+  /**
+   * The counterexample of a finding that is not known. If `isHurried`, the process has only seconds left.
+   * The timetable can cut this short.
+   */
   describe?(finding: F, isHurried: boolean): CounterexampleLines;
 
   /** What the subject has tried so far. A shard also asks in the middle of the test, which counts as interrupted. */
@@ -88,15 +92,23 @@ export interface FindingSink<F> {
   /** Lets this run stand for all with its id. */
   replace(finding: F): void;
   has(id: string): boolean;
+  /** Whether any finding, replayed or new, has broken this checker. */
+  hasViolationOf(checker: string): boolean;
   /** Saves a run that has no verdict. Returns false instead if enough of those are saved. */
   addUnconfirmed(run: UnconfirmedFile): boolean;
   /** Such as "1 new, 2 known". */
   countsText(): string;
 }
 
-/** What the pipeline offers to a subject. */
-export interface TestContext<F> {
+/** What a subject needs to write a finding down. */
+export interface SavingContext {
   readonly folder: string;
+  /** Limits all work in the simulator. Its time begins with the search. */
+  readonly timetable: Timetable;
+}
+
+/** What the pipeline offers to a subject. */
+export interface TestContext<F> extends SavingContext {
   /** For the search. Replays and shrinking come on top. */
   readonly budget: SearchBudget;
   /** How many threads or clusters may search at a time. */

@@ -37,8 +37,10 @@ export interface ReportedFinding extends FindingSignature {
 export interface ReplayResult {
   readonly file: string;
   /** A scenario on real processes never passes: if the finding is `not-shown`, that can be luck. */
-  readonly outcome: "passed" | "not-shown" | "failed" | "stale" | "unreadable";
+  readonly outcome: "passed" | "not-shown" | "failed" | "stale" | "unconfirmed" | "unreadable";
   readonly reason: string | null;
+  /** Set if the replay is `unconfirmed`, and the file is that of a stall. */
+  readonly wasStall?: boolean | undefined;
 }
 
 /** Which test a report is about. Shards belong together only if all but `protocol` is the same. */

@@ -34,8 +34,9 @@ const FINDING = v.object({
 
 const REPLAY = v.object({
   file: text,
-  outcome: v.picklist(["passed", "not-shown", "failed", "stale", "unreadable"]),
+  outcome: v.picklist(["passed", "not-shown", "failed", "stale", "unconfirmed", "unreadable"]),
   reason: v.nullable(text),
+  wasStall: v.optional(v.boolean()),
 });
 
 const stretch = v.object({ index: natural, file: text, line: natural, lastLine: natural });
@@ -90,7 +91,14 @@ export const STORED_REPORT = v.object({
   tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
   effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "attacks", "episodes"]), count: natural })),
   unconfirmedRuns: v.optional(
-    list(v.object({ file: v.pipe(text, v.regex(UNCONFIRMED_NAME)), suspicion: text, transcript: text })),
+    list(
+      v.object({
+        file: v.pipe(text, v.regex(UNCONFIRMED_NAME)),
+        suspicion: text,
+        unjudged: v.optional(v.picklist(["stall", "run"])),
+        transcript: text,
+      }),
+    ),
   ),
   notReplayed: v.optional(list(text)),
   classic: v.optional(CLASSIC),

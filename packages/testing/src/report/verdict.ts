@@ -4,7 +4,7 @@ import { uncheckedIn } from "@bft/sim";
 import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "../folder/known.js";
 import { ENDINGS } from "../folder/saved.js";
-import { UNCONFIRMED_MAX } from "../runner/loop.js";
+import { firstDoubts, unjudgedText } from "../runner/unconfirmed.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
 import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.js";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "./effort.js";
@@ -69,14 +69,23 @@ export function verdictOf(
   const hasNewFinding = findings.some((finding) => finding.known === null);
   const isInterrupted = reports.some((report) => report.isInterrupted);
   const tooShort = effort === undefined ? null : shortfallOf(effort);
+  const unconfirmedRuns = unconfirmedIn(reports).map(({ transcript: _, ...run }) => ({
+    ...run,
+    file: path.join(paths.unconfirmed, run.file),
+  }));
+  const unjudged = unjudgedIn({ unconfirmedRuns, replays });
   const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
   const obstacles = truthy([
     ...coverage.obstacles,
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
+    ...replays.map(
+      ({ file, wasStall }) => wasStall === true && `the stall in ${file} might still be there, because its replay is unconfirmed`,
+    ),
     hasOnlyReplayed && whyReplaysAreTooFew(replays),
     tooShort === null && !hasNewFinding && hasNeverExecuted(unusedCode) && NOTHING_EXECUTED,
     failsIfShort && tooShort !== null && `${TOO_SHORT}, and you have set --fail-if-short`,
+    failsIfShort && unjudged !== null && `${unjudged}, and you have set --fail-if-short`,
   ]);
 
   const seen = new Set(findings.flatMap(marksOf));
@@ -95,10 +104,7 @@ export function verdictOf(
     replays,
     neverRan: neverRanOfAll(unusedCode, test),
     tooShort,
-    unconfirmedRuns: unconfirmedIn(reports).map(({ file, suspicion }) => ({
-      file: path.join(paths.unconfirmed, file),
-      suspicion,
-    })),
+    unconfirmedRuns,
     notes: [
       ...(gathered.notes ?? []),
       ...(coverage.notes ?? []),
@@ -108,6 +114,12 @@ export function verdictOf(
     obstacles,
     cpuMs: sum(reports, ({ cpuMs }) => cpuMs),
   };
+}
+
+/** Says which runs and replays have no verdict. Null if there are none. */
+export function unjudgedIn({ unconfirmedRuns, replays }: Pick<TestVerdict, "unconfirmedRuns" | "replays">): string | null {
+  const ofReplays = replays.filter(({ outcome }) => outcome === "unconfirmed").map(() => ({ unjudged: "stall" }) as const);
+  return unjudgedText([...unconfirmedRuns, ...ofReplays]);
 }
 
 function outcomeFrom(hasNewFinding: boolean, isInterrupted: boolean, obstacles: readonly string[]): TestVerdict["outcome"] {
@@ -138,7 +150,7 @@ function neverRanOfAll([first, ...others]: readonly UnusedCode[], { title, proto
 
 export function unconfirmedIn(reports: readonly TestReport[]): readonly UnconfirmedFile[] {
   const all = reports.flatMap(({ unconfirmedRuns }) => unconfirmedRuns);
-  return [...groupBy(all, ({ file }) => file).values()].map(([first]) => first).slice(0, UNCONFIRMED_MAX);
+  return firstDoubts([...groupBy(all, ({ file }) => file).values()].map(([first]) => first));
 }
 
 function notReplayedNotes(reports: GatheredReports["reports"]): readonly string[] {
@@ -178,7 +190,10 @@ function betterFinding(a: ReportedFinding, b: ReportedFinding): ReportedFinding 
 function replaysOf(reports: readonly TestReport[]): readonly ReplayResult[] {
   const all = reports.flatMap(({ replays }) => replays);
   return [...groupBy(all, ({ file }) => file).values()].map(
-    (same) => same.find(({ outcome }) => outcome !== "passed" && outcome !== "not-shown") ?? same[0],
+    (same) =>
+      same.find(({ outcome }) => outcome === "unconfirmed") ??
+      same.find(({ outcome }) => outcome !== "passed" && outcome !== "not-shown") ??
+      same[0],
   );
 }
 

@@ -14,5 +14,6 @@ export function budgetText({ unit, ms }: SearchBudget): string {
 }
 
 export function usedText(usedMs: number, budget: SearchBudget): string {
+  if (usedMs > budget.ms) return `finishing the last runs after ${budgetText(budget)}`;
   return `${budget.unit === "work" ? Math.floor(usedMs / MS_PER_UNIT) : timeSpan(usedMs)} of ${budgetText(budget)}`;
 }

@@ -1,25 +1,33 @@
-import { clamp } from "@bft/core";
+import { refereed, type UnjudgedRun } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import { type SearchBudget, stopwatch } from "./clock.js";
+import type { SearchBudget } from "./clock.js";
+import { memoryLimit } from "./memory.js";
+import { type BudgetWatcher, Timetable } from "./timetable.js";
+import { doubtAbout, hasRoomFor, UNFINISHED_STALL, type UnconfirmedRun } from "./unconfirmed.js";
 
 /** The search of one thread. */
 export interface SteppedSearch<Progress> {
-  /** Works for a moment. */
-  step(): void;
+  /** Works for a moment; with `onlyStalling`, only on a run that is `stalling`. The budget can cut any step short. */
+  step(onlyStalling?: boolean): void;
   /** What it has done so far, as plain data. */
   progress(): Progress;
   /** True if more time would change nothing. */
   isOver?(): boolean;
-  /** The paused runs that look like a stall, and whose verdict is worth waiting for. */
+  /** The paused runs that look like a stall. */
   stalling?(): readonly Plan[];
+  /** After one stall, further suspected ones are probably more of the same, and not worth any time or mention. */
+  hasFoundStall?(): boolean;
 }
 
 /** What the runner offers to a search. */
 export interface SearchThread<Found> {
+  /** For work that must not end with the step, such as giving a finding its id. */
+  readonly timetable: Timetable;
   /** The only clock that the search may read. It has the unit of the budget. */
   now(): number;
   onFound(found: Found): void;
+  /** For a suspicion that the simulator has refuted. */
   onUnconfirmed(plan: Plan, suspicion: string): void;
 }
 
@@ -29,10 +37,7 @@ export type SearchFactory<Order, Found, Progress> = (
   thread: SearchThread<Found>,
 ) => SteppedSearch<Progress> | Promise<SteppedSearch<Progress>>;
 
-/** A run that looked wrong to a search, but in which the simulator has seen no violation. */
-export type UnconfirmedRun = Readonly<{ plan: Plan; suspicion: string }>;
-
-/** What a thread has done in a moment. Workers send nothing else. */
+/** What a thread has done in a moment. */
 export interface SearchSlice<Found, Progress> {
   readonly found: readonly Found[];
   readonly unconfirmed: readonly UnconfirmedRun[];
@@ -40,68 +45,109 @@ export interface SearchSlice<Found, Progress> {
   readonly isLast: boolean;
 }
 
-/** One cause usually gives many unconfirmed runs, so only the first ones are reported. */
-export const UNCONFIRMED_MAX = 10;
-export const UNFINISHED_STALL = "a stall, but the time was up before its run had ended; bft sim replay finishes it";
-
-/** Signals and the findings of other threads wait about this long. */
+/** The findings of other threads wait about this long. */
 const SLICE_MS = 50;
-/** A stall needs a long run. A correct protocol seldom has a run that looks like one, so it seldom pays for this. */
-const OVERTIME = { share: 0.25, msMin: 10_000, msMax: 60_000 };
+/** A budget of work has no overtime. In this last share of it, the runs that look like a stall come first. */
+const LAST_SHARE_OF_WORK = 0.25;
+/**
+ * The deadline nearly always interrupts some run, and correct protocols can look stuck for a moment. So that run is
+ * only reported if it has had this long without a verdict.
+ */
+const NOTABLE_AFTER_MS = { stall: 1_000, other: 5_000 };
 
 /**
- * The one loop that steps every search, in each thread.
+ * The one loop that steps every search, in each thread. Each step is a piece of work in the sense of timetable.ts.
  *
- * A search is synchronous, so the loop cuts it into slices. Between two slices, the thread passes on its findings and
- * sees signals. The time on the clock only decides where a slice without findings ends, and that changes no step. So a
- * budget of work gives the same steps on every machine.
+ * A search is synchronous, so the loop cuts it into slices. Between two slices, the thread passes on its findings. The
+ * time on the clock only decides where a slice without findings ends, and that changes no step. So a budget of work
+ * gives the same steps on every machine.
  *
  * When the budget is used up, some runs can be paused that look like a stall. To drop them would lose findings, so the
- * loop gives them some overtime. Only those runs count, or a protocol that often looks stuck would never end.
+ * loop continues them, and nothing else, until the deadline of the search. It reports those that are left.
  */
 export class SearchLoop<Found> implements SearchThread<Found> {
+  readonly timetable: Timetable;
   readonly #budget: SearchBudget;
   readonly #found: Found[] = [];
+  /** Of the whole search. A slice passes on those after `#passedOn`. */
   readonly #unconfirmed: UnconfirmedRun[] = [];
-  #unconfirmedCount = 0;
-  #elapsedMs = () => 0;
+  #passedOn = 0;
+  #hasBegun = false;
+  #lateMs = 0;
 
-  constructor(budget: SearchBudget) {
+  constructor(budget: SearchBudget, watcher: BudgetWatcher = { stopped: () => false }) {
     this.#budget = budget;
+    this.timetable = new Timetable(budget, watcher);
   }
 
-  readonly now = () => this.#elapsedMs();
+  readonly now = () => (this.#hasBegun ? this.timetable.elapsedMs - this.#lateMs : 0);
   readonly onFound = (found: Found) => void this.#found.push(found);
-  readonly onUnconfirmed = (plan: Plan, suspicion: string) => {
-    if (this.#unconfirmedCount++ < UNCONFIRMED_MAX) this.#unconfirmed.push({ plan, suspicion });
-  };
+  readonly onUnconfirmed = (plan: Plan, suspicion: string) => this.#report({ plan, suspicion });
+
+  #report(run: UnconfirmedRun): void {
+    if (hasRoomFor(run, this.#unconfirmed)) this.#unconfirmed.push(run);
+  }
 
   /** @param lateMs how much of the budget is already over */
   *slices<Progress>(search: SteppedSearch<Progress>, lateMs = 0): Generator<SearchSlice<Found, Progress>> {
-    this.#elapsedMs = stopwatch(this.#budget.unit);
-    const steps = this.#steps(search, this.#budget.ms - lateMs);
+    this.timetable.begin(lateMs);
+    this.#lateMs = lateMs;
+    this.#hasBegun = true;
+    const steps = this.#steps(search);
+    const hasResults = () => this.#found.length > 0 || this.#unconfirmed.length > this.#passedOn;
     for (let isLast = false; !isLast; ) {
       const pauseMs = performance.now() + SLICE_MS;
       // The caller's work on a finding counts, too. So it must come after the same step on every machine.
       do isLast = steps.next().done === true;
-      while (!isLast && this.#found.length + this.#unconfirmed.length === 0 && performance.now() < pauseMs);
-      yield { found: this.#found.splice(0), unconfirmed: this.#unconfirmed.splice(0), progress: search.progress(), isLast };
+      while (!isLast && !hasResults() && performance.now() < pauseMs);
+      const unconfirmed = this.#unconfirmed.slice(this.#passedOn);
+      this.#passedOn = this.#unconfirmed.length;
+      yield { found: this.#found.splice(0), unconfirmed, progress: search.progress(), isLast };
     }
   }
 
-  *#steps(search: SteppedSearch<unknown>, endMs: number): Generator<void> {
-    const hasTime = (untilMs: number) => this.now() < untilMs && search.isOver?.() !== true;
-    const step = () => {
-      countWork("step of a search");
-      search.step();
-    };
-    do yield step();
-    while (hasTime(endMs));
+  *#steps(search: SteppedSearch<unknown>): Generator<void> {
+    const { timetable } = this;
+    const { unit, ms } = this.#budget;
+    const hasTime = (untilMs: number) => timetable.elapsedMs < untilMs && search.isOver?.() !== true;
+    const stalling = () => (search.hasFoundStall?.() === true ? [] : (search.stalling?.() ?? []));
+    do yield this.#step(search, false, timetable.elapsedMs);
+    while (hasTime(unit === "work" ? (1 - LAST_SHARE_OF_WORK) * ms : ms));
 
-    const awaited = search.stalling?.() ?? [];
-    const unfinished = () => search.stalling?.().filter((plan) => awaited.includes(plan)) ?? [];
-    const lastMs = this.now() + clamp(OVERTIME.share * this.#budget.ms, OVERTIME.msMin, OVERTIME.msMax);
-    while (unfinished().length > 0 && hasTime(lastMs)) yield step();
-    for (const plan of unfinished()) this.onUnconfirmed(plan, UNFINISHED_STALL);
+    let suspectedSinceMs = timetable.elapsedMs;
+    while (hasTime(stalling().length > 0 ? timetable.deadlineOf("search") : ms)) {
+      yield this.#step(search, stalling().length > 0, suspectedSinceMs);
+      if (stalling().length === 0) suspectedSinceMs = timetable.elapsedMs;
+    }
+    const wasSuspectedForLong = unit !== "work" || timetable.elapsedMs - suspectedSinceMs > NOTABLE_AFTER_MS.stall;
+    if (!wasSuspectedForLong) return;
+    for (const plan of stalling()) this.#report({ plan, suspicion: UNFINISHED_STALL, unjudged: "stall" });
   }
+
+  /** @param sinceMs when the work on the run of this step has begun, as far as the loop knows */
+  #step(search: SteppedSearch<unknown>, onlyStalling: boolean, sinceMs: number): void {
+    const { timetable } = this;
+    const foundBefore = this.#found.length;
+    const unjudged: UnjudgedRun[] = [];
+    const referee = { limitOfRun: memoryLimit, onUnjudged: (run: UnjudgedRun) => unjudged.push(run) };
+    timetable.within("search", () => {
+      countWork("step of a search");
+      refereed(referee, () => search.step(onlyStalling));
+    });
+    // Beside a finding, the runs without a verdict were only attempts to make it simpler.
+    const [run] = unjudged;
+    if (run === undefined || this.#found.length > foundBefore) return;
+
+    const isStall = onlyStalling || unjudged.some((each) => each.isStall);
+    if (isStall && search.hasFoundStall?.() === true) return;
+    if (!isNotable(run, isStall, timetable.elapsedMs - sinceMs)) return;
+    const plan = timetable.within("identifying", run.script);
+    if (plan !== null) this.#report({ plan, ...doubtAbout({ why: run.why, isStall }) });
+  }
+}
+
+function isNotable({ why }: UnjudgedRun, isStall: boolean, tookMs: number): boolean {
+  if (typeof why === "string") return true;
+  const isMerelyInterrupted = why.by === "deadline" || why.by === "signal";
+  return !isMerelyInterrupted || tookMs > NOTABLE_AFTER_MS[isStall ? "stall" : "other"];
 }

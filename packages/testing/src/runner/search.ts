@@ -6,10 +6,10 @@ import type { SearchBudget } from "./clock.js";
 import type { SearchFactory } from "./loop.js";
 import { type RunnerOptions, type RunnerOutcome, runThreads } from "./threads.js";
 
-/** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
+/** Work that has no end on the clock, such as a replay, gets this long until the supervisor wants to see progress. */
 export const GRACE_MS = 300_000;
 
-export const STUCK = "a run did not end, minutes after the budget; look for an endless loop in the protocol";
+export const STUCK = "a step of a replica did not end; look for an endless loop in the protocol";
 
 /** From when on the supervisor wants to see progress. Work has no end on the clock, so it gets the benefit of doubt. */
 export function deadlineFor({ unit, ms }: SearchBudget): number {

@@ -1,7 +1,8 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { parentPort, Worker, workerData } from "node:worker_threads";
 import { type SearchBudget, wakingMs } from "./clock.js";
-import { type SearchFactory, SearchLoop, type SearchSlice, type UnconfirmedRun } from "./loop.js";
+import { type SearchFactory, SearchLoop, type SearchSlice } from "./loop.js";
+import type { UnconfirmedRun } from "./unconfirmed.js";
 
 /** What to search. This thread gets the first order, and a worker each further one. */
 export interface ThreadedSearch<Order, Found, Progress> {
@@ -16,6 +17,8 @@ export interface RunnerOptions<Found, Progress> {
   readonly budget: SearchBudget;
   readonly until: "first-finding" | "budget";
   stopped?(): boolean;
+  /** Called a few times in a second, also in the middle of a step of this thread. */
+  onPulse?(): void;
   onFound?(found: Found): unknown;
   onUnconfirmed?(run: UnconfirmedRun): unknown;
   /** Called a few times in a second. `usedMs` has the unit of the budget. */
@@ -38,8 +41,10 @@ type Assignment<Order> = Readonly<{ order: Order; budget: SearchBudget; beganMs:
 
 const PROGRESS_EVERY_MS = 250;
 const POLL_MS = 20;
-/** On a busy machine, one stall takes minutes. */
-const SILENCE_MS = 240_000;
+/** A worker also speaks in the middle of a long run, so only a single step of a replica can be silent. */
+const SILENCE_MS = 20_000;
+/** What a worker says then. */
+const PULSE = null;
 
 /**
  * Searches in all threads. This thread searches too, and reads the slices of the workers between its own. So all
@@ -52,7 +57,7 @@ export async function runThreads<Order, Found, Progress>(
   options: RunnerOptions<Found, Progress>,
 ): Promise<RunnerOutcome<Found, Progress>> {
   const { budget, until, silenceMs = SILENCE_MS } = options;
-  const loop = new SearchLoop<Found>(budget);
+  const loop = new SearchLoop<Found>(budget, { stopped: () => options.stopped?.() === true, onPulse });
   const search = await start(orders[0] as Order, loop);
   const latest = new Map([[0, search.progress()]]);
   const working = new Set(orders.keys());
@@ -76,6 +81,15 @@ export async function runThreads<Order, Found, Progress>(
       for (const each of found) await options.onFound?.(each);
       for (const each of unconfirmed) await options.onUnconfirmed?.(each);
     }
+    tellProgress();
+  }
+
+  function onPulse(): void {
+    options.onPulse?.();
+    tellProgress();
+  }
+
+  function tellProgress(): void {
     if (wakingMs() - toldMs < PROGRESS_EVERY_MS) return;
     toldMs = wakingMs();
     options.onProgress?.([...latest.values()], loop.now());
@@ -83,7 +97,10 @@ export async function runThreads<Order, Found, Progress>(
 
   const workers = orders.slice(1).map((order, index) =>
     new Worker(workerFile, { workerData: { order, budget, beganMs: wakingMs() } satisfies Assignment<Order> })
-      .on("message", (slice: SearchSlice<Found, Progress>) => receive(index + 1, slice))
+      .on("message", (slice: SearchSlice<Found, Progress> | typeof PULSE) => {
+        heardMs = wakingMs();
+        if (slice !== PULSE) receive(index + 1, slice);
+      })
       .on("error", (error) => failures.push(error))
       .on(
         "exit",
@@ -115,7 +132,7 @@ export async function runThreads<Order, Found, Progress>(
 /** The whole program of a worker. */
 export async function serveThread<Order>(start: SearchFactory<Order, unknown, unknown>): Promise<void> {
   const { order, budget, beganMs } = workerData as Assignment<Order>;
-  const loop = new SearchLoop(budget);
+  const loop = new SearchLoop(budget, { stopped: () => false, onPulse: () => parentPort?.postMessage(PULSE) });
   const search = await start(order, loop);
   for (const slice of loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0)) {
     parentPort?.postMessage(slice);

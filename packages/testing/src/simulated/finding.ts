@@ -5,6 +5,7 @@ import { changeablePlan } from "@bft/sim";
 import { idOf } from "../folder/ids.js";
 import { placesShortener } from "../folder/places.js";
 import type { TestFinding } from "../pipeline/subject.js";
+import type { Timetable } from "../runner/timetable.js";
 import { latestCrashIn, renewPrograms } from "../user-code/custom-code.js";
 
 /** A finding of the simulator, with its id. It is plain data, so a worker can send it. */
@@ -20,6 +21,14 @@ export function identified({ plan: found, violation, route }: Finding): Simulate
   const plan = changeablePlan(found, violation);
   const signature = signatureOf(plan, violation, latestCrashIn);
   return simulatedFinding({ plan, violation, route }, signature);
+}
+
+/** The symptom of a violation whose run there was no time to repeat. Its id is provisional: a replay gives the true one. */
+export const NOT_EXAMINED = "there was no time to examine how this run ends";
+
+/** Like `identified`. But a violation must never get lost, so it gets an id even if those runs are cut short. */
+export function identifiedInTime(run: Finding, timetable: Timetable): SimulatedFinding {
+  return timetable.within("identifying", () => identified(run)) ?? simulatedFinding(run, { symptom: NOT_EXAMINED, needs: [] });
 }
 
 /** @param word begins the id. By default, it is the kind of violation, such as "fork" */

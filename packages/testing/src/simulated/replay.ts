@@ -1,4 +1,5 @@
 import { asMisuse, CliError } from "@bft/basics/cli-error";
+import { harmOf } from "@bft/observe";
 import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
 
 /** The line of its file from which a script no longer applies. */
@@ -28,7 +29,14 @@ export function replayed(file: string, transcript: Transcript, scriptLines: read
   };
 }
 
-export function outcomeOf({ report, stale }: TranscriptReplay): "failed" | "passed" | "stale" {
+/** An `unconfirmed` replay has no verdict, so it doesn't show that a saved finding is fixed. */
+export function outcomeOf({ report, stale }: TranscriptReplay): "failed" | "passed" | "stale" | "unconfirmed" {
   if (report.violation !== null) return "failed";
+  if (report.unconfirmed !== undefined) return "unconfirmed";
   return stale === null ? "passed" : "stale";
+}
+
+/** True if a saved stall has no verdict. It might still be there, so the command must not succeed. */
+export function isUnconfirmedStall({ violated }: Transcript, { unconfirmed }: SimulationReport): boolean {
+  return unconfirmed !== undefined && violated !== null && harmOf(violated) === "stall";
 }

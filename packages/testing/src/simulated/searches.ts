@@ -18,7 +18,7 @@ import type { SearchEffort } from "../report/effort.js";
 import type { SearchThread, SteppedSearch } from "../runner/loop.js";
 import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import { identified, type SimulatedFinding } from "./finding.js";
+import { identifiedInTime, type SimulatedFinding } from "./finding.js";
 
 // The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
 // search's benchmark all make theirs here, so the benchmark measures what users get.
@@ -78,7 +78,7 @@ const refusingMisuse = <T>(act: () => T) => asMisuse(act, "the search: ");
 /** The search of `bft test`, which goes on after each finding. */
 export function campaignOf(
   { fixed, options, stale = [] }: Omit<ThreadOrder, "goal">,
-  thread: SearchThread<Finding>,
+  thread: Omit<SearchThread<Finding>, "timetable">,
   classes = OWN_CLASSES,
 ): SteppedSearch<CampaignProgress> {
   const { onUnconfirmed, now } = thread;
@@ -91,10 +91,10 @@ export function campaignOf(
     thread.onFound(finding);
   }
   return {
-    step: () => refusingMisuse(() => campaign.step(onFinding)),
+    step: (onlyStalling) => refusingMisuse(() => campaign.step(onFinding, onlyStalling)),
     progress: () => ({ statistics: campaign.survey, unusedCode: unusedIn(fixed.protocol), unexamined: campaign.repeats.skipped }),
-    // After one stall, the paused runs are probably more of the same, and not worth any overtime.
-    stalling: () => (hasFoundStall ? [] : campaign.stalling),
+    stalling: () => campaign.stalling,
+    hasFoundStall: () => hasFoundStall,
   };
 }
 
@@ -107,8 +107,8 @@ export function explorationOf(
   const { onUnconfirmed, onLead, now } = thread;
   const search = refusingMisuse(() => new classes.HarmSearch(fixed, { ...options, onUnconfirmed }, now));
   return {
-    step() {
-      const found = refusingMisuse(() => search.step(onLead));
+    step(onlyStalling) {
+      const found = refusingMisuse(() => search.step(onLead, onlyStalling));
       if (found !== null) thread.onFound(found);
     },
     progress() {
@@ -124,7 +124,7 @@ export function explorationOf(
 /** Each thread gives its own findings their ids, because that takes several runs. */
 export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
   await loadUserCode(order.fixed);
-  return campaignOf(order, { ...thread, onFound: (finding) => thread.onFound(identified(finding)) });
+  return campaignOf(order, { ...thread, onFound: (finding) => thread.onFound(identifiedInTime(finding, thread.timetable)) });
 }
 
 export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {

@@ -4,7 +4,7 @@ import { counted } from "@bft/cluster/base/text";
 import { listed } from "@bft/core";
 import { symptomOf } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Plan, PROBES, shrinkSteps, simulate, simulateVariation } from "@bft/sim";
+import { type Plan, PROBES, type ShrinkStep, shrinkSteps, simulate, simulateVariation, throwIfCut } from "@bft/sim";
 import { latestCrashIn } from "../user-code/custom-code.js";
 import { identified, type SimulatedFinding } from "./finding.js";
 
@@ -19,11 +19,19 @@ export interface ShrunkPlan {
 
 /** Who follows the shrinking, and can end it. */
 export interface ShrinkListener {
+  /** True if no further candidate shall be tried. */
   stopped(): boolean;
+  /** Does the runs for one candidate. Null if they were cut short. */
+  trying<T>(work: () => T): T | null;
+  /** The same for the runs that check the result. Those are still wanted after `stopped`. */
+  checking<T>(work: () => T): T | null;
   onProgress?(text: () => string): void;
 }
 
-/** Searches for the smallest plan that breaks the same rule. `violationOf` runs each candidate. */
+/**
+ * Searches for the smallest plan that breaks the same rule. `violationOf` runs each candidate.
+ * A candidate without a verdict has no violation, so a stall never shrinks into a run that is merely unconfirmed.
+ */
 export async function shrunk(
   whole: Plan,
   violation: Violation,
@@ -32,18 +40,20 @@ export async function shrunk(
   violationOf = violationsNear(whole),
 ): Promise<ShrunkPlan> {
   const steps = shrinkSteps(whole, violation, runsMax, PROBES);
-  let step = steps.next();
-  while (step.done !== true) {
+  let latest: Pick<ShrinkStep, "best" | "unproven" | "runs"> = { best: whole, runs: 0 };
+  let step = listener.trying(() => steps.next());
+  while (step !== null) {
+    if (step.done === true) return { ...step.value, interrupted: false };
     const { candidate, best, unproven, runs } = step.value;
-    if (listener.stopped()) {
-      const isProven = unproven !== undefined && violationOf(unproven)?.checker === violation.checker;
-      return { plan: isProven ? unproven : best, runs, minimal: false, interrupted: true };
-    }
+    latest = step.value;
+    if (listener.stopped()) break;
     listener.onProgress?.(() => `run ${runs + 1} of ${runsMax} · ${sizeText(unproven ?? best)}`);
-    step = steps.next(violationOf(candidate));
+    step = listener.trying(() => steps.next(violationOf(candidate)));
     await setImmediate();
   }
-  return { ...step.value, interrupted: false };
+  const { best, unproven, runs } = latest;
+  const isProven = unproven !== undefined && listener.checking(() => violationOf(unproven))?.checker === violation.checker;
+  return { plan: isProven ? unproven : best, runs, minimal: false, interrupted: true };
 }
 
 const RUNS_FOR_A_FINDING = 500;
@@ -54,19 +64,34 @@ const RUNS_FOR_A_FINDING = 500;
  */
 export async function shrunkFinding(finding: SimulatedFinding, listener: ShrinkListener): Promise<SimulatedFinding | null> {
   const { id, plan, violation, symptom, route } = finding;
-  const { delivered } = simulate(plan).stats;
+  const delivered = listener.trying(() => simulate(plan).stats.delivered);
+  if (delivered === null) return null;
   const small = await shrunk(plan, violation, RUNS_FOR_A_FINDING, listener, (candidate) => {
-    const other = orNull(() => symptomOf(candidate, latestCrashIn, delivered));
+    const other = unlessRefused(() => symptomOf(candidate, latestCrashIn, delivered));
     return other?.symptom === symptom ? other.violation : null;
   });
-  const last = small.plan === plan ? null : simulate(small.plan).violation;
-  const smaller = last && identified({ plan: small.plan, violation: last, route });
+  if (small.plan === plan) return null;
+  const smaller = listener.checking(() => {
+    const last = simulate(small.plan).violation;
+    return last && identified({ plan: small.plan, violation: last, route });
+  });
   return smaller?.id === id ? smaller : null;
 }
 
 function violationsNear(whole: Plan): (plan: Plan) => Violation | null {
-  const { delivered } = simulate(whole).stats;
-  return (plan) => orNull(() => simulateVariation(plan, delivered)?.violation ?? null);
+  let delivered: number | undefined;
+  return (plan) => {
+    const original = delivered ?? simulate(whole).stats.delivered;
+    delivered = original;
+    return unlessRefused(() => simulateVariation(plan, original)?.violation ?? null);
+  };
+}
+
+/** Null if the simulator refuses the candidate. */
+function unlessRefused<T>(run: () => T): T | null {
+  const result = orNull(run);
+  throwIfCut();
+  return result;
 }
 
 export function sizeText({ actions, replicas, liars, twins, clients }: Plan): string {

@@ -1,13 +1,14 @@
+import { getOrCreate } from "@bft/core";
 import type { Finding } from "@bft/search";
 import { hasRandomNetwork, type Plan } from "@bft/sim";
 import { nameInTranscript, placesShortener, titleOf } from "../folder/places.js";
-import type { SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { SavingContext, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
-import type { UnconfirmedRun } from "../runner/loop.js";
+import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import { allowService } from "../user-code/custom-code.js";
 import type { SimulatedFinding } from "./finding.js";
-import { outcomeOf, replayed } from "./replay.js";
+import { isUnconfirmedStall, outcomeOf, replayed } from "./replay.js";
 import type { StaleFinding } from "./searches.js";
 import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.js";
 
@@ -22,6 +23,7 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
   abstract readonly options: object;
   /** The saved findings whose scripts no longer apply. The bug can still be near them. */
   readonly stale: StaleFinding[] = [];
+  readonly #serialized = new WeakMap<SimulatedFinding, Readonly<{ text: string; tookMs: number }>>();
   readonly #leftOut: readonly string[];
   readonly #writeCounterexample: CounterexampleWriter;
 
@@ -52,14 +54,21 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     const { transcript, scriptLines } = parseSaved(text, this.name, this.#leftOut);
     if (this.skips(file, transcript.plan)) return null;
     await allowService(transcript.plan.service);
-    const replay = replayed("its run", transcript, scriptLines);
+    // Only a signal can cut a replay short.
+    const replay = context.timetable.within("replaying", () => replayed("its run", transcript, scriptLines));
+    if (replay === null) return null;
     const { stale } = replay;
-    const { plan, violation } = replay.report;
+    const { plan, violation, unconfirmed } = replay.report;
     const finding = violation === null ? undefined : await this.identify({ plan, violation }, context);
     if (finding === null) return null;
 
     if (stale !== null) this.stale.push({ plan: transcript.plan, route: routeIn(text) });
-    const result = { outcome: outcomeOf(replay), reason: stale && `from line ${stale.line} on: ${stale.reason}` };
+    const reason = unconfirmed ?? (stale && `from line ${stale.line} on: ${stale.reason}`);
+    const result = {
+      outcome: outcomeOf(replay),
+      reason,
+      ...(isUnconfirmedStall(transcript, replay.report) && { wasStall: true }),
+    };
     return finding === undefined ? result : { ...result, finding: { ...finding, formerIds: formerIdsOf(finding, file, text) } };
   }
 
@@ -67,8 +76,17 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     return sizeOf(found.plan) < sizeOf(present.plan) ? found : present;
   }
 
-  serialize(finding: SimulatedFinding, folder: string): string {
-    return savedTranscriptOf(finding, nameInTranscript(this.name, folder));
+  serialize(finding: SimulatedFinding, { folder, timetable }: SavingContext): string {
+    return getOrCreate(this.#serialized, finding, () => {
+      const beganMs = timetable.elapsedMs;
+      const text = savedTranscriptOf(finding, nameInTranscript(this.name, folder), timetable);
+      return { text, tookMs: timetable.elapsedMs - beganMs };
+    }).text;
+  }
+
+  /** How long it has taken to write down this run, which repeats it. */
+  protected repeatingMs(finding: SimulatedFinding): number {
+    return this.#serialized.get(finding)?.tookMs ?? 0;
   }
 
   describe(finding: SimulatedFinding, _isHurried: boolean): CounterexampleLines {
@@ -76,9 +94,9 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     return this.#writeCounterexample(finding).map((line) => line.map((part) => ({ ...part, text: shortened(part.text) })));
   }
 
-  protected addUnconfirmed({ plan, suspicion }: UnconfirmedRun, { folder, findings }: TestContext<SimulatedFinding>): void {
+  protected addUnconfirmed(run: UnconfirmedRun, { folder, findings }: TestContext<SimulatedFinding>): void {
     const protocol = nameInTranscript(this.name, folder);
-    findings.addUnconfirmed(unconfirmedFile({ plan: { ...plan, protocol }, suspicion }));
+    findings.addUnconfirmed(unconfirmedFile({ ...run, plan: { ...run.plan, protocol } }));
   }
 }
 

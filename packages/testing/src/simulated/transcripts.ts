@@ -10,7 +10,8 @@ import * as v from "valibot";
 import type { UnconfirmedFile } from "../folder/files.js";
 import { idOf } from "../folder/ids.js";
 import { SYMPTOM_MARK } from "../folder/saved.js";
-import type { UnconfirmedRun } from "../runner/loop.js";
+import type { Timetable } from "../runner/timetable.js";
+import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import type { SimulatedFinding } from "./finding.js";
 
 /** A comment in a transcript. */
@@ -26,13 +27,20 @@ const MOVE = v.object({
 const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
 
 /** The file of a finding of `bft test`. It has no trace, because it is for version control. This repeats the run. */
-export function savedTranscriptOf({ plan, violation, what, symptom, route }: SimulatedFinding, protocol: string): string {
-  const transcript = keptTranscript(what, plan, violation);
+export function savedTranscriptOf(finding: SimulatedFinding, protocol: string, timetable: Timetable): string {
+  const { violation, what, symptom, route } = finding;
+  const transcript = transcriptInTime(what, finding, timetable);
   return truthy([
     writeTranscript({ ...transcript, plan: { ...transcript.plan, protocol }, trace: null }),
     harmOf(violation.checker) === "crash" && `${SYMPTOM_MARK}${symptom}\n`,
     route !== undefined && `${ROUTE_MARK}${JSON.stringify(route)}\n`,
   ]).join("");
+}
+
+/** Without time to repeat the run, the transcript has only its plan. That replays, too, but suits fewer changes. */
+export function transcriptInTime(purpose: string, { plan, violation }: Finding, timetable: Timetable): Transcript {
+  const bare = { purpose, plan, violated: violation.checker, trace: null };
+  return timetable.within("reporting", () => keptTranscript(purpose, plan, violation)) ?? bare;
 }
 
 /** The tries by which the search has come to this transcript. Unlike its script, they also suit a changed protocol. */
@@ -41,13 +49,15 @@ export function routeIn(transcript: string): Route | undefined {
   return readJson(ROUTE, line.slice(ROUTE_MARK.length)) ?? undefined;
 }
 
-export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): UnconfirmedFile {
-  const purpose = `unconfirmed: this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
+export function unconfirmedFile({ plan, ...doubt }: UnconfirmedRun): UnconfirmedFile {
+  const { suspicion, unjudged } = doubt;
+  const refuted = `this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
+  const purpose = `unconfirmed: ${unjudged === undefined ? refuted : `this run has no verdict (${suspicion})`}`;
   const transcript = writeTranscript({ purpose, plan, violated: null, trace: null });
-  return { file: `unconfirmed-${sha256(transcript).slice(0, 8)}.txt`, suspicion, transcript };
+  return { file: `unconfirmed-${sha256(transcript).slice(0, 8)}.txt`, ...doubt, transcript };
 }
 
-/** The file of a finding of `bft sim explore`, with its trace. This repeats the run. */
+/** The file of an attack on a single-shot protocol. That needs no further run. */
 export function transcriptOf({ plan, violation }: Finding): string {
   return writeTranscript(keptTranscript(violation.what, plan, violation));
 }

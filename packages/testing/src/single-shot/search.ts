@@ -7,15 +7,16 @@ import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/cl
 import { countWork, planOfAttack, simulate } from "@bft/sim";
 import type { SearchEffort } from "../report/effort.js";
 import type { SearchBudget } from "../runner/clock.js";
-import type { SteppedSearch, UnconfirmedRun } from "../runner/loop.js";
+import type { SteppedSearch } from "../runner/loop.js";
 import { deadlineFor, runSearch } from "../runner/search.js";
+import { type BudgetWatcher, Timetable } from "../runner/timetable.js";
+import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import type { SingleShotOptions } from "./options.js";
 
 /** How long to search, and who follows. */
-export interface SearchControl {
+export interface SearchControl extends BudgetWatcher {
   readonly budget: SearchBudget;
   readonly seed: number;
-  stopped(): boolean;
   /** Gets each finding as soon as the simulator has confirmed it. */
   onFinding(finding: Finding): void;
   onProgress(text: () => string): void;
@@ -42,15 +43,20 @@ export async function searchSingleShot(order: SingleShotOptions, control: Search
   const work = search.work();
   const unconfirmed: UnconfirmedRun[] = [];
   const seen = new Set<string>();
+  const timetable = new Timetable(control.budget, control);
 
   function confirmSuspects(): void {
     for (const suspect of suspectsIn(search.result)) {
       if (seen.has(suspect.suspicion) || order.without.includes(suspect.checker)) continue;
       seen.add(suspect.suspicion);
       const plan = planOf(order.protocol, suspect);
-      const { violation } = simulate(plan);
-      if (violation?.checker === suspect.checker) control.onFinding({ plan, violation });
-      else unconfirmed.push({ plan, suspicion: suspect.suspicion });
+      const isJudged = timetable.within("identifying", () => {
+        const { violation } = simulate(plan);
+        if (violation?.checker === suspect.checker) control.onFinding({ plan, violation });
+        else unconfirmed.push({ plan, suspicion: suspect.suspicion });
+        return true;
+      });
+      if (isJudged === null) unconfirmed.push({ plan, suspicion: suspect.suspicion, unjudged: "run" });
     }
   }
 
@@ -69,7 +75,7 @@ export async function searchSingleShot(order: SingleShotOptions, control: Search
 
   try {
     const onProgress = () => control.onProgress(() => progressText(search.result));
-    const options = { budget: control.budget, until: "budget", stopped: control.stopped, onProgress } as const;
+    const options = { ...control, until: "budget", onProgress } as const;
     await withinBudget(deadlineFor(control.budget), () => runSearch(() => stepped, [order], options));
     confirmSuspects();
     return { coverage: search.result.coverage, unconfirmed };

@@ -39,8 +39,8 @@ export class EngineSubject extends ProtocolSubject {
     if (await isAboutToStop(() => context.signal.aborted)) {
       // The same signal might have ended the processes that have confirmed this run.
       renewPrograms();
-      const again = identified(finding);
-      return again.symptom === DOES_NOT_REPEAT ? null : again;
+      const again = context.timetable.within("identifying", () => identified(finding));
+      return again === null || again.symptom === DOES_NOT_REPEAT ? null : again;
     }
     const isUnrepeatedCrash = finding.symptom === DOES_NOT_REPEAT && harmOf(finding.checker) === "crash";
     if (!isUnrepeatedCrash) return finding;

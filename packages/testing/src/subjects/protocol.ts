@@ -1,5 +1,5 @@
 import { asMisuse } from "@bft/basics/cli-error";
-import { range, truthy } from "@bft/core";
+import { range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
 import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
@@ -10,9 +10,8 @@ import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
 import { usedText } from "../runner/budget-text.js";
-import { stopwatch } from "../runner/clock.js";
-import { GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
-import { identified, type SimulatedFinding } from "../simulated/finding.js";
+import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
+import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.js";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
 import {
   type CampaignProgress,
@@ -29,6 +28,8 @@ import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subjec
 
 /** The time for shrinking, as a share of the budget. All findings get equal parts of it. */
 const SHRINKING = { share: 0.25, msMax: 60_000 };
+/** To explain a finding takes about so many times as long as to write it down. Shrinking leaves that time over. */
+const EXPLAINING_FACTOR = 4;
 
 type Context = TestContext<SimulatedFinding>;
 
@@ -41,6 +42,8 @@ export class ProtocolSubject extends SimulatedSubject {
   /** The smallest cluster of the search, without any fault. */
   readonly #plan: Plan;
   #isStuck = false;
+  /** The violations that there was no time to identify, and that are like a finding. */
+  #unexamined = 0;
 
   /** The protocol must be loaded. @throws CliError if no such cluster is possible */
   constructor(protocol: string, cluster: SearchedCluster, writeCounterexample: CounterexampleWriter) {
@@ -50,8 +53,9 @@ export class ProtocolSubject extends SimulatedSubject {
     this.#plan = asMisuse(() => planFor(cluster.fixed, []), "the search: ");
   }
 
-  protected identify(run: Finding, context: Context): Promise<SimulatedFinding | null> {
-    return this.confirmed(identified(run), context);
+  protected async identify(run: Finding, context: Context): Promise<SimulatedFinding | null> {
+    const finding = context.timetable.within("replaying", () => identified(run));
+    return finding && this.confirmed(finding, context);
   }
 
   /** Null if the finding is not the protocol's fault. That can only happen to a program, such as an engine. */
@@ -60,27 +64,35 @@ export class ProtocolSubject extends SimulatedSubject {
   }
 
   async search(context: Context): Promise<void> {
-    const { budget, jobs, signal, findings } = context;
-    const stopped = () => signal.aborted;
+    const { budget, jobs, timetable, findings } = context;
+    const { stopped } = timetable;
     const orders = range(jobs).map((thread) => this.#orderFor(thread, context));
     const options: SearchRunOptions<SimulatedFinding, CampaignProgress> = {
       budget,
       until: "budget",
       stopped,
+      onPulse: () => timetable.pulse(),
       onFound: async (found) => {
+        // A provisional id would turn a repetition of a known finding into a new one.
+        if (found.symptom === NOT_EXAMINED && findings.hasViolationOf(found.checker)) {
+          this.#unexamined += 1;
+          return;
+        }
         const finding = await this.confirmed(found, context);
         if (finding !== null) findings.add(finding);
       },
       onUnconfirmed: async (run) => {
-        // A signal might have spoiled the run.
-        if (!(await isAboutToStop(stopped))) this.addUnconfirmed(run, context);
+        // A signal might have spoiled the verdict.
+        if (run.unjudged !== undefined || !(await isAboutToStop(stopped))) this.addUnconfirmed(run, context);
       },
       onProgress: (threads, usedMs) =>
         context.onProgress(
           () => `${usedText(usedMs, budget)} · ${findings.countsText()} · ${triedText(countsOf(threads).tried)}`,
         ),
     };
-    const outcome = await withinBudget(budget.ms + GRACE_MS, () => runSearch(startCampaign, orders, options));
+    const outcome = await withinBudget(budget.unit === "work" ? deadlineFor(budget) : timetable.deadlineOf("search"), () =>
+      runSearch(startCampaign, orders, options),
+    );
     this.threads = outcome.progress;
     this.#isStuck = outcome.isStuck;
   }
@@ -93,15 +105,22 @@ export class ProtocolSubject extends SimulatedSubject {
   }
 
   async shrink(groups: readonly FindingGroup<SimulatedFinding>[], context: Context): Promise<void> {
-    const { budget, signal, findings } = context;
+    const { budget, timetable, findings } = context;
     const allMs = Math.min(SHRINKING.share * budget.ms, SHRINKING.msMax);
+    const explainingMs = EXPLAINING_FACTOR * sum(groups, ({ finding }) => this.repeatingMs(finding));
+    const endMs = Math.min(timetable.deadlineOf("shrinking"), timetable.deadlineOf("reporting") - explainingMs);
     await withinBudget(allMs + GRACE_MS, async () => {
-      for (const { finding } of groups) {
-        if (signal.aborted) return;
-        const usedMs = stopwatch(budget.unit);
+      for (const [index, { finding }] of groups.entries()) {
+        const beganMs = timetable.elapsedMs;
+        if (timetable.stopped() || beganMs >= endMs) return;
+        // The last third of a finding's turn is for checking the result.
+        const turnMs = (endMs - beganMs) / (groups.length - index);
+        const triesUntilMs = beganMs + Math.min(allMs / groups.length, (2 / 3) * turnMs);
         context.onProgress(() => `shrinking ${finding.id}`);
         const smaller = await shrunkFinding(finding, {
-          stopped: () => signal.aborted || usedMs() > allMs / groups.length,
+          stopped: () => timetable.stopped() || timetable.elapsedMs > triesUntilMs,
+          trying: (work) => timetable.within("shrinking", work, triesUntilMs),
+          checking: (work) => timetable.within("reporting", work, endMs),
           onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
         });
         if (smaller !== null) findings.replace(smaller);
@@ -118,11 +137,13 @@ export class ProtocolSubject extends SimulatedSubject {
     const { threads } = this;
     const plan = this.#plan;
     const statistics = statisticsOf(threads);
+    const counts = countsOf(threads);
     const untried = notTriedIn({ statistics, plan }).map(({ fault }) => FREEDOMS[fault]);
     const lacksSlowLinks = protocolNamed(plan.protocol).usesRuntime === true && statistics.slowRuns < SLOW_RUNS;
     return {
       ...NO_COVERAGE,
-      ...countsOf(threads),
+      ...counts,
+      unexamined: counts.unexamined + this.#unexamined,
       effort: threads.length === 0 ? undefined : effortOf(statistics),
       notTried: truthy([...untried, lacksSlowLinks && "slow links"]),
       notTested: truthy([

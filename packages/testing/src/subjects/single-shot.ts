@@ -44,12 +44,13 @@ export class SingleShotSubject extends SimulatedSubject {
   }
 
   async search(context: TestContext<SimulatedFinding>): Promise<void> {
-    const { budget, signal, findings, onProgress } = context;
+    const { budget, timetable, findings, onProgress } = context;
     const searched = await searchSingleShot(this.#order, {
       budget,
       seed: context.seedFor(),
-      stopped: () => signal.aborted,
+      stopped: timetable.stopped,
       onFinding: (found) => findings.add(identifiedAttack(found)),
+      onPulse: () => timetable.pulse(),
       onProgress,
     });
     for (const run of searched.unconfirmed) this.addUnconfirmed(run, context);

@@ -1,13 +1,14 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { range } from "@bft/core";
 import { expect } from "chai";
 import { knownIn } from "../../src/folder/known.js";
 import { explains } from "../../src/pipeline/findings.js";
 import { gather, saveFindings } from "../../src/report/merge.js";
 import { saveReport } from "../../src/report/shard-files.js";
 import { fromStored, type StoredReport } from "../../src/report/stored.js";
-import { verdictOf } from "../../src/report/verdict.js";
+import { unjudgedIn, verdictOf } from "../../src/report/verdict.js";
 import { CLEAN, ID, STALL } from "./examples.js";
 
 describe("the folder of bft test", () => {
@@ -48,6 +49,27 @@ describe("the folder of bft test", () => {
       { shard: 2, why: "no report" },
       { shard: 3, why: "tested with another --seed" },
     ]);
+  });
+
+  it("keeps a shard's run without a verdict, however many refuted ones there are, and fails --fail-if-short for it", () => {
+    const run = (number: number) => ({ file: `unconfirmed-${10_000_000 + number}.txt`, suspicion: "stall", transcript: "" });
+    saveShard(1, { unconfirmedRuns: range(10).map(run) });
+    saveShard(2, { unconfirmedRuns: [{ ...run(10), unjudged: "stall" }] });
+    saveShard(3);
+    expect(merge().outcome).to.equal("passed");
+    expect(unjudgedIn(merge())).to.equal("1 suspected stall is unconfirmed");
+    expect(verdictOf(gather([folder], expect.fail), new Map(), folder, true).obstacles).to.deep.equal([
+      "1 suspected stall is unconfirmed, and you have set --fail-if-short",
+    ]);
+  });
+
+  it("has no verdict if the replay of a saved stall is unconfirmed, and doesn't call that stall gone", () => {
+    const replay = { file: `${ID}.txt`, outcome: "unconfirmed", reason: "The timeouts still grow.", wasStall: true } as const;
+    saveShard(1, { replays: [{ file: replay.file, outcome: "stale", reason: "" }] });
+    saveShard(2, { replays: [replay] });
+    saveShard(3);
+    const { outcome, absent } = verdictOf(gather([folder], expect.fail), new Map([[ID, "known"]]), folder);
+    expect([outcome, absent[0]?.state]).to.deep.equal(["incomplete", "not-seen"]);
   });
 
   it("lists a finding of two shards once, and what none of them has tried", () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { UNFINISHED_STALL } from "../../src/runner/loop.js";
 import { type RunnerOptions, runThreads } from "../../src/runner/threads.js";
+import { UNFINISHED_STALL } from "../../src/runner/unconfirmed.js";
 import { startToy, type ToyOrder } from "./toy.js";
 
 const ENDLESS = { unit: "clock", ms: Number.POSITIVE_INFINITY } as const;
@@ -38,12 +38,35 @@ describe("the runner", () => {
         expect(await toy({ endsAt: 5 }, { budget: ENDLESS })).to.include({ steps: 5 });
       });
 
-      it("finishes a paused stall after the budget", async () => {
-        expect(await toy({ stallsUntil: 70, findsAt: 70 })).to.deep.include({ steps: 70, found: [70], unconfirmed: [] });
+      it("finishes a paused stall after a budget of time, and then takes no further step", async () => {
+        const outcome = await toy({ stallsUntil: 7, findsAt: 7 }, { budget: { unit: "clock", ms: 0 } });
+        expect(outcome).to.deep.include({ steps: 7, found: [7], unconfirmed: [] });
       });
 
-      it("reports a paused stall that outlasts a further quarter of the budget", async () => {
-        expect(await toy({ stallsUntil: 1_000 })).to.deep.include({ steps: 75, unconfirmed: [UNFINISHED_STALL] });
+      it("reports a paused stall at the last unit of work, instead of going on", async () => {
+        expect(await toy({ stallsUntil: 1_000 })).to.deep.include({ steps: 60, unconfirmed: [UNFINISHED_STALL] });
+      });
+
+      it("takes no run for a stall that has only just begun to look like one", async () => {
+        expect(await toy({ stallsFrom: 60, stallsUntil: 1_000 })).to.deep.include({ steps: 60, unconfirmed: [] });
+      });
+
+      it("cuts an endless run short at half of the budget, reports it, and goes on", async () => {
+        const { found, unconfirmed } = await toy({ floodsAt: 3, findsAt: 20 });
+        expect(found).to.deep.equal([20]);
+        expect(unconfirmed).to.deep.equal(["the run took more than its share of the budget; bft sim replay finishes it"]);
+      });
+
+      it("cuts a run short at the last unit of work, and reports it only if it was long", async () => {
+        const unfinished = "the time was up before the run had ended; bft sim replay finishes it";
+        expect(await toy({ floodsAt: 40 })).to.deep.include({ steps: 40, unconfirmed: [unfinished] });
+        expect(await toy({ floodsAt: 59 })).to.deep.include({ steps: 59, unconfirmed: [] });
+      });
+
+      it("cuts a run short that keeps more and more memory, and goes on", async () => {
+        const { found, unconfirmed } = await toy({ leaksAt: 3, findsAt: 4 });
+        expect(found).to.deep.equal([4]);
+        expect(unconfirmed).to.deep.equal(["the run needed more than 512 MB of memory; bft sim replay finishes it"]);
       });
 
       it("ends when it is stopped", async () => {
@@ -57,6 +80,16 @@ describe("the runner", () => {
         expect(outcome).to.deep.include({ found: [3], failures: ["Error: the toy is broken"] });
       });
     });
+
+  it("shows progress in the middle of an endless run, and ends that run when it is stopped", async () => {
+    let shown = 0;
+    const outcome = await search([{ floodsAt: 1 }], {
+      budget: ENDLESS,
+      onProgress: () => (shown += 1),
+      stopped: () => shown >= 2,
+    });
+    expect(outcome).to.deep.include({ progress: [1], failures: [] });
+  });
 
   it("waits for a worker that is still busy at the end of the budget", async () => {
     expect(await search([{}, {}], { budget: { unit: "clock", ms: 0 } })).to.deep.include({ progress: [1, 1], isStuck: false });

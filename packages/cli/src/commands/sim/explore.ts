@@ -6,6 +6,7 @@ import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { deadlineFor } from "@bft/testing/runner/search";
+import { unjudgedText } from "@bft/testing/runner/unconfirmed";
 import { notTriedIn } from "@bft/testing/simulated/gaps";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import { Flags } from "@oclif/core";
@@ -20,7 +21,7 @@ import { cycleOf, foundText, harmFields, hasSearched, nextSteps, shortfallIn, su
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
-import { ProgressLine } from "../../sim/lines.js";
+import { ProgressLine, verdictLine } from "../../sim/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../sim/program-lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { type Line, span } from "../../terminal/line.js";
@@ -44,8 +45,8 @@ export default command({
     `For a classic, such as phase-king, it tries every attack in one thread, and ends at the first that breaks a promise (${manualPage("classics-search")}). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.`,
     "With --views or --timeouts, it does the complete search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an inner rule, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
-    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
-    "Exit codes: 0 if nothing was found, and the bound is complete or the protocol is a program; 1 for a violation, even if no harm was shown; 2 for a usage error, if nothing was searched, or if the bound is not complete; 130 if you interrupted it.",
+    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
+    "Exit codes: 0 if nothing was found, and the bound is complete or the protocol is a program; 1 for a violation, even if no harm was shown; 2 for a usage error, if nothing was searched, if the bound is not complete, or with --fail-if-short if a run got no verdict; 130 if you interrupted it.",
   ],
   examples: [
     "bft sim explore --protocol ./mine.js # search your own protocol for five minutes, on all cores",
@@ -106,12 +107,14 @@ export default command({
       ...(program && notTestedField(program)),
       transcript: file,
     });
+    const unjudged = unjudgedText(unconfirmedRuns);
+    if (found === null && unjudged !== null) output.lines([[span(unjudged, "warn")]]);
     output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json, flags.all));
     output.lines(unconfirmedTexts(summary.unconfirmed, unconfirmedRuns).map((text) => [span(`unconfirmed: ${text}`, "warn")]));
     output.warn(result.statistics.program?.different ?? null);
     if (found !== null) return 1;
     if (result.isInterrupted) return 130;
-    if (flags["fail-if-short"] && tooShort !== null) return 2;
+    if (flags["fail-if-short"] && (tooShort !== null || unjudged !== null)) return 2;
     // A program has no complete search, so all that it can do is to last for the budget.
     return result.isComplete || (program !== null && bound === null && hasSearched(result)) ? 0 : 2;
   },
@@ -143,9 +146,10 @@ function summaryOf({ statistics, plan, neverRan, found, isComplete, isInterrupte
 function findingLines(result: SearchResult, file: string, hasStory: boolean, showsAll: boolean): readonly (Line | string)[] {
   const { found } = result;
   if (found === null) return [];
+  const story = () => result.timetable.within("reporting", () => violationLines(found, showsAll));
   const isShortest = found.by === "complete";
   return truthy([
-    ...(hasStory ? violationLines(found, showsAll) : []),
+    ...(hasStory ? (story() ?? [verdictLine(found.violation)]) : []),
     foundText(result, found),
     isShortest && "the shortest such run is saved",
     ...nextSteps(found.plan, file),

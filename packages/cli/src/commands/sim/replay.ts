@@ -7,7 +7,7 @@ import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
-import { replayed } from "@bft/testing/simulated/replay";
+import { isUnconfirmedStall, replayed } from "@bft/testing/simulated/replay";
 import { isProgram, listenToPrograms, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
@@ -18,7 +18,7 @@ import { roundsPage, writeRunPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { reportInstance } from "../../sim/instance.js";
 import { excusedWaitLines, neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
-import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "../../sim/outcome.js";
+import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
@@ -29,10 +29,10 @@ export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
     "The command tells a violation in 40 lines: the harm, what was odd, and the lines of code behind it. With --all, it adds the whole picture and the story of each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
-    "A transcript has one of three outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; or it is stale, because its script no longer applies from some line on. A repair can make a transcript stale, but so can a change that leaves the bug in.",
+    "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A repair can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}.',
-    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the run of a classic breaks an assumption, or if a lie or a crash that you asked for never happened.",
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
+    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the replay of a saved stall is unconfirmed, if the run of a classic breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -95,6 +95,7 @@ export default command({
       violated: violation?.checker ?? null,
       violation,
       undecided,
+      unconfirmed: report.unconfirmed,
       missing,
       ...(program && notTestedField(program)),
       ...(first && outcomeFields({ ...first, report, stale })),
@@ -102,7 +103,7 @@ export default command({
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
     // Beside the events, the verdict keeps their digests and times.
     const isAlone = story !== null && !flags.events && out === undefined;
-    const plain = stale === null ? verdictLine(violation, undecided, missing) : staleLine(stale);
+    const plain = doubtLine(report, stale) ?? verdictLine(violation, undecided, missing);
     const verdict = [span("verdict: ", "strong"), ...(isAlone ? storyVerdictLine(story) : plain)];
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
     if (story !== null) output.lines([...storyAbove(story, 0, flags.all || flags.events), []]);
@@ -120,11 +121,12 @@ export default command({
     const playing = story === null ? "" : ", or --page story.html to play the story";
     if (isBrief) output.lines([[span(`add --events to see all ${counted(events, "event")}${playing}`, "dim")]]);
     // Without a checker, the run need not end as the transcript expects.
-    const isComparable = transcript !== null && stale === null && flags.without === undefined;
+    const isComparable = transcript !== null && stale === null && report.unconfirmed === undefined && flags.without === undefined;
     output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
     output.warn(first?.ignored ?? null);
     if (hasLeftScript(stale)) output.hint(STALE_HINT);
     if (violation !== null || (flags.strict && stale !== null)) return 1;
+    if (transcript !== null && isUnconfirmedStall(transcript, report)) return 2;
     return missing === null ? 0 : 2;
   },
 });

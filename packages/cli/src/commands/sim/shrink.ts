@@ -2,7 +2,9 @@ import { CliError, misuse } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
-import { shrunk, sizeText } from "@bft/testing/simulated/shrink";
+import { clockBudget } from "@bft/testing/runner/clock";
+import { Timetable } from "@bft/testing/runner/timetable";
+import { type ShrinkListener, shrunk, sizeText } from "@bft/testing/simulated/shrink";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { numberFlag } from "../../command-line/flags.js";
@@ -45,7 +47,9 @@ export default command({
       throw misuse(
         `${name} is an attack on a classic, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`,
       );
-    const { violation } = explaining(name, () => simulate(whole));
+    const { violation, unconfirmed } = explaining(name, () => simulate(whole));
+    if (unconfirmed !== undefined)
+      throw new CliError("no-violation", `${name} is unconfirmed, so there is nothing to shrink: ${unconfirmed}`);
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
     // Catch signals before printing anything, so that Ctrl-C after the first line still saves a transcript.
@@ -54,7 +58,13 @@ export default command({
     const runsMax = flags.runs ?? (isProgram(whole.protocol) && violation.checker === "liveness" ? RUNS.slow : RUNS.usual);
     const start = changeablePlan(whole, violation);
     const progress = new ProgressLine();
-    const listener = { stopped: caught.stopped, onProgress: (text: () => string) => progress.update(text) };
+    const timetable = new Timetable(clockBudget(Number.POSITIVE_INFINITY), caught);
+    const listener: ShrinkListener = {
+      stopped: timetable.stopped,
+      trying: (work) => timetable.within("shrinking", work),
+      checking: (work) => timetable.within("reporting", work),
+      onProgress: (text) => progress.update(text),
+    };
     const { plan, runs, minimal, interrupted } = await shrunk(start, violation, runsMax, listener).finally(() => {
       progress.clear();
       caught.dispose();

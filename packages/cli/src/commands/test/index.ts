@@ -23,8 +23,8 @@ export default command({
     `The command replays the findings that are kept beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}).`,
     `For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (${manualPage("classics-search")}).`,
     "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
-    "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
-    "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test, or with --fail-if-short if it has searched too little; 130 if you interrupted it before any such finding.",
+    "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion, unjudged}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null. unjudged is stall or run if the simulator has reached no verdict.",
+    "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test, if the replay of a saved stall is unconfirmed, or with --fail-if-short if it has searched too little or a run got no verdict; 130 if you interrupted it before any such finding.",
     `With --node or --live, the command starts real clusters, causes random faults under load, repairs them, and checks. The default budget is then 5m. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}). JSON then also has live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, spared, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.`,
     `With --mutants, the command searches copies of a one-file protocol, each with one check, threshold, remembered field or message weakened, and lists those that survive. Survivors fail it only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
   ],
@@ -47,7 +47,7 @@ export default command({
   },
   flags: {
     budget: durationFlag(
-      "search for this time on the clock; replays and shrinking come on top (default: 1m; with --mutants, it is for all copies, and by default 20s for each copy of a job)",
+      "search for this time on the clock; replays come on top, and so do shrinking and explaining, which take at most 30s, or half as long as a longer search (default: 1m; with --mutants, it is for all copies, and by default 20s for each copy of a job)",
     ),
     work: workFlag,
     "replay-only": switchFlag("replay the kept findings, and search for no new ones"),

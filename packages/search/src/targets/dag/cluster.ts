@@ -1,4 +1,5 @@
 import { type AnyBlock, range, stakeOf } from "@bft/core";
+import { throwIfCut } from "@bft/sim";
 import type { Freedom } from "../../driver/freedoms.js";
 import { type Broken, brokenAfter } from "../../driver/invariants.js";
 import type { Message } from "../plain/envelopes.js";
@@ -227,6 +228,7 @@ export class DagCluster {
       }
       if (isCorrect) this.#brokenInvariants = brokenAfter(this.#brokenInvariants, this.setting.invariants, this.#states);
     } catch {
+      throwIfCut();
       this.isSuspicious ||= isCorrect;
     }
   }

@@ -1,11 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { ascending, stakeOf, without } from "@bft/core";
-import { type Pins, sampleLiars, sampleWithin, simulate } from "@bft/sim";
+import { type Pins, sampleLiars, sampleWithin } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Confirmation, type Finding, failing, findingIn } from "../../driver/finding.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { breaking, favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
+import { judged } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
 import { RESTARTING } from "../../tuning/styles.js";
 import type { Tuning } from "../../tuning/table.js";
@@ -243,7 +244,7 @@ function hasCommitted({ nodes, liars }: Snapshot): boolean {
 /** The time limit ends with the script. It proves nothing unless the real replicas have gone through these rounds. */
 function livelockIn(end: Snapshot, gstMs: number, rounds: number): Finding | null {
   let hasExecuted = false;
-  const { plan, violation, fruitlessViews } = simulate(timelyScriptOf(end, gstMs), (event) => {
+  const { plan, violation, fruitlessViews } = judged(timelyScriptOf(end, gstMs), (event) => {
     hasExecuted ||= event.kind === "executed" && !end.liars.includes(event.replica);
   });
   return violation !== null && !hasExecuted && fruitlessViews >= rounds - 1 ? { plan, violation } : null;

@@ -1,7 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, range, without } from "@bft/core";
 import { isOfUser } from "@bft/core/protocols";
-import type { Pins, Plan } from "@bft/sim";
+import { type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
@@ -134,7 +134,7 @@ export class MachineTarget implements Target<Schedule> {
     if (!isDoubtful && !isSimulated) return null;
     const judge = cluster.isSuspicious ? attempt.suspect : attempt.doubt;
     const found = judge("run", () => failing(plan), { script: () => plan });
-    return found && this.#shortened(schedule, found);
+    return found && (unlessCut(() => this.#shortened(schedule, found)) ?? found);
   }
 
   /** Liars, replicas that have lost their disks, and those that stop are at most f together. */

@@ -1,6 +1,7 @@
 import type { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
+import { throwIfCut } from "@bft/sim";
 import type { Freedom } from "../../driver/freedoms.js";
 import { type Broken, brokenAfter } from "../../driver/invariants.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
@@ -202,6 +203,7 @@ export class Cluster {
       if (isCorrect) this.#brokenInvariants = brokenAfter(this.#brokenInvariants, this.roles.setting.invariants, this.#states);
       return posts;
     } catch {
+      throwIfCut();
       if (!isCorrect) this.nodes[step.to] = null;
       else this.ending = step.kind === "message" && !this.isCorrect(step.envelope.from) ? "undone" : "broke";
       return NONE;
@@ -253,6 +255,7 @@ export class Cluster {
       );
       if (odd.length > 0) this.#brokenPromises = [...this.#brokenPromises, ...odd.map(({ envelope }) => envelope)];
     } catch {
+      throwIfCut();
       // No real replica has these variables without its messages, so the rules may fail.
       this.#unforgetting.delete(step.to);
     }

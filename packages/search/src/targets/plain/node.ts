@@ -11,7 +11,7 @@ import {
   without,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import { countWork } from "@bft/sim";
+import { countWork, throwIfCut } from "@bft/sim";
 import {
   areEqual,
   Certificate,
@@ -176,6 +176,7 @@ export class PlainNode
     try {
       return { node, said: lies.flatMap((lie) => node.react(lie, now)) };
     } catch {
+      throwIfCut();
       return null;
     }
   }

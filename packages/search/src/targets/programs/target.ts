@@ -1,11 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { distinct } from "@bft/core";
 import { isLead } from "@bft/observe";
-import { type Action, type Pins, type Plan, withBriefLimit } from "@bft/sim";
+import { type Action, type Pins, type Plan, unlessCut, withBriefLimit } from "@bft/sim";
 import { type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
 import type { ProgramSurvey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
@@ -97,16 +98,17 @@ export class ProgramTarget implements Target<Situation> {
     const { needsReliableLinks = false } = this.#options;
     const order = { without, checksRecovery: this.#checksRecovery, needsReliableLinks, onSituation: attempt.reached };
     const run = new Run(this.#program, { ...continued(from, attempt), ...order }, attempt.random);
-    run.play();
+    workingOn({ script: () => run.plan, isStall: false }, () => run.play());
     this.#count(run, attempt);
     // The user should soon learn if the program doesn't repeat. The second run is the first with used processes.
     if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#confirm(withoutRecovery(run.plan), without);
     if (run.suspicion === null) return null;
     // A slow recovery is no error of the search.
     const judge = run.suspicion === "liveness" ? attempt.doubt : attempt.suspect;
-    const found = judge(run.suspicion, () => this.#confirm(run.plan, without), { script: () => run.plan });
+    const suspected = { script: () => run.plan, isStall: run.suspicion === "liveness" };
+    const found = judge(run.suspicion, () => workingOn(suspected, () => this.#confirm(run.plan, without)), suspected);
     if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
-    return found && plainer(found, this.#pins.without ?? []);
+    return found && (unlessCut(() => plainer(found, this.#pins.without ?? [])) ?? found);
   }
 
   #count(run: Run, attempt: Try<Situation>): void {

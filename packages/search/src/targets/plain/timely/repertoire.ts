@@ -1,5 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import { mapFields } from "@bft/core";
+import { throwIfCut } from "@bft/sim";
 import type { Tuning } from "../../../tuning/table.js";
 import { type Cluster, NOBODY } from "../cluster.js";
 import type { Envelope, Message } from "../envelopes.js";
@@ -94,6 +95,7 @@ export class Repertoire {
       const post = random.pick(this.#cluster.roles.setting.module.asLiar?.(fire) ?? fire());
       return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
     } catch {
+      throwIfCut();
       // With false memory, even correct rules can fail.
       return null;
     }
@@ -114,6 +116,7 @@ export class Repertoire {
         .flatMap(({ envelope }) => this.#accepted(liar, envelope.message, envelope.view) ?? [])
         .filter((lie) => overheard.allows(lie));
     } catch {
+      throwIfCut();
       // A twin can have a state that no correct replica reaches.
       return [];
     }
