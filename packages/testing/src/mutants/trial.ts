@@ -6,7 +6,7 @@ import type { SearchThread } from "../runner/loop.js";
 import { runSearch } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
 import { identifiedInTime } from "../simulated/finding.js";
-import { type CampaignProgress, campaignOf, countsOf } from "../simulated/searches.js";
+import { type CampaignProgress, campaignOf, countsOf, setUpInTime } from "../simulated/searches.js";
 import { transcriptInTime } from "../simulated/transcripts.js";
 import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
 import { MutantComparison } from "./comparison.js";
@@ -133,7 +133,8 @@ export class MutantTrial {
   }
 
   async #search(fixed: Pins, budget: SearchBudget): Promise<void> {
-    const start = (options: SearchOptions, thread: SearchThread<Finding>) => campaignOf({ fixed, options }, thread);
+    const start = (options: SearchOptions, thread: SearchThread<Finding>) =>
+      setUpInTime(thread, () => campaignOf({ fixed, options }, thread), { unexamined: 0 });
     const { progress } = await runSearch(start, [this.#order.options], {
       budget,
       until: "budget",

@@ -57,9 +57,11 @@ export async function runThreads<Order, Found, Progress>(
   options: RunnerOptions<Found, Progress>,
 ): Promise<RunnerOutcome<Found, Progress>> {
   const { budget, until, silenceMs = SILENCE_MS } = options;
+  const beganMs = wakingMs();
   const loop = new SearchLoop<Found>(budget, { stopped: () => options.stopped?.() === true, onPulse });
+  const latest = new Map<number, Progress>();
   const search = await start(orders[0] as Order, loop);
-  const latest = new Map([[0, search.progress()]]);
+  latest.set(0, search.progress());
   const working = new Set(orders.keys());
   const unread: SearchSlice<Found, Progress>[] = [];
   const failures: unknown[] = [];
@@ -86,7 +88,7 @@ export async function runThreads<Order, Found, Progress>(
 
   function onPulse(): void {
     options.onPulse?.();
-    tellProgress();
+    if (latest.size > 0) tellProgress();
   }
 
   function tellProgress(): void {
@@ -96,7 +98,7 @@ export async function runThreads<Order, Found, Progress>(
   }
 
   const workers = orders.slice(1).map((order, index) =>
-    new Worker(workerFile, { workerData: { order, budget, beganMs: wakingMs() } satisfies Assignment<Order> })
+    new Worker(workerFile, { workerData: { order, budget, beganMs } satisfies Assignment<Order> })
       .on("message", (slice: SearchSlice<Found, Progress> | typeof PULSE) => {
         heardMs = wakingMs();
         if (slice !== PULSE) receive(index + 1, slice);
@@ -108,7 +110,7 @@ export async function runThreads<Order, Found, Progress>(
       ),
   );
   try {
-    for (const slice of mayGoOn() ? loop.slices(search) : []) {
+    for (const slice of mayGoOn() ? loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0) : []) {
       receive(0, slice);
       // Node.js handles signals, and cleans up the programs that have ended, only between two tasks.
       await setImmediate();

@@ -121,15 +121,26 @@ export function explorationOf(
   };
 }
 
+/** To set a search up runs replicas, too. If their rules are too slow even for that, nothing is searched. */
+export function setUpInTime<Progress extends ThreadProgress>(
+  { timetable }: SearchThread<never>,
+  setUp: () => SteppedSearch<Progress>,
+  nothing: Omit<Progress, keyof ThreadProgress>,
+): SteppedSearch<Progress> {
+  const progress = { statistics: merged([]), unusedCode: null, ...nothing } as Progress;
+  return timetable.within("search", setUp) ?? { step() {}, progress: () => progress, isOver: () => true };
+}
+
 /** Each thread gives its own findings their ids, because that takes several runs. */
 export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
   await loadUserCode(order.fixed);
-  return campaignOf(order, { ...thread, onFound: (finding) => thread.onFound(identifiedInTime(finding, thread.timetable)) });
+  const onFound = (finding: Finding) => thread.onFound(identifiedInTime(finding, thread.timetable));
+  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0 });
 }
 
 export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {
   await loadUserCode(order.fixed);
-  return explorationOf(order, thread);
+  return setUpInTime(thread, () => explorationOf(order, thread), { lead: null, exhaustive: null, isOver: false });
 }
 
 /** Workers have one program for both goals. */
