@@ -31,6 +31,22 @@ describe("bft test in a job of CI @long", function () {
       expect(job.transcriptsIn("bft-test/replica/findings")).to.deep.equal([]);
     });
 
+  it("gives its verdict at a signal in the middle of a run that would take an hour", async () => {
+    const signalOnce = once('os.kill(int(open("pid").read()), signal.SIGINT)');
+    const isSearched = 'os.path.exists("done")';
+    const echo = 'actions.append({"do": "send", "to": "all", "body": {}})';
+    // Each message takes a second, and causes further ones.
+    const source = singleReplica(`${signalOnce}\n        if ${isSearched}: ${echo}`).replace(
+      "    print(",
+      `    elif line["type"] == "message" and line["from"] != me: __import__("time").sleep(1); ${echo}\n    print(`,
+    );
+    job.write("replica", source.replace("done = set(", 'me = line["id"]; done = set('));
+    const search = job.spawn("test", "./replica", "--jobs", "1", "--seed", "1", "--budget", "1h", "--json");
+    job.write("pid", `${search.pid}`);
+    const { code, stdout } = await finished(search);
+    expect({ code, ...JSON.parse(stdout) }).to.deep.include({ code: 130, outcome: "interrupted", findings: [] });
+  });
+
   it("reports what a killed shard has found, and saves a crash that doesn't repeat as unconfirmed", async () => {
     job.write("replica", singleReplica("first(None)"));
     await job.testUntilFinding("bft-test/replica/findings", ...ALONE, "--shard", "1/1");

@@ -7,7 +7,7 @@ import { expect } from "chai";
 import { MUTANTS } from "../mutants/catalogue/index.js";
 import { inProject } from "../support/project.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";
-import { cellOf, comparisonOf, harmOf, isSlower } from "./table.js";
+import { budgetLinesOf, cellOf, comparisonOf, harmOf, isSlower } from "./table.js";
 
 describe("the search's benchmark", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
@@ -90,6 +90,15 @@ describe("the search's benchmark", () => {
       false,
       true,
     ]);
+  });
+
+  it("names the longest overrun of the limit, and the cases that have ended unconfirmed", () => {
+    const miss = { ms: 6_000, found: null };
+    const cases = [
+      { name: "quick", results: [{ ...miss, overrunMs: 20 }] },
+      { name: "endless", results: [miss, { ...miss, overrunMs: 9_500, isUnconfirmed: true }] },
+    ];
+    expect(budgetLinesOf(cases)).to.deep.equal(["longest overrun of the limit: 9.5 s, in endless", "ended unconfirmed: endless"]);
   });
 
   it("counts a miss with the whole limit", () => {

@@ -22,7 +22,7 @@ async function search(orders: readonly ToyOrder[], options: Partial<RunnerOption
 }
 
 describe("the runner", () => {
-  for (const [place, before] of Object.entries({ "in its own thread": [], "in a worker": [{ endsAt: 1 }] }))
+  for (const [place, before] of Object.entries({ "in its own thread": [], "in a worker @long": [{ endsAt: 1 }] }))
     describe(place, () => {
       const toy = async (order: ToyOrder, options?: Parameters<typeof search>[1]) => {
         const outcome = await search([...before, order], options);
