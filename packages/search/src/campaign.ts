@@ -1,4 +1,5 @@
 import { Random } from "@bft/basics/random";
+import { truthy } from "@bft/core";
 import { type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
@@ -52,7 +53,11 @@ export class Campaign {
   }
 
   get stalling(): readonly Plan[] {
-    return [...this.#searches.values()].flatMap(({ stalling }) => stalling);
+    return [...this.#turns.keys()].flatMap((lane) => this.#stallingIn(lane));
+  }
+
+  #stallingIn(lane: Lane): readonly Plan[] {
+    return this.#searches.get(lane)?.stalling ?? truthy([this.#nearby.stalling]);
   }
 
   /**
@@ -61,7 +66,7 @@ export class Campaign {
    */
   step(onFinding: (finding: Finding) => void, onlyStalling = false): void {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
-    const isReady = (lane: Lane) => !onlyStalling || (this.#searches.get(lane)?.stalling.length ?? 0) > 0;
+    const isReady = (lane: Lane) => !onlyStalling || this.#stallingIn(lane).length > 0;
     const [lane, turn] = [...this.#turns].filter(([each]) => isReady(each)).reduce((a, b) => (b[1] < a[1] ? b : a));
     const beganMs = this.#now();
     const search = this.#searches.get(lane);

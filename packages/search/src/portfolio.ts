@@ -100,8 +100,9 @@ export class Portfolio {
       // A protocol that has not got through one view by then is too large for a proof.
       return elapsedMs < quickMs || this.#complete?.counts.complete.views === 0 ? tuning.complete.atFirst : tuning.complete.later;
     };
-    const steps = explore(pins, { ...bound, liars: options.liars ?? Math.min(1, liars) }, options.onUnconfirmed);
-    this.#complete = new CompleteSearch(steps, aloneMs !== undefined, obstacleIn(plan));
+    const within = { ...bound, liars: options.liars ?? Math.min(1, liars) };
+    const begin = (onStalling: (plan: Plan) => void) => explore(pins, within, { ...options, onStalling });
+    this.#complete = new CompleteSearch(begin, aloneMs !== undefined, obstacleIn(plan));
     this.#add("complete", share, this.#complete);
   }
 

@@ -1,4 +1,4 @@
-import { countWork } from "@bft/sim";
+import { countWork, type Plan } from "@bft/sim";
 import { CutShort } from "@bft/sim/work";
 import type { Search } from "../driver/contract.js";
 import { type Finding, failing } from "../driver/finding.js";
@@ -17,15 +17,22 @@ export class CompleteSearch implements Search {
     used: [],
   };
   isOver = false;
+  stalling: Plan | null = null;
   /** What it is doing at the moment. */
   latest: Readonly<Progress> = NO_PROGRESS;
   readonly #steps: ReturnType<typeof explore>;
   readonly #isRequired: boolean;
 
   /** @param obstacle counts from the start, because a short budget ends before the first turn of this search */
-  constructor(steps: ReturnType<typeof explore>, isRequired: boolean, obstacle: string | null) {
+  constructor(
+    begin: (onStalling: (plan: Plan) => void) => ReturnType<typeof explore>,
+    isRequired: boolean,
+    obstacle: string | null,
+  ) {
     this.counts.whyNotComplete = obstacle;
-    this.#steps = steps;
+    this.#steps = begin((plan) => {
+      this.stalling = plan;
+    });
     this.#isRequired = isRequired;
   }
 
@@ -41,6 +48,7 @@ export class CompleteSearch implements Search {
 
   #step(): Finding | null {
     countWork("pause of the complete search");
+    this.stalling = null;
     const { counts } = this;
     try {
       const { done, value } = this.#steps.next();

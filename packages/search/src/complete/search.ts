@@ -33,7 +33,11 @@ const REFUTATIONS_MAX = 5;
 /** For each choice of liars, the simulator continues from this many dead ends. */
 const DEAD_ENDS_MAX = 500;
 
-type OnUnconfirmed = SampleOptions["onUnconfirmed"];
+/** Who hears of the runs that the simulator gets. */
+interface RunListener extends Pick<SampleOptions, "onUnconfirmed"> {
+  /** Called before each pause in a run that looks like a stall. */
+  onStalling?(plan: Plan): void;
+}
 
 /**
  * Combines the steps of single replicas into runs of the cluster, shortest first.
@@ -43,7 +47,7 @@ function* search(
   plan: Plan,
   replicas: Replicas,
   counts: Progress,
-  onUnconfirmed: OnUnconfirmed,
+  { onUnconfirmed, onStalling }: RunListener,
 ): Generator<Progress, Plan | null> {
   const graph = graphOf(replicas, plan.heal.core);
   const checkedSteps = new Set<Step | undefined>();
@@ -81,6 +85,7 @@ function* search(
     for (;;) {
       const { done, value } = run.next();
       if (done === true) return value.violation !== null;
+      if (value.isStalling) onStalling?.(script);
       yield counts;
     }
   }
@@ -204,7 +209,7 @@ export function obstacleIn({ protocol, stakes }: Plan): string | null {
  * Returns the first run that breaks a rule, or null.
  * @throws RangeError if states of the protocol cannot be compared
  */
-export function* explore(pins: Pins, bound: Bound, onUnconfirmed?: OnUnconfirmed): Generator<Readonly<Progress>, Plan | null> {
+export function* explore(pins: Pins, bound: Bound, listener: RunListener = {}): Generator<Readonly<Progress>, Plan | null> {
   const honest = planFor(pins, []);
   const obstacle = obstacleIn(honest);
   if (obstacle !== null) throw new RangeError(obstacle);
@@ -223,7 +228,7 @@ export function* explore(pins: Pins, bound: Bound, onUnconfirmed?: OnUnconfirmed
     const { hidden } = replicas.variables;
     if (hidden !== null) progress.hiddenState = hidden;
     for (const liars of progress.liars) {
-      const found = yield* search(planFor(pins, liars), replicas, progress, onUnconfirmed);
+      const found = yield* search(planFor(pins, liars), replicas, progress, listener);
       if (found !== null) return found;
     }
     yield Object.assign(progress, { views });

@@ -72,6 +72,8 @@ export class SearchLoop<Found> implements SearchThread<Found> {
   /** Of the whole search. A slice passes on those after `#passedOn`. */
   readonly #unconfirmed: UnconfirmedRun[] = [];
   #passedOn = 0;
+  /** Of the current step. */
+  readonly #refuted: UnconfirmedRun[] = [];
   #hasBegun = false;
   #lateMs = 0;
 
@@ -82,7 +84,7 @@ export class SearchLoop<Found> implements SearchThread<Found> {
 
   readonly now = () => (this.#hasBegun ? this.timetable.elapsedMs - this.#lateMs : 0);
   readonly onFound = (found: Found) => void this.#found.push(found);
-  readonly onUnconfirmed = (plan: Plan, suspicion: string) => this.#report({ plan, suspicion });
+  readonly onUnconfirmed = (plan: Plan, suspicion: string) => void this.#refuted.push({ plan, suspicion });
 
   #report(run: UnconfirmedRun): void {
     if (hasRoomFor(run, this.#unconfirmed)) this.#unconfirmed.push(run);
@@ -134,8 +136,10 @@ export class SearchLoop<Found> implements SearchThread<Found> {
       countWork("step of a search");
       refereed(referee, () => search.step(onlyStalling));
     });
-    // Beside a finding, the runs without a verdict were only attempts to make it simpler.
     const [run] = unjudged;
+    // A search also gives a suspicion up if its run has got no verdict, but then nothing is refuted.
+    for (const refuted of this.#refuted.splice(0)) if (run === undefined) this.#report(refuted);
+    // Beside a finding, the runs without a verdict were only attempts to make it simpler.
     if (run === undefined || this.#found.length > foundBefore) return;
 
     const isStall = onlyStalling || unjudged.some((each) => each.isStall);
