@@ -19,11 +19,7 @@ const COSTS = {
   "step of a search": 20,
 };
 
-/** A cheaper step than this shares its look at the limits with the next ones. */
-const LOOK_EVERY_MICROSECONDS = 20;
-
 let microseconds = 0;
-let nextLookAt = 0;
 let limits: readonly WorkLimit[] = [];
 /** The cut that is on its way up to `unlessCut`. */
 let pending: CutShort | null = null;
@@ -35,8 +31,6 @@ let pending: CutShort | null = null;
  */
 export function countWork(what: keyof typeof COSTS, times = 1): void {
   microseconds += times * COSTS[what];
-  if (limits.length === 0 || microseconds < nextLookAt) return;
-  nextLookAt = microseconds + LOOK_EVERY_MICROSECONDS;
   for (const limit of limits) pending ??= limit();
   throwIfCut();
 }
