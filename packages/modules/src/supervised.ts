@@ -16,7 +16,7 @@ export type SupervisorMessage =
 export const SUPERVISED = "BFT_SUPERVISED";
 /** The supervisor's own standard error. Descriptor 2 gets only what Node.js prints when it crashes. */
 const STDERR_FD = 3;
-/** The supervisor closes this pipe when the command shall stop. */
+/** The supervisor writes to this pipe when the command shall stop. */
 export const STOP_FD = 5;
 const LOOK_EVERY_MS = 50;
 
@@ -53,8 +53,8 @@ let lookedAtMs = Number.NEGATIVE_INFINITY;
 let isToldToStop = false;
 
 /**
- * Whether the supervisor has got a signal, or has died. Node.js delivers signals only between two tasks, and one run of
- * the simulator can be a task of minutes. This answers in the middle of a task.
+ * Whether the supervisor has got a signal. Node.js delivers signals only between two tasks, and one run of the
+ * simulator can be a task of minutes. This answers in the middle of a task.
  */
 export function hasSupervisorStopped(): boolean {
   if (!hasSupervisor() || isToldToStop || performance.now() - lookedAtMs < LOOK_EVERY_MS) return isToldToStop;
@@ -62,7 +62,10 @@ export function hasSupervisorStopped(): boolean {
   // A socket makes its descriptor non-blocking.
   if (!isStopPipeOpen) new Socket({ fd: STOP_FD, readable: false, writable: true }).unref();
   isStopPipeOpen = true;
-  isToldToStop = ignoring(["EAGAIN"], () => readSync(STOP_FD, Buffer.alloc(1))) === 0;
+  const bytes = ignoring(["EAGAIN"], () => readSync(STOP_FD, Buffer.alloc(1)));
+  // The user has killed the supervisor, and takes it for the whole command.
+  if (bytes === 0) process.exit(1);
+  isToldToStop = bytes !== null;
   return isToldToStop;
 }
 

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import type { Writable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { STOP_FD, SUPERVISED, type SupervisorMessage } from "@bft/modules/supervised";
 
@@ -91,11 +92,13 @@ export async function supervise({ watchesCode, ignoresHangUp }: Duties, wantsJso
     else onProgress();
   });
   child.stderr?.on("data", (chunk: Buffer) => (native = (native + chunk).slice(0, NATIVE_CHARACTERS_MAX)));
+  // The command can end without having read it.
+  const stopPipe = (child.stdio.at(STOP_FD) as Writable).on("error", () => undefined);
   for (const signal of SIGNALS)
     process.on(signal, () => {
       if (signal === "SIGHUP" && ignoresHangUp) return;
       child.kill(signal);
-      child.stdio.at(STOP_FD)?.destroy();
+      stopPipe.write(signal);
       const message = () => `interrupted without a result, because ${code()} blocks or is very slow`;
       const why = () => ({ code: "interrupted", message: message(), exitCode: 130 });
       stopping ??= { timer: endAfter(STOPPING_MS, why), untilMs: performance.now() + STOPPING_MS_MAX };

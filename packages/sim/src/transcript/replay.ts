@@ -10,7 +10,7 @@ import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.js";
 import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
 import type { Transcript } from "./transcript.js";
 
-/** What a transcript shows about today's code. It has passed if its report has a verdict, no violation and no misfit. */
+/** What a transcript shows about today's code. It has passed if it has a verdict, no violation and no misfit. */
 export interface Replay {
   readonly report: SimulationReport;
   /** Null if there is a violation. */

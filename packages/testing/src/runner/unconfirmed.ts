@@ -20,7 +20,7 @@ export interface Doubt {
 export type UnconfirmedRun = Doubt & Readonly<{ plan: Plan }>;
 
 /** One cause usually gives many unconfirmed runs, so only the first ones of each kind are reported. */
-export const UNCONFIRMED_MAX = 10;
+const UNCONFIRMED_MAX = 10;
 
 /** Refuted suspicions can be frequent, and must not crowd out the runs that have no verdict. */
 export function hasRoomFor({ unjudged }: Doubt, earlier: readonly Doubt[]): boolean {

@@ -23,7 +23,7 @@ export function identified({ plan: found, violation, route }: Finding): Simulate
   return simulatedFinding({ plan, violation, route }, signature);
 }
 
-/** The symptom of a violation whose run there was no time to repeat. Its id is provisional: a replay gives the true one. */
+/** The symptom of a violation whose run there was no time to repeat. A replay gives it its true id. */
 export const NOT_EXAMINED = "there was no time to examine how this run ends";
 
 /** Like `identified`. But a violation must never get lost, so it gets an id even if those runs are cut short. */
