@@ -11,6 +11,7 @@ import { relativeToProtocol } from "../report/never-ran.js";
 import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
 import { usedText } from "../runner/budget-text.js";
 import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
+import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
 import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.js";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
 import {
@@ -42,7 +43,7 @@ export class ProtocolSubject extends SimulatedSubject {
   /** The smallest cluster of the search, without any fault. */
   readonly #plan: Plan;
   #isStuck = false;
-  /** The violations that there was no time to identify, and that are like a finding. */
+  /** The runs that there was no time for, and that are like a finding. */
   #unexamined = 0;
 
   /** The protocol must be loaded. @throws CliError if no such cluster is possible */
@@ -82,6 +83,11 @@ export class ProtocolSubject extends SimulatedSubject {
         if (finding !== null) findings.add(finding);
       },
       onUnconfirmed: async (run) => {
+        // As within one thread, a stall that there was no time for is probably more of the same.
+        if (run.suspicion === UNFINISHED_STALL && findings.hasViolationOf("liveness")) {
+          this.#unexamined += 1;
+          return;
+        }
         // A signal might have spoiled the verdict.
         if (run.unjudged !== undefined || !(await isAboutToStop(stopped))) this.addUnconfirmed(run, context);
       },
