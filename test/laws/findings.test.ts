@@ -78,7 +78,6 @@ describe("what is saved can be played, and a repair passes", () => {
     { mutant, edit }: Recipe,
     seed: number,
     shrinkingMs: number,
-    searchMs = 1_500,
   ): Promise<SimulatedFinding | null> {
     const original = await template(name);
     const protocol = join(dir, `${name}-${mutant.id}.ts`);
@@ -90,7 +89,7 @@ describe("what is saved can be played, and a repair passes", () => {
     };
     const { first, failures } = await runThreads(
       { start: startCampaign, orders: [order] },
-      { budget: work(searchMs), until: "first-finding" },
+      { budget: work(1_500), until: "first-finding" },
     );
     expect(failures).to.deep.equal([]);
     if (first === null) return null;
@@ -115,7 +114,7 @@ describe("what is saved can be played, and a repair passes", () => {
   });
 
   it("for a livelock, also after bft sim shrink @long", async () => {
-    const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000, 15_000);
+    const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000);
     if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
     const { plan } = await shrunk(found.plan, found.violation, 500, {
       stopped: never,

@@ -30,7 +30,7 @@ import { Symptoms } from "./symptoms.js";
 export interface SimulationReport {
   readonly plan: Plan;
   readonly violation: Violation | null;
-  /** Why the run has no verdict on its liveness, in full sentences. The replicas haven't finished, but waiting longer might help. */
+  /** Set if the replicas haven't finished, but waiting longer might help: the reason, in full sentences. */
   readonly unconfirmed?: string;
   /** True if the linearizability check ran out of steps. */
   readonly undecided: boolean;

@@ -47,8 +47,6 @@ export interface SearchSlice<Found, Progress> {
 
 /** The findings of other threads wait about this long. */
 const SLICE_MS = 50;
-/** A budget of work has no overtime. In this last share of it, the runs that look like a stall come first. */
-const LAST_SHARE_OF_WORK = 0.25;
 /**
  * The deadline nearly always interrupts some run, and correct protocols can look stuck for a moment. So that run is
  * only reported if it has had this long without a verdict.
@@ -110,19 +108,14 @@ export class SearchLoop<Found> implements SearchThread<Found> {
 
   *#steps(search: SteppedSearch<unknown>): Generator<void> {
     const { timetable } = this;
-    const { unit, ms } = this.#budget;
+    const { ms } = this.#budget;
     const hasTime = (untilMs: number) => timetable.elapsedMs < untilMs && search.isOver?.() !== true;
     const stalling = () => (search.hasFoundStall?.() === true ? [] : (search.stalling?.() ?? []));
     do yield this.#step(search, false, timetable.elapsedMs);
-    while (hasTime(unit === "work" ? (1 - LAST_SHARE_OF_WORK) * ms : ms));
+    while (hasTime(ms));
 
-    let suspectedSinceMs = timetable.elapsedMs;
-    while (hasTime(stalling().length > 0 ? timetable.deadlineOf("search") : ms)) {
-      yield this.#step(search, stalling().length > 0, suspectedSinceMs);
-      if (stalling().length === 0) suspectedSinceMs = timetable.elapsedMs;
-    }
-    const wasSuspectedForLong = unit !== "work" || timetable.elapsedMs - suspectedSinceMs > NOTABLE_AFTER_MS.stall;
-    if (!wasSuspectedForLong) return;
+    const suspectedSinceMs = timetable.elapsedMs;
+    while (stalling().length > 0 && hasTime(timetable.deadlineOf("search"))) yield this.#step(search, true, suspectedSinceMs);
     for (const plan of stalling()) this.#report({ plan, suspicion: UNFINISHED_STALL, unjudged: "stall" });
   }
 

@@ -67,11 +67,10 @@ export class Timetable {
     return Math.max(PIECE.msMin, PIECE.share * this.#budget.ms);
   }
 
-  /** A budget of work promises no time. Its search ends with its last unit, and the later stages have no deadline. */
+  /** A budget of work promises no time, so only its search has a deadline. */
   deadlineOf(stage: BudgetStage): number {
     const { unit, ms } = this.#budget;
-    if (stage === "replaying") return Number.POSITIVE_INFINITY;
-    if (unit === "work") return stage === "search" ? ms : Number.POSITIVE_INFINITY;
+    if (stage === "replaying" || (unit === "work" && stage !== "search")) return Number.POSITIVE_INFINITY;
     return ms + DEADLINES[stage] * clamp(EXTRA.share * ms, EXTRA.msMin, EXTRA.msMax);
   }
 

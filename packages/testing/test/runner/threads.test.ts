@@ -43,12 +43,9 @@ describe("the runner", () => {
         expect(outcome).to.deep.include({ steps: 7, found: [7], unconfirmed: [] });
       });
 
-      it("reports a paused stall at the last unit of work, instead of going on", async () => {
-        expect(await toy({ stallsUntil: 1_000 })).to.deep.include({ steps: 60, unconfirmed: [UNFINISHED_STALL] });
-      });
-
-      it("takes no run for a stall that has only just begun to look like one", async () => {
-        expect(await toy({ stallsFrom: 60, stallsUntil: 1_000 })).to.deep.include({ steps: 60, unconfirmed: [] });
+      it("gives a paused stall ten more units of work, and then reports it", async () => {
+        expect(await toy({ stallsUntil: 65, findsAt: 65 })).to.deep.include({ steps: 65, found: [65], unconfirmed: [] });
+        expect(await toy({ stallsUntil: 1_000 })).to.deep.include({ steps: 70, unconfirmed: [UNFINISHED_STALL] });
       });
 
       it("cuts an endless run short at half of the budget, reports it, and goes on", async () => {
@@ -57,10 +54,9 @@ describe("the runner", () => {
         expect(unconfirmed).to.deep.equal(["the run took more than its share of the budget; bft sim replay finishes it"]);
       });
 
-      it("cuts a run short at the last unit of work, and reports it only if it was long", async () => {
+      it("cuts the last run short ten units after the budget, and reports it", async () => {
         const unfinished = "the time was up before the run had ended; bft sim replay finishes it";
-        expect(await toy({ floodsAt: 40 })).to.deep.include({ steps: 40, unconfirmed: [unfinished] });
-        expect(await toy({ floodsAt: 59 })).to.deep.include({ steps: 59, unconfirmed: [] });
+        expect(await toy({ floodsAt: 59 })).to.deep.include({ steps: 59, unconfirmed: [unfinished] });
       });
 
       it("cuts a run short that keeps more and more memory, and goes on", async () => {

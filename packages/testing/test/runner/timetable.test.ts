@@ -17,7 +17,7 @@ describe("the timetable of a command", () => {
   it("gives a run that is cut short no report, and leaves the simulator as it was", () => {
     const plan = drawPlan(1, { protocol: "tendermint", f: 1, size: "small" });
     const whole = simulate(plan);
-    expect(ofWork(5).within("search", () => simulate(plan))).to.equal(null);
+    expect(ofWork(1).within("search", () => simulate(plan), 5)).to.equal(null);
     expect(simulate(plan)).to.deep.equal(whole);
   });
 
@@ -30,8 +30,8 @@ describe("the timetable of a command", () => {
         return "the protocol has crashed";
       }
     }
-    expect(ofWork(1).within("search", swallowing)).to.equal(null);
-    expect(ofWork(100).within("search", swallowing)).to.equal("passed");
+    expect(ofWork(1).within("search", swallowing, 1)).to.equal(null);
+    expect(ofWork(1).within("search", swallowing, 100)).to.equal("passed");
   });
 
   it("lets a finding get its id after the search's deadline, and never cuts a replay short", () => {
@@ -40,7 +40,7 @@ describe("the timetable of a command", () => {
       countWork("step of a classic", seconds * 1_000_000);
       return "done";
     };
-    expect(timetable.within("search", () => timetable.within("identifying", taking(1)))).to.equal("done");
+    expect(timetable.within("search", () => timetable.within("identifying", taking(11)))).to.equal("done");
     expect(timetable.within("identifying", taking(1_000))).to.equal(null);
     expect(timetable.within("replaying", taking(1_000))).to.equal("done");
   });

@@ -14,13 +14,14 @@ import type { Wait } from "./wait.js";
 // the leaders are *thorough*, and allow many. A protocol that needs the repetitions decides in those turns.
 
 /**
- * How many firings of a timer that only resends are played in a standstill. A replica resends at least once in 16 status
- * intervals: in the first turn that happens in each standstill, in a thorough turn once, and twice before a dead end.
+ * How many firings of a timer that only resends are played in a standstill. A replica resends at least once in 16
+ * status intervals. So it does in each standstill of the first turn, once in a thorough turn, and twice before a dead
+ * end.
  */
 const RESENDS = { first: 18, thorough: 5, spent: 40 };
-/** The status timer also renews what a replica may receive. So even if it is held, it fires after so many steps each. */
+/** The status timer also renews what a replica may receive. So even a held one fires after so many steps each. */
 const STEPS_PER_STATUS = 200;
-/** How many ticks of any other timer are played in a brief turn, and which share of `limits.ticks` in a thorough one. */
+/** The ticks of any other timer that are played in a brief turn, and the share of `limits.ticks` in a thorough one. */
 const TICKS = { brief: 30, thoroughShare: 1 / 20 };
 /** Views can follow each other at the speed of the network. No timer waits for more than this share of them. */
 const QUICK_SHARE = 1 / 5;

@@ -27,8 +27,8 @@ import {
 // 1. Skipping idle time (idle-time.ts) makes the waiting cheap, and decides nothing.
 // 2. Recognising a witness (witness.ts) is the only way in which a run becomes a stall. This file feeds the record on
 //    which that rests (wait.ts), and asks for a witness at each new view, at each batch, and during a standstill.
-// 3. Giving up (`#giveUp`) ends a run without a witness as *unconfirmed*: neither a stall nor a pass. It assumes nothing
-//    about the protocol, and counts steps instead of seconds, so that a run always gets the same verdict.
+// 3. Giving up (`#giveUp`) ends a run without a witness as *unconfirmed*: neither a stall nor a pass. It assumes
+//    nothing about the protocol, and counts steps instead of seconds, so that a run always gets the same verdict.
 
 /** Without an execution, the judge gives up after this many times `limits.steps`, or `limits.views`. */
 const GIVING_UP = { steps: 3, views: 100 };
@@ -296,7 +296,7 @@ export class StallJudge implements LivenessJudge, Watched {
     return restarts >= this.#limits.restarts && standstill.isLate(due - ms, this.#now);
   }
 
-  /** Whether this timer would make progress once the numbers that change during the standstill have gone much further. */
+  /** Whether this timer would make progress once the numbers that change in the standstill are much higher. */
   #wouldActLater({ replica, name }: CoreTimer): boolean {
     const member = this.world.replicas[replica];
     const [earlier, later] = [this.#firstLook?.memories[this.core.indexOf(replica)], member?.remembered()];

@@ -133,7 +133,7 @@ export class Wait {
     return this.#sign !== null && this.count < this.#sign.until ? this.#sign.text() : null;
   }
 
-  /** The ticks after which a timer is spent. If it has ended a long standstill before, its next timeout can be longer. */
+  /** The ticks after which a timer is spent. After one timeout of many ticks, the next one can be longer still. */
   get ticksMax(): number {
     return Math.max(this.#limits.ticks, TICKS_GROWTH * this.#mostTicks);
   }

@@ -7,11 +7,14 @@ import type { FruitlessView, Wait } from "./wait.js";
 
 // Recognises a stall. No finite run can prove that a cluster will never answer, so each witness assumes something:
 //
-// | witness | what the run shows | what it assumes |
-// |---|---|---|
-// | standstill | all messages have arrived, every timer is spent, and there is no progress | a protocol counts at most `limits.ticks` ticks in a variable outside of `remember()` |
-// | fruitless views | `limits.views` views have failed, and the run is not changing (wait.ts) | a protocol doesn't wait for more failed views than that before it tries something else |
-// | passed over | the replicas have executed later requests for `limits.quietMs` | no queue of requests is that long |
+// - A standstill: all messages have arrived, every timer is spent, and there is no progress. A timer is spent after
+//   `wait.ticksMax` ticks or `limits.restarts` restarts, or if it is due after the horizon. This assumes that a protocol
+//   counts no more ticks than that outside of `remember()`. A count in there is tried with a far higher value first.
+// - Fruitless views: `limits.views` views have failed, and the run is not changing (wait.ts). This assumes that a
+//   protocol doesn't wait for more failed views than that before it tries something else. If the run can't play so many
+//   views, two turns of the leaders must do.
+// - A request that is passed over: the replicas have executed later ones for `limits.quietMs`. This assumes that no
+//   queue of requests is that long.
 //
 // A loop in the replicas' memory (loop.ts) only explains a witness. It is not sufficient, because replicas also repeat
 // themselves while their timeouts grow. It is not necessary, because a harmless counter keeps memory from repeating.

@@ -263,7 +263,7 @@ export function canonical(value: unknown): string {
   });
 }
 
-/** Whether this is a plain object without nested ones. JavaScript gives fields that are numbers an order of their own. */
+/** Whether this is a plain object without nested ones, and without numbers as fields, which have their own order. */
 function isFlat(value: unknown): value is Fields {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return false;
   for (const field in value) {

@@ -42,7 +42,7 @@ export class IdleTimers {
     return isIdle;
   }
 
-  /** Call this after each step of a correct replica. As in the simulator, a numbered heartbeat is news once in a view. */
+  /** Call this after each step of a correct replica. A numbered heartbeat is news only once in a view. */
   isNews(step: Step, said: readonly Post[]): boolean {
     if (this.#said === null ? said.length > 0 : addsTo(this.#said.kinds, said.map(kindInView))) return true;
     if (step.kind !== "timer") return false;
