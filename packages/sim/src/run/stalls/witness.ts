@@ -8,8 +8,9 @@ import type { FruitlessView, Wait } from "./wait.js";
 // Recognises a stall. No finite run can prove that a cluster will never answer, so each witness assumes something:
 //
 // - A standstill: all messages have arrived, every timer is spent, and there is no progress. A timer is spent after
-//   `wait.ticksMax` ticks or `limits.restarts` restarts, or if it is due after the horizon. This assumes that a protocol
-//   counts no more ticks than that outside of `remember()`. A count in there is tried with a far higher value first.
+//   `wait.ticksMax` ticks or `limits.restarts` restarts, or if it is due after the horizon. This assumes that a
+//   protocol counts no more ticks than that outside of `remember()`. A count in `remember()` is first tried with a far
+//   higher value.
 // - Fruitless views: `limits.views` views have failed, and the run is not changing (wait.ts). This assumes that a
 //   protocol doesn't wait for more failed views than that before it tries something else. If the run can't play so many
 //   views, two turns of the leaders must do.
