@@ -9,6 +9,7 @@ export { merged, type ProgramSurvey, type Progress, type Survey } from "./driver
 export { type Harmful, HarmSearch } from "./harm.js";
 export { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
 export { CrashPoints } from "./samplers/crash-points.js";
+export { LongOutages, withOutage } from "./samplers/long-outages.js";
 export { SLOW_RUNS } from "./samplers/slow-links.js";
 export { Walks } from "./samplers/walk.js";
 export { programSearchFor, viewSearchFor } from "./targets/index.js";

@@ -10,6 +10,7 @@ import type { SampleOptions } from "./driver/options.js";
 import { planFor } from "./driver/plan.js";
 import { merged, NO_PROGRESS, type Progress, type Survey } from "./driver/survey.js";
 import { CrashPoints } from "./samplers/crash-points.js";
+import { LongOutages } from "./samplers/long-outages.js";
 import { RandomPlans } from "./samplers/random-plans.js";
 import { SlowLinks } from "./samplers/slow-links.js";
 import { Walks } from "./samplers/walk.js";
@@ -93,6 +94,9 @@ export class Portfolio {
     if (bound === null) return;
     if (aloneMs === undefined && usesRuntime)
       this.#add("slow-links", from(laterMs, TUNING.portfolio.singleSteps), new SlowLinks(plan, tuning.slowLinks));
+    // A DAG has no views, and an outage ends with replicas that stop.
+    if (aloneMs === undefined && usesRuntime && hasLinks !== true && options.crashes !== 0)
+      this.#add("random-plans", from(laterMs, wholeRuns), new LongOutages(plan, options));
     const quickMs = usesRuntime && options.hasHelp === true ? tuning.quickMs.withHelp : tuning.quickMs.alone;
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);

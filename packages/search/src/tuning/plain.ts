@@ -207,6 +207,8 @@ export const timely = {
     { holds: [1] },
     // Timing out first, with whatever the liar has kept from the others.
     { quits: [1] },
+    // Completing a certificate first, with a vote that claims what the liar can't prove. Only for files with evidence.
+    { boasts: [1] },
   ] as Darings,
   /** Further ones for a run without a way in, in which only timers can be attacked. */
   openings: [

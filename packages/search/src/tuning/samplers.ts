@@ -46,3 +46,12 @@ export const walks = {
   /** To check that the cluster recovers after the run. */
   recovery: 0.1,
 };
+
+/** long-outages.ts: replicas that are left many views behind. */
+export const longOutages = {
+  /** More than the 128 certificates or messages that the runtime keeps of one kind. */
+  views: 140,
+  timeoutMs: 40,
+  /** The length of an outage. The next one aims at `surplus` times the wanted views, because views often get slower. */
+  timeouts: { first: 100, most: 50_000, growthMax: 16, surplus: 1.3 },
+};

@@ -9,7 +9,7 @@ import { machines } from "./machines.js";
 import { overturn, score, spread, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
-import { crashPoints, walks } from "./samplers.js";
+import { crashPoints, longOutages, walks } from "./samplers.js";
 
 export const TABLE = {
   portfolio,
@@ -33,6 +33,7 @@ export const TABLE = {
   dag,
   programs,
   crashPoints,
+  longOutages,
   walks,
 };
 

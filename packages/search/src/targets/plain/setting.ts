@@ -116,6 +116,11 @@ export class Setting {
     return [...this.table.keys()].filter((kind) => !this.isRelay(kind));
   }
 
+  /** Whether some kind of message has attached fields. */
+  get hasEvidence(): boolean {
+    return this.#owners.size > 0;
+  }
+
   isRelay(kind: string): boolean {
     return this.module.addedKinds?.includes(kind) === true && !this.#owners.has(kind);
   }

@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
-import { areAlike, firstWith, stakeIn, stakeOf, type Tally } from "@bft/core";
+import { areAlike, firstWith, mapFields, stakeIn, stakeOf, type Tally } from "@bft/core";
 import type { Tuning } from "../../../tuning/table.js";
 import type { Cluster } from "../cluster.js";
-import { Certificate, type Envelope, votesIn } from "../envelopes.js";
+import { areEqual, Certificate, type Envelope, type Message, votesIn } from "../envelopes.js";
 
 type Group = readonly Envelope[];
 
@@ -71,6 +71,35 @@ export class Certificates {
     }
     const group = overheard.groupsOf(tally).find(([vote]) => areAlike(tally.same, (vote as Envelope).message, truth));
     return group !== undefined && hasClaims(tally, model) ? this.#formed(tally, group, true) : null;
+  }
+
+  /**
+   * A certificate of this view's votes of this kind, in which the liars claim as much as `accepts` allows. A
+   * certificate has no attached fields, so the liars need no evidence for that. Null while too few votes exist.
+   */
+  boasting(kind: string, view: number): Certificate | null {
+    const { roles, overheard } = this.#cluster;
+    const tally = this.#random.pick(roles.setting.tallies.filter(({ of }) => of === kind));
+    const group = tally && overheard.groupsOf(tally).find(([vote]) => vote?.view === view && hasClaims(tally, vote));
+    if (group === undefined) return null;
+    const model = group[0] as Envelope;
+    const correct = new Map(group.filter(({ from }) => !roles.liars.includes(from)).map((vote) => [vote.from, vote]));
+    const lies = roles.liars.flatMap((liar) => this.#boast(tally, liar, model) ?? []);
+    const votes = [...lies, ...correct.values()];
+    if (lies.length === 0 || stakeIn(tally, votes, voterOf) < tally.needed) return null;
+    return new Certificate(tally, model.message, firstWith(tally, votes, tally.needed, voterOf));
+  }
+
+  /** Numbers in a vote mostly name views, such as that of a lock. If the latest views don't do, any other claim might. */
+  #boast({ same }: Tally, liar: number, { message, view }: Envelope): Envelope | null {
+    const { setting } = this.#cluster.roles;
+    const claiming = (claim: number) => {
+      const fields = mapFields(message, (value, field) => (typeof value === "number" && !same.includes(field) ? claim : value));
+      return setting.envelope(liar, fields as Message, view);
+    };
+    const isBoast = (vote: Envelope) => !areEqual(vote.message, message) && this.#cluster.isAccepted(vote);
+    const boast = [view, view - 1].map(claiming).find(isBoast) ?? this.#inside(setting.envelope(liar, message, view));
+    return boast !== null && areAlike(same, boast.message, message) ? boast : null;
   }
 
   #tallyNamed(name: string): Tally | undefined {

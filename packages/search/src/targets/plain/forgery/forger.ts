@@ -1,10 +1,10 @@
 import type { Random } from "@bft/basics/random";
-import { distinct, getOrCreate, mapFields, without, withoutNull } from "@bft/core";
+import { distinct, type FieldType, getOrCreate, mapFields, without, withoutNull } from "@bft/core";
 import { Inventor } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY } from "../cluster.js";
-import { areEqual, type Envelope, type Message } from "../envelopes.js";
+import { areEqual, Certificate, type Envelope, type Message } from "../envelopes.js";
 import { isProof, type Setting } from "../setting.js";
 import { Certificates } from "./certificates.js";
 import { Editor } from "./editor.js";
@@ -12,6 +12,9 @@ import { rehashed, withExpectedHash } from "./hashes.js";
 
 /** A lie gets at most so many of its hashes corrected, such as those of a block and of its child. */
 const CORRECTIONS_MAX = 2;
+
+/** A field of a kind of message in which a certificate can stand, with all fields of that kind. */
+type CertificateField = Readonly<{ kind: string; field: string; fields: ReadonlyMap<string, FieldType> }>;
 
 /**
  * Builds messages that no correct replica would send, from the protocol's table and from all that was said.
@@ -135,14 +138,30 @@ export class Forger {
 
   /** A message around a certificate that the liars can form. It takes the fields that both have. */
   aroundCertificate(liar: number, view: number): Envelope | null {
-    const random = this.#random;
-    const { table, viewField, batches } = this.#setting;
-    const places = [...table].flatMap(([kind, { fields }]) =>
+    const place = this.#random.pick(this.#places());
+    const certificate = place && this.certificates.lately(place.field, view);
+    return certificate ? this.#filled(place, certificate, liar, view) : null;
+  }
+
+  /** Any message around this certificate that the protocol accepts. */
+  around(certificate: Certificate, liar: number, view: number): Envelope | null {
+    const places = this.#places().filter(({ field }) => field === Certificate.tallyOf(certificate).name);
+    for (const place of this.#random.sample(places, places.length)) {
+      const lie = this.#filled(place, certificate, liar, view);
+      if (lie !== null) return lie;
+    }
+    return null;
+  }
+
+  #places(): readonly CertificateField[] {
+    return [...this.#setting.table].flatMap(([kind, { fields }]) =>
       [...fields].flatMap(([field, type]) => (withoutNull(type).is === "certificate" ? { kind, field, fields } : [])),
     );
-    const place = random.pick(places);
-    const certificate = place && this.certificates.lately(place.field, view);
-    if (!certificate) return null;
+  }
+
+  #filled(place: CertificateField, certificate: Certificate, liar: number, view: number): Envelope | null {
+    const random = this.#random;
+    const { viewField, batches } = this.#setting;
     return this.#accepted(liar, view, () => {
       const model = this.#cluster.overheard.ofKind(place.kind).at(-1)?.message ?? this.#inventor.message(place.kind);
       if (model === null) return null;

@@ -43,7 +43,8 @@ export class Game {
       const start = isRedone ? last.from : from;
       const known = isRedone ? sameAs(last) : random.chance(timely.reuse) ? this.#anyTactic(from) : null;
       const tactic = known && random.chance(timely.vary) ? varied(known, random, runningIn(from)) : known;
-      const darings = isOpening && count > 0 ? timely.openings : timely.darings;
+      const all = isOpening && count > 0 ? timely.openings : timely.darings;
+      const darings = all.filter((each) => from.roles.setting.hasEvidence || !("boasts" in each));
       const daring = { ...NO_DARING, ...mapFields(random.pick(darings), (rates) => random.pick(rates)) };
       const played = this.#play(start, tactic, daring);
       if (isWon(played)) return played;

@@ -17,6 +17,7 @@ export type Daring = Readonly<{
   beforeTimers: number;
   holds: number;
   quits: number;
+  boasts: number;
   delays: number;
   slowReplica: number;
   slowProposals: number;
@@ -28,6 +29,7 @@ export const NO_DARING: Daring = {
   beforeTimers: 0,
   holds: 0,
   quits: 0,
+  boasts: 0,
   delays: 0,
   slowReplica: 0,
   slowProposals: 0,
@@ -54,6 +56,8 @@ export class Spoiler implements TimelyAdversary {
   readonly #replaced = new Set<string>();
   /** Whether a liar gives the view up as soon as it begins, so that its report is in each certificate of timeouts. */
   readonly #quits: boolean;
+  /** Whether the liars still want to complete a certificate of this view with votes that lack evidence. */
+  #boasts: boolean;
   #repertoire: Repertoire | null = null;
   #hasBegun = false;
 
@@ -65,6 +69,7 @@ export class Spoiler implements TimelyAdversary {
     this.#daring = daring;
     this.#waiting = tactic?.told.filter(({ isQuitting }) => !isQuitting) ?? [];
     this.#quits = this.#waiting.length < (tactic?.told.length ?? 0) || (daring.quits > 0 && random.chance(daring.quits));
+    this.#boasts = daring.boasts > 0 && random.chance(daring.boasts);
     this.#slowReplica = random.chance(daring.slowReplica) ? (random.pick(network.running) as number) : null;
   }
 
@@ -106,6 +111,7 @@ export class Spoiler implements TimelyAdversary {
       }
       if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name))
         this.#replace(cue, tell);
+      if (cue.kind === "sends" && this.#boasts) this.#boast(cue, tell);
     }
     const told = this.#dare(cues);
     if (told) tell(told);
@@ -115,6 +121,17 @@ export class Spoiler implements TimelyAdversary {
     const { cluster, running, now } = this.#network;
     for (const lie of this.#lies.givingUp(cluster.node(cue.replica), now))
       tell({ cue, lies: [lie], receivers: running, isQuitting: true });
+  }
+
+  /** The liars overhear each vote as it is sent, so their certificate arrives before any correct replica has one. */
+  #boast(cue: Cue, tell: (told: Told) => void): void {
+    const { cluster, running } = this.#network;
+    const { forger } = this.#lies;
+    const certificate = forger.certificates.boasting(cue.name, cue.view);
+    const lie = certificate && forger.around(certificate, this.#random.pick(cluster.roles.liars), cue.view);
+    if (lie === null) return;
+    this.#boasts = false;
+    tell({ cue, lies: [lie], receivers: running });
   }
 
   #dare(cues: readonly Cue[]): Told | null {

@@ -1,0 +1,85 @@
+import { Random } from "@bft/basics/random";
+import { ascending, mostMissing, quorumsIn, range, without } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { type Action, at, type Plan, sampleWithin, simulating } from "@bft/sim";
+import type { SampleOptions } from "../driver/options.js";
+import { TUNING } from "../tuning/table.js";
+import { type Run, Sampler } from "./sampler.js";
+
+const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS } = TUNING.longOutages;
+
+/** However long an outage is, it has this many status intervals. More would only make the simulator slow. */
+const INTERVALS = 40;
+
+/** `behind` are cut off during the outage, and `stopped` stop at its end. */
+export type Outage = Readonly<{ behind: readonly number[]; stopped: readonly number[]; timeouts: number }>;
+
+/**
+ * A run in which some replicas are cut off while the others lose all proposals, and so go through one view after the
+ * other. Afterwards, some of the others stop, so that the cluster needs the replicas that are behind.
+ */
+export function withOutage(plan: Plan, { behind, stopped, timeouts }: Outage): Plan {
+  const all = range(plan.replicas);
+  const ahead = without(all, ...behind);
+  const [proposal = ""] = protocolNamed(plan.protocol).plain?.module.phases ?? [];
+  const outageMs = timeouts * TIMEOUT_MS;
+  const intervalMs = Math.ceil(outageMs / INTERVALS);
+  const faults: readonly Action[] = at(
+    0,
+    { kind: "cut", from: behind, to: ahead },
+    { kind: "cut", from: ahead, to: behind },
+    { kind: "lose", message: proposal, from: ahead, to: ahead },
+  );
+  return {
+    ...plan,
+    settings: { ...plan.settings, viewChangeTimeoutMs: TIMEOUT_MS, statusIntervalMs: intervalMs, clientRetryMs: intervalMs },
+    network: { ...plan.network, drop: 0 },
+    actions: [...faults, ...plan.actions],
+    heal: { ...plan.heal, at: outageMs, core: without(all, ...stopped) },
+  };
+}
+
+/**
+ * Leaves replicas behind by more views than a buffer holds, and checks that the cluster recovers. Nobody knows how long
+ * a protocol's views take, so each outage is repeated with a longer time until enough views have passed. If timeouts
+ * double without a limit, that never happens, and the sampler gives up at the longest time.
+ */
+export class LongOutages extends Sampler {
+  readonly counts = { randomPlans: 0 };
+  readonly #plan: Plan;
+  readonly #random: Random;
+  /** How many replicas are cut off in the outages that are still to come. The largest minority comes first. */
+  readonly #sizes: number[];
+  #timeouts: number = TIMEOUTS.first;
+
+  constructor(plan: Plan, { seed }: SampleOptions) {
+    super(plan.protocol);
+    this.#plan = plan;
+    this.#random = new Random(seed, "long outages");
+    this.#sizes = range(Math.floor((plan.replicas - 1) / 2), 1).reverse();
+  }
+
+  get isOver(): boolean {
+    return this.#sizes.length === 0;
+  }
+
+  protected *run(): Run {
+    const plan = withOutage(this.#plan, this.#draw());
+    const { violation, stats } = yield* simulating(plan);
+    this.counts.randomPlans += 1;
+    const isLast = violation !== null || stats.view >= VIEWS_WANTED || this.#timeouts >= TIMEOUTS.most;
+    const growth = Math.min(TIMEOUTS.growthMax, (TIMEOUTS.surplus * VIEWS_WANTED) / Math.max(1, stats.view));
+    this.#timeouts = isLast ? TIMEOUTS.first : Math.min(TIMEOUTS.most, Math.ceil(growth * this.#timeouts));
+    if (isLast) this.#sizes.shift();
+    return violation && { plan, violation };
+  }
+
+  #draw(): Outage {
+    const plan = this.#plan;
+    const all = range(plan.replicas);
+    const behind = ascending(this.#random.sample(all, this.#sizes[0] as number));
+    const tolerated = mostMissing(quorumsIn(protocolNamed(plan.protocol), plan));
+    const stopped = sampleWithin(this.#random, plan, without(all, ...behind), tolerated);
+    return { behind, stopped, timeouts: this.#timeouts };
+  }
+}
