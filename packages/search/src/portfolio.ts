@@ -96,7 +96,7 @@ export class Portfolio {
       this.#add("slow-links", from(laterMs, TUNING.portfolio.singleSteps), new SlowLinks(plan, tuning.slowLinks));
     // A DAG has no views, and an outage ends with replicas that stop.
     if (aloneMs === undefined && usesRuntime && hasLinks !== true && options.crashes !== 0)
-      this.#add("random-plans", from(laterMs, wholeRuns), new LongOutages(plan, options));
+      this.#add("random-plans", from(laterMs, tuning.longOutages), new LongOutages(plan, options));
     const quickMs = usesRuntime && options.hasHelp === true ? tuning.quickMs.withHelp : tuning.quickMs.alone;
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);

@@ -9,7 +9,7 @@ import { type Run, Sampler } from "./sampler.js";
 const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS } = TUNING.longOutages;
 
 /** However long an outage is, it has this many status intervals. More would only make the simulator slow. */
-const INTERVALS = 40;
+const INTERVALS = 10;
 
 /** `behind` are cut off during the outage, and `stopped` stop at its end. */
 export type Outage = Readonly<{ behind: readonly number[]; stopped: readonly number[]; timeouts: number }>;
@@ -49,7 +49,7 @@ export class LongOutages extends Sampler {
   readonly #plan: Plan;
   readonly #random: Random;
   /** How many replicas are cut off in the outages that are still to come. The largest minority comes first. */
-  readonly #sizes: number[];
+  #sizes: number[];
   #timeouts: number = TIMEOUTS.first;
 
   constructor(plan: Plan, { seed }: SampleOptions) {
@@ -67,11 +67,20 @@ export class LongOutages extends Sampler {
     const plan = withOutage(this.#plan, this.#draw());
     const { violation, stats } = yield* simulating(plan);
     this.counts.randomPlans += 1;
-    const isLast = violation !== null || stats.view >= VIEWS_WANTED || this.#timeouts >= TIMEOUTS.most;
-    const growth = Math.min(TIMEOUTS.growthMax, (TIMEOUTS.surplus * VIEWS_WANTED) / Math.max(1, stats.view));
-    this.#timeouts = isLast ? TIMEOUTS.first : Math.min(TIMEOUTS.most, Math.ceil(growth * this.#timeouts));
-    if (isLast) this.#sizes.shift();
+    if (violation !== null || stats.view >= VIEWS_WANTED) this.#sizes = [];
+    else this.#prepareNext(stats.view);
     return violation && { plan, violation };
+  }
+
+  /** If no more views can be expected from a longer outage, fewer replicas are cut off. */
+  #prepareNext(views: number): void {
+    if (views > this.#plan.replicas && this.#timeouts < TIMEOUTS.most) {
+      const growth = Math.min(TIMEOUTS.growthMax, (TIMEOUTS.surplus * VIEWS_WANTED) / views);
+      this.#timeouts = Math.min(TIMEOUTS.most, Math.ceil(growth * this.#timeouts));
+      return;
+    }
+    this.#timeouts = TIMEOUTS.first;
+    this.#sizes.shift();
   }
 
   #draw(): Outage {
