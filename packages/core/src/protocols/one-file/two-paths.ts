@@ -4,6 +4,9 @@
  *
  * It has n = 3f+2p+1 replicas. If at most p are faulty, n-p votes decide a batch in two rounds. Otherwise, n-f-p finals
  * decide it in three. The digest null is the source's ⊥. The source decides once, so this file runs it for each number.
+ *
+ * Unlike the source, a replica doesn't need the certificates of all earlier views, because `bft` keeps and resends only
+ * the latest ones. It sums them up in one lock, which it reports. A replica that is far behind follows f+1 such reports.
  */
 import type { Declared, TypeOf } from "../../runtime/one-file/declared.js";
 
@@ -15,13 +18,15 @@ const large = ({ replicas }: Cluster) => replicas - P;
 
 const ballot = { seq: "number", view: "number", digest: "digest | null" } as const;
 const same = ["seq", "view", "digest"] as const;
+const locks = { fast: "fast | null", slow: "slow | null" } as const;
 
 const table = {
   messages: {
-    propose: { seq: "number", view: "number", digest: "digest", batch: "batch", fast: "fast | null", slow: "slow | null" },
+    propose: { seq: "number", view: "number", digest: "digest", batch: "batch", ...locks },
     // A replica can vote for a batch and then for ⊥ (U7).
     vote: { signed: ballot, counts: "each" },
     final: ballot,
+    entered: { seq: "number", view: "number", ...locks },
   },
   certificates: {
     // These two lock a batch: `fast` if the fast path might have decided it, and `slow` if the slow path might.
@@ -36,6 +41,12 @@ const table = {
 
 type Lock = { fast: TypeOf<typeof table, "fast"> | null; slow: TypeOf<typeof table, "slow"> | null };
 
+const NO_LOCK: Lock = { fast: null, slow: null };
+
+/** Locks rank by their views. Within a view, `slow` ranks above `fast`. */
+const rankOf = ({ fast, slow }: Lock) => (slow ? 2 * slow.view + 1 : 2 * (fast?.view ?? -1));
+const higher = (a: Lock, b: Lock): Lock => (rankOf(b) > rankOf(a) ? { fast: b.slow ? null : b.fast, slow: b.slow } : a);
+
 export default {
   title: "Two paths",
   tolerates: "lies",
@@ -46,14 +57,15 @@ export default {
 
   start(replica) {
     const { replicas, faults } = replica;
-    const atFirst = { view: 0, proposed: -1, voted: -1, finaled: -1 };
+    // Neither path has decided anything that ranks above `lock` in a view before `view`.
+    const atFirst = { view: 0, proposed: -1, voted: -1, finaled: -1, lock: NO_LOCK };
     const my = replica.remember({ seq: 0, ...atFirst });
     const leaderOf = (view: number, seq: number) => replica.leaderAt(seq + view);
     const isForBatch = ({ digest }: { digest: string | null }) => digest !== null;
     const hasNil = (name: "fast" | "finals", view: number) =>
       replica.certificate(name, { seq: my.seq, view, digest: null }) !== null;
 
-    /** The certificate for a batch in this view. Within a view, `slow` ranks above `fast`. */
+    /** The certificate for a batch in this view. */
     function lockIn(view: number): Lock {
       const slow = replica.certificates("slow", { seq: my.seq, view }).find(isForBatch) ?? null;
       const fast = replica.certificates("fast", { seq: my.seq, view }).find(isForBatch) ?? null;
@@ -62,6 +74,7 @@ export default {
 
     /** U2: certificates for ⊥ must show that neither path has decided anything above the proposal's lock. */
     function isSafe({ fast, slow }: Lock) {
+      if (rankOf({ fast, slow }) >= rankOf(my.lock)) return true;
       if (fast && !hasNil("finals", fast.view)) return false;
       for (let view = ((fast ?? slow)?.view ?? -1) + 1; view < my.view; view++)
         if (!hasNil("fast", view) || !hasNil("finals", view)) return false;
@@ -73,10 +86,17 @@ export default {
       replica.tell({ kind, seq: my.seq, view: my.view, digest });
     }
 
+    function enter(view: number, lock: Lock) {
+      Object.assign(my, { view, lock: higher(my.lock, lock) });
+      replica.tell({ kind: "entered", seq: my.seq, view, ...my.lock });
+    }
+
     return {
       leaderOf,
 
       accepts(message, from) {
+        if (message.kind === "entered")
+          return [message.fast, message.slow].every((lock) => !lock || (lock.seq === message.seq && isForBatch(lock)));
         if (message.kind !== "propose") return true;
         const { seq, view, digest, batch, fast, slow } = message;
         const lock = fast ?? slow;
@@ -92,10 +112,12 @@ export default {
         Object.assign(replica, { view, leader });
         const isBusy = replica.isBusy || replica.heard({ seq }).size > faults;
         const known = replica.certificates(["fast", "slow"], { seq });
+        const reports = [...replica.heard({ kind: "entered", seq }).values()];
 
         // U1: the leader proposes the batch of its highest lock, or else a new one.
         if (replica.id === leader && my.proposed < view) {
-          const lock = lockIn(known.findLast((each) => each.view < view && isForBatch(each))?.view ?? -1);
+          const latest = lockIn(known.findLast((each) => each.view < view && isForBatch(each))?.view ?? -1);
+          const lock = [my.lock, ...reports].filter((each) => rankOf(each) < 2 * view).reduce<Lock>(higher, latest);
           const locked = (lock.slow ?? lock.fast)?.digest;
           const batch = locked ? replica.fetch(locked) : replica.take({ orEmpty: isBusy });
           if (batch) {
@@ -125,7 +147,14 @@ export default {
 
         // U8
         const hasEnded = slow || (hasNil("finals", view) && (fast || hasNil("fast", view)));
-        if (hasEnded && my.voted === view && my.finaled === view) my.view = view + 1;
+        if (hasEnded && my.voted === view && my.finaled === view) return enter(view + 1, { fast, slow });
+
+        // One of f+1 reports is true, so their highest lock is safe in the earliest of their views. This replica first
+        // waits for the certificates of its own view, because the others might need its final.
+        const ahead = reports.filter((each) => each.view > view).sort((a, b) => b.view - a.view);
+        const earliest = ahead[faults];
+        if (earliest && replica.waited("behind", 3 * delta, `${seq} ${view}`))
+          enter(earliest.view, ahead.slice(0, faults + 1).reduce<Lock>(higher, NO_LOCK));
       },
     };
   },
