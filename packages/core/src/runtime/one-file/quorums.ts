@@ -3,6 +3,7 @@ import { totalStake } from "../../base/stakes.js";
 import type { Protocol } from "../replication/protocol.js";
 import { hasShares } from "./budgets.js";
 import type { RuntimeProtocol } from "./expanded.js";
+import type { CertificateRule } from "./interface.js";
 
 type Sizes = Pick<Protocol, "replicasFor" | "quorums">;
 type Size = Readonly<{ name: string; of: string; needed: number; isKept: boolean }>;
@@ -28,9 +29,14 @@ const FAULTS_CHECKED = 3;
 export function sizesOf(name: string, own: RuntimeProtocol, usual: Sizes & Pick<Protocol, "toleratesLies">): Sizes {
   const replicasFor = typeof own.replicas === "function" ? own.replicas : usual.replicasFor;
   const rules = Object.entries(own.certificates ?? {});
+  const isKept = (name: string, rule: CertificateRule) => {
+    const decides = own.paths?.some((path) => path.certificates.includes(name)) === true;
+    return own.addedKinds !== undefined && (decides || rule.keep === true || rule.forward === true);
+  };
   const hasSizes = rules.some(([, { votes }]) => typeof votes === "function");
+  const keepsFewer = rules.some(([name, rule]) => isKept(name, rule) && (rule.fewer ?? 0) > 1);
   const isUsual = typeof own.replicas !== "function" && !hasShares(own.stakes);
-  if (isUsual && !hasSizes && !own.paths?.length) return usual;
+  if (isUsual && !hasSizes && !keepsFewer && !own.paths?.length) return usual;
 
   function quorums(heads: number, faults: number, stakes?: readonly number[]): QuorumSystem {
     const total = totalStake({ replicas: heads, stakes });
@@ -45,10 +51,9 @@ export function sizesOf(name: string, own: RuntimeProtocol, usual: Sizes & Pick<
       liars: usual.toleratesLies ? faults : 0,
       sure: total - mostMissing(system),
       sizes: rules.map(([name, rule]) => {
-        const decides = own.paths?.some((path) => path.certificates.includes(name)) === true;
-        const isKept = own.addedKinds !== undefined && (decides || rule.keep === true || rule.forward === true);
+        const kept = isKept(name, rule);
         // `fewer` relies on the rules to count the proposal, but `bft` keeps and executes without asking them.
-        return { name, of: rule.of, needed: votesNeeded(isKept ? rule : { ...rule, fewer: 0 }, system), isKept };
+        return { name, of: rule.of, needed: votesNeeded(kept ? rule : { ...rule, fewer: 0 }, system), isKept: kept };
       }),
       text: stakes === undefined ? `${total} replicas` : `a total stake of ${total}`,
     };

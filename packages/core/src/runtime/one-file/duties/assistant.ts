@@ -4,12 +4,11 @@ import type { Certificate, Message, Proof, Replica, Rules } from "../interface.j
 import type { Fields } from "../json.js";
 import { areAlike, type Filter } from "../replica/heard.js";
 import { Blocks } from "./blocks.js";
+import { Claims, type Named } from "./claims.js";
 import { Decisions } from "./decisions.js";
 import { ADDED, type Duties } from "./declaration.js";
 import { Evidence } from "./evidence.js";
 import { Pool } from "./pool.js";
-
-type Named = Readonly<{ name: string; certificate: Certificate }>;
 
 /** What follows from the table, once for all replicas. */
 export interface Layout {
@@ -34,6 +33,8 @@ export class Assistant implements RuntimeRules {
   readonly #layout: Layout;
   readonly #replica: Replica;
   readonly #evidence: Evidence;
+  /** Null if no certificate of the file can contain an unchecked claim. */
+  readonly #claims: Claims | null;
   readonly #decisions: Decisions;
 
   constructor(duties: Duties, layout: Layout, replica: Replica) {
@@ -43,6 +44,8 @@ export class Assistant implements RuntimeRules {
     this.pool = new Pool(duties, replica);
     this.blocks = new Blocks(duties, replica);
     this.#evidence = new Evidence(duties, replica, () => this.rules);
+    const parts = { evidence: this.#evidence, pool: this.pool };
+    this.#claims = duties.claiming.length === 0 ? null : new Claims(duties, replica, () => this.rules, parts);
     this.#decisions = new Decisions(duties, replica, this.pool, this.blocks);
   }
 
@@ -51,6 +54,8 @@ export class Assistant implements RuntimeRules {
   accepts(message: Message, from: number): boolean {
     const { kind } = message;
     if (this.#evidence.isEvidence(message)) return this.#evidence.accepts(message, from);
+    const relayed = this.#claims?.certificateOf(message);
+    if (relayed) return this.#claims?.accepts(message, relayed) === true;
     if (!this.#isOfFile(kind)) {
       if (kind === ADDED.decided) return this.#decisions.isProven(message);
       return kind !== ADDED.blocks || message["headers"].every((header: Fields) => this.blocks.isGenuine(header));
@@ -64,18 +69,40 @@ export class Assistant implements RuntimeRules {
     const isHalf = this.#evidence.isEvidence(received) || this.#evidence.isNeededBy(received.kind);
     const message = isHalf ? this.#evidence.completedBy(received, from) : received;
     const carried = this.#layout.carriers.has(received.kind) ? this.#certificatesIn(received) : [];
-    const all = message === null ? carried : [...carried, ...this.#formedWith(message)];
-    for (const each of all)
-      if (this.pool.add(each.name, each.certificate) && this.#duties.forwarded.includes(each.name)) this.#forward(each);
+    for (const each of carried) this.#keep(each, carried);
     if (message === null) return;
-    if (this.#isOfFile(message.kind)) this.rules.onMessage?.(message, from, proof);
+    const relayed = this.#claims?.certificateOf(message);
+    if (relayed) this.#onRelay(relayed, from);
+    else if (this.#isOfFile(message.kind)) this.#deliver(message, from, proof);
     else if (message.kind === ADDED.wanted) this.blocks.answer(message, from);
+  }
+
+  #deliver(message: Message, from: number, proof: Proof): void {
+    if (!this.#hasJustifiedVotes(message, from)) return;
+    this.#claims?.keep(this.#certificatesIn(message));
+    for (const each of this.#formedWith(message)) this.#keep(each, []);
+    this.rules.onMessage?.(message, from, proof);
+  }
+
+  /** A message can overtake the evidence for its certificate. The rules get it once that evidence has come. */
+  #onRelay({ name, certificate }: Named, from: number): void {
+    if (from === this.#replica.id) return;
+    const same = this.#duties.certificates[name]?.same ?? [];
+    const isMeant = (each: Named) => each.name === name && areAlike(same, each.certificate, certificate);
+    for (const kind of Object.keys(this.#duties.messages)) {
+      const message = this.heard({ kind }).get(from);
+      const carried = message === undefined ? [] : this.#certificatesIn(message);
+      if (message === undefined || !carried.some(isMeant)) continue;
+      for (const each of carried) this.#keep(each, carried);
+      this.#deliver(message, from, { from, message });
+    }
   }
 
   /** The file's rules see no decision that is still to be executed, unless its block is missing. */
   advance(): void {
     if (this.#decisions.executeNext()) return;
     this.pool.tidy();
+    this.#claims?.tidy();
     this.blocks.tidy();
     this.rules.advance?.();
     this.blocks.askForMissing();
@@ -87,6 +114,7 @@ export class Assistant implements RuntimeRules {
 
   isResent(message: Message): boolean {
     const { forwarded, viewField } = this.#duties;
+    if (this.#claims?.certificateOf(message)) return this.#claims.isOpen(message);
     const views = this.#layout.resent.get(message.kind);
     if (views === undefined) return forwarded.some((name) => message[name] !== null && this.pool.isOpen(message[name]));
     return this.pool.isOpen(message) && !(message[viewField] <= this.#replica.view - views);
@@ -98,6 +126,7 @@ export class Assistant implements RuntimeRules {
     const { paths, certificates, chain } = this.#duties;
     const kind = message?.kind;
     if (!this.#isOfFile(kind)) throw new RangeError(`tell(): ${kind} is no declared kind of message`);
+    this.#claims?.relay(this.#certificatesIn(message), to);
     if (this.#evidence.isNeededBy(kind)) this.#evidence.tell(message, to);
     else this.#replica.tell(message, to);
     const backsBatch = kind === chain?.of || Object.values(certificates).some(({ of }) => of === kind);
@@ -105,13 +134,20 @@ export class Assistant implements RuntimeRules {
   }
 
   heard(fields: Fields): ReadonlyMap<number, Message> {
+    const found = this.#heard(fields);
+    return this.#claims === null
+      ? found
+      : new Map([...found].filter(([from, message]) => this.#hasJustifiedVotes(message, from)));
+  }
+
+  #heard(fields: Fields): ReadonlyMap<number, Message> {
     const { kind } = fields;
     if (kind !== undefined) return this.#evidence.isNeededBy(kind) ? this.#evidence.heard(fields) : this.#replica.heard(fields);
     const latest = this.#replica.heard(fields);
     const isPlain = ({ kind }: Message) => this.#isOfFile(kind) && !this.#evidence.isNeededBy(kind);
     if ([...latest.values()].every(isPlain)) return latest;
     // The rules know neither added kinds nor halves. For such a sender, they get another of its messages.
-    const others = Object.keys(this.#duties.messages).flatMap((each) => [...this.heard({ ...fields, kind: each })]);
+    const others = Object.keys(this.#duties.messages).flatMap((each) => [...this.#heard({ ...fields, kind: each })]);
     return new Map([...others, ...[...latest].filter(([, message]) => isPlain(message))]);
   }
 
@@ -146,11 +182,39 @@ export class Assistant implements RuntimeRules {
     return Object.hasOwn(this.#duties.messages, kind);
   }
 
-  /** A vote with attached fields counts only while it is justified. */
+  /** Whether all votes in the message's certificates have passed `justifies`. A replica trusts its own messages. */
+  #hasJustifiedVotes(message: Message, from: number): boolean {
+    const claims = this.#claims;
+    if (claims === null || from === this.#replica.id) return true;
+    const carried = this.#certificatesIn(message);
+    return carried.every((each) => claims.isJustified(each, carried));
+  }
+
+  /** Adds a new certificate to the pool, and forwards it, if the file asks for that. */
+  #keep(named: Named, beside: readonly Named[]): void {
+    const { name, certificate } = named;
+    const { kept, forwarded } = this.#duties;
+    if (!kept.includes(name) || this.pool.has(name, certificate)) return;
+    const all = this.#claims === null ? [] : this.#certificatesIn({ [name]: certificate });
+    if (all.some((each) => this.#claims?.isJustified(each, beside) === false)) return;
+    if (!this.pool.add(name, certificate)) return;
+    this.#claims?.keep(all, beside);
+    if (!forwarded.includes(name)) return;
+    this.#claims?.relay(all);
+    this.#forward(named);
+  }
+
+  /** A vote counts only while it is justified, and so are the votes in its own certificates. */
   #form(name: string, fields: Fields, isUsable?: Filter): Certificate | null {
-    if (!this.#evidence.isNeededBy(this.#duties.certificates[name]?.of)) return this.#replica.certificate(name, fields, isUsable);
-    const counts: Filter = (vote, from) => this.#evidence.whole(vote, from) !== null && (isUsable?.(vote, from) ?? true);
-    return this.#replica.certificate(name, fields, counts);
+    const needsEvidence = this.#evidence.isNeededBy(this.#duties.certificates[name]?.of);
+    if (!needsEvidence && this.#claims === null) return this.#replica.certificate(name, fields, isUsable);
+    const counts: Filter = (vote, from) => {
+      const whole = needsEvidence ? this.#evidence.whole(vote, from) : vote;
+      return whole !== null && this.#hasJustifiedVotes(whole, from) && (isUsable?.(vote, from) ?? true);
+    };
+    const certificate = this.#replica.certificate(name, fields, counts);
+    if (certificate !== null) this.#claims?.keep([{ name, certificate }]);
+    return certificate;
   }
 
   #formedWith(vote: Message): readonly Named[] {
@@ -164,7 +228,7 @@ export class Assistant implements RuntimeRules {
 
   /** A certificate stands only in a field of its name. Those inside its votes count, too. */
   #certificatesIn(value: object, found: Named[] = []): Named[] {
-    const { kept, certificates } = this.#duties;
+    const { certificates } = this.#duties;
     for (const [name, part] of Object.entries(value)) {
       if (typeof part !== "object" || part === null || name === "batch") continue;
       if (!Object.hasOwn(certificates, name)) {
@@ -172,8 +236,8 @@ export class Assistant implements RuntimeRules {
         continue;
       }
       const certificate = part as Certificate;
-      if (kept.includes(name)) found.push({ name, certificate });
-      for (const { message } of certificate.votes)
+      found.push({ name, certificate });
+      for (const { message } of certificate.votes ?? [])
         if (this.#layout.carriers.has(message.kind)) this.#certificatesIn(message, found);
     }
     return found;

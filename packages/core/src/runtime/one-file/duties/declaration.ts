@@ -14,6 +14,8 @@ export interface Duties {
   /** The names of the certificates in the pool, and of those among them that are passed on. */
   readonly kept: readonly string[];
   readonly forwarded: readonly string[];
+  /** The names of the certificates in which a liar's vote can claim what no correct voter has checked (claims.ts). */
+  readonly claiming: readonly string[];
   readonly chain: ChainRule | null;
 }
 
@@ -24,6 +26,14 @@ export const ADDED = { decided: "decided", forward: "forward", wanted: "want-blo
 export function evidenceKind(kind: string): string {
   return `${kind}-evidence`;
 }
+
+/** The kind of the message that carries the evidence for a vote in a certificate of this name. */
+export function relayKind(name: string): string {
+  return `evidence-for-${name}`;
+}
+
+/** The field of such a message that has the certificate. */
+export const CERTIFIED = "certifiedBy";
 
 /** How many blocks a proof of a decision can have. */
 export const PATH_MAX = 64;
@@ -48,14 +58,16 @@ export function dutiesOf(protocol: Protocol): Duties | null {
   const paths = hasDecides ? decides.map((rule) => pathOf(rule, certificates)) : [];
   if (hasDecides && paths.length === 0) throw new RangeError(`decides needs a certificate, such as: decides: ["commit"]`);
   const needed = [...paths.flatMap((path) => path.certificates), ...marked("keep"), ...marked("forward")];
+  const rules = mapFields(messages, (row): MessageRule => (isRule(row) ? row : { signed: row }));
   const duties = {
     seqField: words.seq ?? "seq",
     viewField: words.view ?? "view",
-    messages: mapFields(messages, (row) => (isRule(row) ? row : { signed: row })),
+    messages: rules,
     certificates,
     paths,
     kept: Object.keys(certificates).filter((name) => needed.includes(name)),
     forwarded: marked("forward"),
+    claiming: Object.entries(certificates).flatMap(([name, rule]) => (canClaim(rule, rules[rule.of]) ? name : [])),
     chain,
   };
   if (chain !== null) checkChain(duties, chain);
@@ -63,6 +75,13 @@ export function dutiesOf(protocol: Protocol): Duties | null {
   for (const name of duties.kept) checkKept(duties, name);
   for (const path of paths) checkPath(duties, path);
   return duties;
+}
+
+/** A quorum of equal votes needs no further check, because one of them is that of a correct replica. */
+function canClaim({ same, votes, fewer = 0 }: CertificateRule, vote: MessageRule | undefined): boolean {
+  if (!Array.isArray(same) || vote === undefined || Object.keys(vote.attached ?? {}).length === 0) return false;
+  const canDiffer = Object.keys(vote.signed).some((field) => !same.includes(field));
+  return canDiffer || typeof votes === "function" || fewer > 0;
 }
 
 function pathOf(rule: DecisionRule, certificates: Duties["certificates"]): Path {

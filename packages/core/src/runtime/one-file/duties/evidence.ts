@@ -69,7 +69,12 @@ export class Evidence {
     const { kind } = signedPart;
     const evidence = this.#replica.heard({ ...signedPart, kind: evidenceKind(kind) }).get(from);
     if (evidence !== undefined) return Object.freeze({ ...evidence, kind });
-    const { nothing } = this.#parts.get(kind) as Parts;
+    return this.bare(signedPart, from);
+  }
+
+  /** The whole message without evidence. Null if it needs some. */
+  bare(signedPart: Message, from: number): Message | null {
+    const { nothing } = this.#parts.get(signedPart.kind) as Parts;
     if (nothing === null) return null;
     const bare = Object.freeze({ ...signedPart, ...nothing });
     return this.#rules().justifies?.(bare, from) === false ? null : bare;

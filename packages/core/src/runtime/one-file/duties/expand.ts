@@ -6,10 +6,13 @@ import { type FieldType, linkedKindsOf, tableOf } from "../table/table.js";
 import { Assistant, type Layout } from "./assistant.js";
 import { AssistedReplica } from "./assisted.js";
 import { WANTED_MAX } from "./blocks.js";
-import { ADDED, type Duties, dutiesOf, evidenceKind, PATH_MAX } from "./declaration.js";
+import { ADDED, CERTIFIED, type Duties, dutiesOf, evidenceKind, PATH_MAX, relayKind } from "./declaration.js";
 
 /** The record of a block's header. */
 const HEADER = "block-header";
+
+/** The record around the certificate of a relay, whose attached fields can have a certificate of the same name. */
+const holderOf = (name: string) => `relayed-${name}`;
 
 /**
  * Turns a file that leaves duties to `bft` into one that does them itself, with more messages in its table and an
@@ -19,13 +22,14 @@ const HEADER = "block-header";
 export function expanded(file: Protocol): RuntimeProtocol {
   const duties = dutiesOf(file);
   if (duties === null) return file;
-  const { messages, certificates, forwarded, chain, paths, seqField, viewField } = duties;
+  const { messages, certificates, forwarded, claiming, chain, paths, seqField, viewField } = duties;
   const forwardedBy = [seqField, viewField].filter((field) =>
     forwarded.every((name) => certificates[name]?.same.includes(field)),
   );
   const rows = rowsOf(duties, forwardedBy);
   const header = chain && objectOf([...chain.header, "id"], (field) => messages[chain.of]?.signed[field] as string);
-  const records = { ...file.records, ...(header !== null && { [HEADER]: header }) };
+  const holders = Object.fromEntries(claiming.map((name) => [holderOf(name), { [name]: name }]));
+  const records = { ...file.records, ...holders, ...(header !== null && { [HEADER]: header }) };
   const table = tableOf(derived(file, { messages: rows, records }));
   if (file.window === true || linkedKindsOf(table).size > 0)
     throw new RangeError(`decides, keep, forward and the options of messages don't work with a window, or in a DAG`);
@@ -42,7 +46,7 @@ export function expanded(file: Protocol): RuntimeProtocol {
     records,
     paths,
     addedKinds: Object.keys(rows).filter((kind) => !Object.hasOwn(messages, kind)),
-    resentKinds: [...resent.keys(), ...passingKinds],
+    resentKinds: [...resent.keys(), ...passingKinds, ...claiming.map(relayKind)],
     passingKinds,
     firstCounts: counted("first"),
     eachCounts: counted("each"),
@@ -63,7 +67,7 @@ function derived(file: Protocol, changes: Partial<RuntimeProtocol>): RuntimeProt
 }
 
 function rowsOf(duties: Duties, forwardedBy: readonly string[]): Readonly<Record<string, Row>> {
-  const { messages, certificates, paths, forwarded, chain, seqField } = duties;
+  const { messages, certificates, paths, forwarded, claiming, chain, seqField } = duties;
   const rows: Record<string, Row> = mapFields(messages, ({ signed }) => signed);
   const add = (kind: string, reason: string, row: Row) => {
     if (Object.hasOwn(rows, kind))
@@ -89,6 +93,10 @@ function rowsOf(duties: Duties, forwardedBy: readonly string[]): Readonly<Record
   if (chain !== null) {
     add(ADDED.wanted, `"chain"`, { ids: `digest[${WANTED_MAX}]` });
     add(ADDED.blocks, `"chain"`, { headers: `${HEADER}[${WANTED_MAX}]` });
+  }
+  for (const name of claiming) {
+    const kind = certificates[name]?.of ?? "";
+    add(relayKind(name), `${kind}.attached`, { ...rows[evidenceKind(kind)], [CERTIFIED]: holderOf(name) });
   }
   return rows;
 }
