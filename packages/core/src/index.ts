@@ -13,7 +13,7 @@ export * from "./base/wire/link-limits.js";
 export { capital, idRanges, isWireText, jsonIn, listed, quoted, replicaList, replicasDo, utf8Length } from "./base/wire/text.js";
 export * from "./runtime/machine.js";
 export type { Link } from "./runtime/one-file/declared.js";
-export { ADDED, evidenceKind } from "./runtime/one-file/duties/declaration.js";
+export { ADDED, evidenceKind, relayKind } from "./runtime/one-file/duties/declaration.js";
 export { fieldOf as keptField } from "./runtime/one-file/duties/pool.js";
 export type { RuntimeProtocol } from "./runtime/one-file/expanded.js";
 export { adviceAbout, unknownFields, warningAbout } from "./runtime/one-file/fields.js";
@@ -36,7 +36,7 @@ export {
   type RecordType,
   withoutNull,
 } from "./runtime/one-file/table/table.js";
-export { type Thresholds, thresholdsOf } from "./runtime/one-file/thresholds.js";
+export { type Thresholds, thresholdsOf, type VotesToDecide, votesToDecide } from "./runtime/one-file/thresholds.js";
 export { agreedTime } from "./runtime/replication/agreed-time.js";
 export { EMPTY_DIGEST, makeValue, noOp, readBatch, readValue, type Value } from "./runtime/replication/batch.js";
 export { CallQueue, type CallRequest } from "./runtime/replication/call-queue.js";

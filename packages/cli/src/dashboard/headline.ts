@@ -131,6 +131,7 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const what = rest
     .join(": ")
     .replace(/^(\d+ of \d+) (?:up|vote), quorum (\d+)$/, "only $1 replicas can vote, but a quorum is $2")
+    .replace(/^(\d+ of \d+) (?:up|vote), (a decision needs \d+)$/, "only $1 replicas can vote, but $2")
     .replace(/(?<=cut or slow), quorum \d+$/, `, so no replica can get ${amountText(facts, facts.quorum, "votes")} (a quorum)`);
   const isAboutFaults = kind !== "diverged" && bar !== "STARTING" && bar !== "STOPPED" && verdict.up > 0;
   // The verdict of nodes, and one about the primary, already name the faults.

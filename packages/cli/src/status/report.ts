@@ -1,6 +1,6 @@
 import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
 import { refusedBy } from "@bft/cluster/explain/reasons";
-import { heldBy, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
+import { heldBy, neededText, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
 import { absenceDetail } from "@bft/cluster/model/absence";
 import { isOfClassic } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
@@ -54,10 +54,10 @@ export function verdictTone(verdict: Verdict): "good" | "warn" | "bad" {
   return verdict.kind === "waits" ? "warn" : toneOf(verdict);
 }
 
-function servesText({ facts, replicas }: ClusterModel, { kind, serves, up, of, quorum, headline, why }: Verdict): string {
+function servesText({ facts, replicas }: ClusterModel, { kind, serves, up, of, headline, why }: Verdict): string {
   const answering = replicas.filter(({ answers }) => answers);
   const stake = stakeNote(facts, heldBy(facts, answering));
-  if (serves) return `serves: ${up} of ${of} up${stake}, quorum ${quorum}${why === null ? "" : ` (${why})`}`;
+  if (serves) return `serves: ${up} of ${of} up${stake}, ${neededText(facts)}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
   return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed(divergence(replicas)?.isFork ? "; a fork: " : "; ", why)}`;
 }

@@ -1,7 +1,7 @@
 import { amountText, groupBy, moreThanFaulty, type Staked, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { idsOf, replicasNamed, timeSpan } from "../base/text.js";
-import { heldBy } from "../folder/stakes.js";
+import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { excessOf } from "../model/fault-count.js";
 import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes } from "../model/model.js";
 import { coreOf } from "../model/quorum.js";
@@ -13,6 +13,7 @@ const REPAIR = "some links are faulty; repair them with: bft heal";
 /** Liveness holds if a quorum of honest, connected replicas is in the same view, and no request is stuck. */
 export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: number): CheckLine {
   const { quorum, faults, protocol } = now.facts;
+  const needed = votersNeeded(now.facts);
   const words = wordsOf(protocol);
   const looked = (some: readonly Machine[], at: string) =>
     line("liveness", `${some.length} of ${now.replicas.length} replicas ${at}`);
@@ -21,10 +22,10 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   // With budgets, a quorum can be left although the protocol promises nothing.
   const excess = now.facts.crashes === undefined ? null : excessOf(now);
   if (excess !== null && !areHidden) return orUnknown(looked(voters, "take part"), `${excess.count}: ${excess.faults}`);
-  if (heldBy(now.facts, voters) < quorum)
+  if (heldBy(now.facts, voters) < needed)
     return orUnknown(
       looked(voters, areHidden ? "answer here" : "take part"),
-      `${now.facts.stakes ? "" : "at least "}${amountText(now.facts, quorum, "honest replicas")} must vote; see: bft status`,
+      `${now.facts.stakes ? "" : "at least "}${amountText(now.facts, needed, "honest replicas")} must vote; see: bft status`,
     );
   const core = machinesOf(coreOf(now));
   const checked = core.length === 0 ? looked(voters, "are up") : looked(core, "take part");

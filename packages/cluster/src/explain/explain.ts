@@ -271,9 +271,9 @@ function phaseOf({ subject, seq }: Situation, { machine }: ReplicaStatus, slot?:
 function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus) {
   // If the protocol does not tolerate lies, only the leader counts votes.
   if (!s.toleratesLies && !replica.status?.machine.isPrimary) return null;
-  const { of, have } = voteAwaited(s, slot);
+  const { of, have, needed } = voteAwaited(s, slot);
   const missing = without(idsOf(s.replicas), replica.id, ...have);
-  return { of, needed: s.quorum, have: ascending(have), ...(s.stakes && { stake: stakeOf(s, have) }), missing };
+  return { of, needed, have: ascending(have), ...(s.stakes && { stake: stakeOf(s, have) }), missing };
 }
 
 function noteOf({ trace, seq, viewText }: Situation, id: number, { machine, behaviour }: ReplicaStatus, phase: Phase): string {

@@ -19,7 +19,7 @@ export function faultsOf({
   sections,
   voters,
   core,
-  quorum,
+  needed,
 }: Situation): readonly Point[] {
   const proven = distinct([...heard.flatMap(({ status }) => status.convicted), ...trace.accused]);
   const proof = `there is proof that ${replicasNamed(proven)} lied; see it with: bft evidence`;
@@ -27,7 +27,7 @@ export function faultsOf({
   const others = replicas.filter((replica) => !isLying(replica));
   const points = (section: string, texts: readonly string[]) => texts.map((text): Point => ({ text, section }));
   const links = points(sections.retransmission, [...cutLinks(replicas), ...brokenLinks(replicas), ...impairedLinks(replicas)]);
-  const areApart = heldBy(facts, voters) >= quorum && core.length === 0;
+  const areApart = heldBy(facts, voters) >= needed.voters && core.length === 0;
   return [
     ...(areApart ? links : []),
     ...points(sections.lies, absences(replicas.filter(isLying), whyAbsent)),
@@ -66,16 +66,16 @@ function impairedLinks(replicas: readonly Observation[]): readonly string[] {
 
 /** Returns null if it is best to wait. */
 export function adviceFor(s: Situation, kind: ExplainKind): string | null {
-  const { replicas, heard, voters, core, quorum, config } = s;
+  const { replicas, heard, voters, core, needed, config } = s;
   const at = dirFlag(s.facts.dir);
   const [witness] = heard;
   // An executed batch can't be undone, so the only fix is a new cluster.
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
-  const remedy = remedyFor(s, Math.max(1, quorum - heldBy(s, voters)));
+  const remedy = remedyFor(s, Math.max(1, needed.voters - heldBy(s, voters)));
   const reason = remedy?.isRescue ? ", which saves the data, because too many disks are lost" : "";
   const advice = remedy === null ? null : remedy.command + reason;
-  if (heldBy(s, voters) < quorum) {
+  if (heldBy(s, voters) < needed.voters) {
     if (advice !== null) return advice;
     const lost = replicas.find((replica) => isUnreached(replica, replicas));
     if (lost !== undefined) return `look at replica ${lost.id} on ${config.replicas[lost.id]?.host}`;
@@ -106,17 +106,18 @@ export function refusalsOf({ refusals, heard, protocol }: Situation): readonly R
 }
 
 export function blockerOf(s: Situation): Judgement | null {
-  const { voters, core, quorum, replicas, sections } = s;
+  const { voters, core, needed, replicas, sections } = s;
   // Replicas on other hosts might form a quorum although they do not answer this program.
   const areHidden = replicas.some(({ process }) => process === "elsewhere");
   if (areHidden && core.length === 0 && quorumOutlook(s).certainty !== "impossible") return null;
-  if (heldBy(s, voters) < quorum) {
+  if (heldBy(s, voters) < needed.voters) {
+    const lack = needed.voters === s.quorum ? `a quorum of ${s.quorum} is needed` : `a decision needs ${needed.voters}`;
     const why = absences(replicas, whyNotVoting).join(", ");
-    const text = `${voters.length} of ${replicas.length} replicas take part${stakeNote(s, heldBy(s, voters))}, but a quorum of ${quorum} is needed: ${why}`;
+    const text = `${voters.length} of ${replicas.length} replicas take part${stakeNote(s, heldBy(s, voters))}, but ${lack}: ${why}`;
     return { kind: "too-few", text, section: sections.model };
   }
   if (core.length > 0) return changeOfView(s);
-  const text = `links are cut, so no quorum of ${amountText(s, quorum, "replicas")} is connected`;
+  const text = `links are cut, so no quorum of ${amountText(s, needed.voters, "replicas")} is connected`;
   return { kind: "cut-off", text, section: sections.model };
 }
 

@@ -200,8 +200,8 @@ function conflict(s: Situation, byDigest: ReadonlyMap<string, readonly Holder[]>
 function waitsForVotes(s: Situation, holder: Holder): Judgement {
   const { sections, slotWords } = s;
   const section = sections.order;
-  const { of, have } = voteAwaited(s, holder.slot);
-  const needed = s.quorum - stakeOf(s, have);
+  const { of, have, needed: enough } = voteAwaited(s, holder.slot);
+  const needed = enough - stakeOf(s, have);
   const kind = of === "prepare" ? "waits-for-prepares" : "waits-for-commits";
   const word = slotWords[of];
   if (needed <= 0) return { kind, text: `has enough ${plural(word)} at replica ${holder.id}, and continues`, section };

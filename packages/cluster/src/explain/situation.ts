@@ -6,7 +6,9 @@ import {
   type QuorumSystem,
   type ReasonWords,
   type SlotStatus,
+  type VotesToDecide,
   viewName,
+  votesToDecide,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { batchText } from "@bft/observe/account";
@@ -36,6 +38,7 @@ export interface Situation extends Omit<QuorumSystem, "replicas">, ClusterModel 
   readonly isOver: boolean;
   /** How many matching answers a client needs. */
   readonly answers: number;
+  readonly needed: VotesToDecide;
   readonly trace: TraceFacts;
   readonly refusals: readonly Refusal[];
   readonly protocol: Protocol;
@@ -61,8 +64,10 @@ export function situationOf(config: ClusterConfig, model: ClusterModel, subject:
   const heard = credible(replicas);
   const view = currentView(replicas);
   const leader = view === null ? null : protocol.leaderOf(view, replicas.length);
+  const system = protocol.quorums(replicas.length, config.faults, config.stakes);
   return {
-    ...protocol.quorums(replicas.length, config.faults, config.stakes),
+    ...system,
+    needed: votesToDecide(protocol.plain?.module, system),
     ...model,
     config,
     subject,
@@ -98,10 +103,10 @@ export function batchOf({ trace: { account }, replicas, seq }: Situation, digest
   return `proposal ${String.fromCharCode("A".charCodeAt(0) + digests.indexOf(digest))}`;
 }
 
-export function voteAwaited({ toleratesLies }: Situation, slot: SlotStatus) {
+export function voteAwaited({ toleratesLies, needed }: Situation, slot: SlotStatus) {
   return toleratesLies && !slot.prepared
-    ? ({ of: "prepare", have: slot.prepares } as const)
-    : ({ of: "commit", have: slot.commits } as const);
+    ? ({ of: "prepare", have: slot.prepares, needed: needed.first } as const)
+    : ({ of: "commit", have: slot.commits, needed: needed.last } as const);
 }
 
 export function shownSeq(replicas: readonly Observation[], subject: Subject): number | null {

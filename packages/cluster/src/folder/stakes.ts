@@ -19,10 +19,23 @@ export function stakeNote({ stakes }: Staked, held: number): string {
   return stakes === undefined ? "" : ` (stake ${held} of ${totalStake({ replicas: stakes.length, stakes })})`;
 }
 
+type Sizes = Readonly<{ quorum: number; votersToDecide?: number }>;
+
+/** With less stake at work, the cluster can't serve. */
+export function votersNeeded({ quorum, votersToDecide = quorum }: Sizes): number {
+  return votersToDecide;
+}
+
+/** Such as `quorum 3`, or `a decision needs 5` if a quorum isn't enough. */
+export function neededText(cluster: Sizes): string {
+  const needed = votersNeeded(cluster);
+  return needed === cluster.quorum ? `quorum ${needed}` : `a decision needs ${needed}`;
+}
+
 /** Such as `n = 4, f = 1, quorum 3`, or `stake 10, f = 3, quorum 7`. */
-export function sizeText(cluster: Bounds & { readonly quorum: number }, replicas: number): string {
-  const { stakes, quorum } = cluster;
-  return `${stakes === undefined ? "n =" : "stake"} ${totalStake({ replicas, stakes })}, ${budgetText(cluster)}, quorum ${quorum}`;
+export function sizeText(cluster: Bounds & Sizes, replicas: number): string {
+  const { stakes } = cluster;
+  return `${stakes === undefined ? "n =" : "stake"} ${totalStake({ replicas, stakes })}, ${budgetText(cluster)}, ${neededText(cluster)}`;
 }
 
 /** Such as `f = 1`, or `stakes 4,3,2,1, f = 3`. */

@@ -2,7 +2,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { firstWith, groupBy, type Said } from "@bft/core";
 import type { ReplayProgress } from "@bft/replica";
 import { exact, idsOf, printable, replicasNamed, replicasThat } from "../base/text.js";
-import { heldBy } from "../folder/stakes.js";
+import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { connectedTo } from "./links.js";
 import { absenceOf, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";
 
@@ -71,7 +71,7 @@ export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
   // If fewer than a quorum still have their disks, the others can never rejoin. The user can only save the data.
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
-  if (heldBy(facts, withDisks) < facts.quorum && furthest !== undefined)
+  if (heldBy(facts, withDisks) < votersNeeded(facts) && furthest !== undefined)
     return { ...remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`), isRescue: true };
   const [broken] = down;
   return broken ? remedy(`to see why replica ${broken.id} is down`, start(`restart ${broken.id}`)) : null;

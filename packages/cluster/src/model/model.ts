@@ -1,5 +1,5 @@
-import { type MachineStatus, median, type SlotStatus, stakesField } from "@bft/core";
-import { trustsLeader } from "@bft/core/protocols";
+import { type MachineStatus, median, type SlotStatus, stakesField, votesToDecide } from "@bft/core";
+import { protocolNamed, trustsLeader } from "@bft/core/protocols";
 import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
 import { type ClusterConfig, isSpread, quorumsOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import { idsOf } from "../base/text.js";
@@ -11,6 +11,8 @@ export interface ClusterFacts
   extends Readonly<Pick<ClusterConfig, "clusterId" | "protocol" | "service" | "faults" | "stakes" | "auth" | "crypto">> {
   readonly dir: string;
   readonly quorum: number;
+  /** Set if the file declares that a decision needs more voters than a quorum. Read it with `votersNeeded`. */
+  readonly votersToDecide?: number;
   /** c: what can be down besides f. Set only if a file declares its budgets, or what decides. */
   readonly crashes?: number;
   /** `host:port` of each replica. */
@@ -142,7 +144,9 @@ export function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
 export function factsOf({ dir, config }: Cluster): ClusterFacts {
   const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
   const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
-  const { quorum, crashes } = quorumsOf(config);
+  const system = quorumsOf(config);
+  const { quorum, crashes } = system;
+  const { voters } = votesToDecide(protocolNamed(protocol).plain?.module, system);
   const isTraced = config.trace === "full";
   return {
     dir,
@@ -153,6 +157,7 @@ export function factsOf({ dir, config }: Cluster): ClusterFacts {
     ...(crashes !== undefined && { crashes }),
     ...stakesField(config),
     quorum,
+    ...(voters > quorum && { votersToDecide: voters }),
     addresses,
     auth,
     crypto,

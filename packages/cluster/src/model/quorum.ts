@@ -1,6 +1,6 @@
 import { type Staked, without } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
-import { heldBy } from "../folder/stakes.js";
+import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { isCut, isUnreached, linkOf } from "./links.js";
 import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
 
@@ -24,13 +24,14 @@ const SLOW_MS = 500;
 const LOSSY = 0.3;
 
 /**
- * Says whether a quorum can vote. Nobody can know what a liar, a lossy link or an unreachable replica does next.
+ * Says whether a quorum can vote, or as many replicas as the file needs for a decision.
+ * Nobody can know what a liar, a lossy link or an unreachable replica does next.
  * A quorum is `certain` if it can do without all of these.
  * It is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook(model: ClusterModel): QuorumOutlook {
   const { replicas } = model;
-  const { quorum } = model.facts;
+  const needed = votersNeeded(model.facts);
   const connected = connectedGroup(model, isSound);
   const possible = replicas.filter(mightVote);
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
@@ -40,10 +41,10 @@ export function quorumOutlook(model: ClusterModel): QuorumOutlook {
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
   // A decision needs a replica that receives a quorum of votes, including its own.
   const heardBy = (to: Observation) => possible.filter((from) => from === to || (mightReach(from, to) && !areApart(from, to)));
-  const canCount = (to: Observation) => heldBy(model.facts, heardBy(to)) >= quorum;
+  const canCount = (to: Observation) => heldBy(model.facts, heardBy(to)) >= needed;
   const otherwise = () => (possible.some(canCount) ? "unknown" : "impossible");
   return {
-    certainty: heldBy(model.facts, connected) >= quorum ? "certain" : otherwise(),
+    certainty: heldBy(model.facts, connected) >= needed ? "certain" : otherwise(),
     connected,
     possible,
     unreached,
@@ -54,7 +55,7 @@ export function quorumOutlook(model: ClusterModel): QuorumOutlook {
 /** Returns a quorum of voters without cut links between them, or an empty list. */
 export function coreOf(model: ClusterModel): readonly Reporter[] {
   const group = uncutGroup(model);
-  return heldBy(model.facts, group) < model.facts.quorum ? [] : group;
+  return heldBy(model.facts, group) < votersNeeded(model.facts) ? [] : group;
 }
 
 /** Returns the largest group of voters without cut links between them, however small it is. */
@@ -80,7 +81,7 @@ function connectedGroup({ replicas, facts }: ClusterModel, works: typeof isSound
   const primary = voters.find((voter) => voter === currentPrimary(replicas));
   const reached = primary === undefined ? [] : reachedBy(primary, candidates, broken);
   const led = trustsLeader(facts.protocol) ? reached : largestGroup(facts, reached, broken);
-  const group = heldBy(facts, led) >= facts.quorum ? led : largestGroup(facts, candidates, broken);
+  const group = heldBy(facts, led) >= votersNeeded(facts) ? led : largestGroup(facts, candidates, broken);
   return voters.filter((voter) => group.includes(voter));
 }
 

@@ -2,7 +2,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { listed, replicasDo, shareText, viewName, without } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { counted, idsOf, replicasNamed, timeSpan } from "../base/text.js";
-import { heldBy, stakeNote } from "../folder/stakes.js";
+import { heldBy, neededText, stakeNote, votersNeeded } from "../folder/stakes.js";
 import { absences, both, remedyFor, replayText } from "./absence.js";
 import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { isDag } from "./dag.js";
@@ -110,7 +110,7 @@ function judged(model: ClusterModel, up: number): Judgement {
   }
   if (certainty === "impossible") return noQuorum(model, outlook, up);
   const coming = replicas.filter((replica) => absenceOf(replica) === "starting");
-  return heldBy(facts, [...connected, ...coming]) >= facts.quorum
+  return heldBy(facts, [...connected, ...coming]) >= votersNeeded(facts)
     ? starting(headline, slowestReplay(replicas))
     : doubt(model, outlook);
 }
@@ -145,17 +145,18 @@ function distrust({ replicas, facts: { protocol, faults, stakes, dir } }: Cluste
 
 function noQuorum(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook, up: number): Judgement {
   const { replicas } = model;
-  const { quorum, dir } = model.facts;
+  const { dir } = model.facts;
+  const needed = votersNeeded(model.facts);
   const reached = possible.length - unreached.length;
   const held = heldBy(model.facts, without(possible, ...unreached));
   const share = shareText(model.facts, held, heldBy(model.facts, replicas));
-  if (held >= quorum) {
+  if (held >= needed) {
     const next = isLost ? "check the network between the machines" : `repair them with: bft heal${dirFlag(dir)}`;
-    return stalled(`STALLED: links are cut or slow, quorum ${quorum}`, next);
+    return stalled(`STALLED: links are cut or slow, ${neededText(model.facts)}`, next);
   }
-  const only = (state: string) => `STALLED: ${share} ${up > reached ? "vote" : state}, quorum ${quorum}`;
+  const only = (state: string) => `STALLED: ${share} ${up > reached ? "vote" : state}, ${neededText(model.facts)}`;
   if (unreached.length > 0) return stalled(only("can be reached"), `nobody reaches ${replicasNamed(unreached)}`);
-  const remedy = remedyFor(model, quorum - held);
+  const remedy = remedyFor(model, needed - held);
   return stalled(only("up"), remedy ? `${remedy.purpose}: ${remedy.command}` : missing(replicas, replicas));
 }
 
@@ -168,11 +169,11 @@ function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOu
     return unknown("UNKNOWN: no replica answers here", "they might still serve others");
   // The verdict omits unreached replicas if the others could form a quorum.
   const reached = without(possible, ...unreached);
-  const doubtful = (heldBy(facts, reached) >= facts.quorum ? reached : possible).filter((replica) => !votes(replica));
+  const doubtful = (heldBy(facts, reached) >= votersNeeded(facts) ? reached : possible).filter((replica) => !votes(replica));
   let needs = doubtful.length === 0 ? "faulty links" : replicasNamed(doubtful);
   if (doubtful.length > 0 && doubtful.every(isLying)) needs += doubtful.length === 1 ? ", which lies" : ", which lie";
   const waitedMs = waitedFor(model);
-  const sure = `${connected.length} of ${replicas.length} are sure to vote${stakeNote(facts, heldBy(facts, connected))}, quorum ${facts.quorum}`;
+  const sure = `${connected.length} of ${replicas.length} are sure to vote${stakeNote(facts, heldBy(facts, connected))}, ${neededText(facts)}`;
   if (waitedMs < PATIENCE_MS) return unknown(`UNKNOWN: depends on ${needs}`, sure);
   const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${needs}`;
   return stalled(`STALLED for ${timeSpan(waitedMs)}`, why);

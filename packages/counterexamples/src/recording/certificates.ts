@@ -75,11 +75,13 @@ function quorumOf({ quorum, isProposalVote }: TraceSlice, phase: number | null):
   return quorum - (phase === 1 && isProposalVote ? 1 : 0);
 }
 
-/** The least stake of such votes that counts, and its name: a quorum, or the size of a smaller certificate. */
+/** The least stake of such votes that counts, and its name: a quorum, or the size of another certificate. */
 export function thresholdOf(slice: TraceSlice, { kind, phase }: Saying): Readonly<{ stake: number; name: string }> {
   const quorum = quorumOf(slice, phase);
   const [smallest] = slice.certificates.filter(({ of }) => of === kind).sort((a, b) => a.votes - b.votes);
-  if (smallest === undefined || smallest.votes >= quorum) return { stake: quorum, name: "a quorum" };
+  const needed = phase === null ? slice.quorum : phase === 1 ? slice.needed.first : slice.needed.last;
+  const isQuorumEnough = needed <= slice.quorum;
+  if (smallest === undefined || (smallest.votes >= quorum && isQuorumEnough)) return { stake: quorum, name: "a quorum" };
   return { stake: smallest.votes, name: `enough for "${smallest.name}"` };
 }
 

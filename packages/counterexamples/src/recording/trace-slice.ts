@@ -6,8 +6,10 @@ import {
   groupBy,
   type Protocol,
   range,
+  relayKind,
   stakeOf,
   thresholdsOf,
+  type VotesToDecide,
   votesNeeded,
   without,
 } from "@bft/core";
@@ -49,6 +51,7 @@ export class TraceSlice {
   readonly decidesByProof: boolean;
   /** The same as `replica.quorum`. A certificate can have another size. */
   readonly quorum: number;
+  readonly needed: VotesToDecide;
   /** True if a leader casts no first vote, because its proposal counts as one. */
   readonly isProposalVote: boolean;
   readonly seq: number;
@@ -114,7 +117,7 @@ export class TraceSlice {
     const entered = this.events.findLast((each) => each.kind === "cluster-entered" && each.seq < this.seq);
     const { replicas, faults } = entered?.kind === "cluster-entered" ? entered : plan;
     this.replicas = replicas;
-    const { quorum, proposalIsVote } = rulesOf(plan.protocol, replicas, faults, "ordered", plan.stakes);
+    const { quorum, needed, proposalIsVote } = rulesOf(plan.protocol, replicas, faults, "ordered", plan.stakes);
     const certificates = Object.entries(protocol.plain?.certificates ?? {});
     const cluster = { replicas, faults, quorum, stakes: plan.stakes };
     this.certificates = certificates.map(([name, rule]) => ({
@@ -124,6 +127,7 @@ export class TraceSlice {
       votes: votesNeeded(rule, cluster),
     }));
     this.quorum = quorum;
+    this.needed = needed;
     const module = protocol.plain?.module;
     this.addedKinds = module?.addedKinds ?? [];
     this.paths = (module?.paths ?? []).map((path) => path.certificates);
@@ -218,9 +222,10 @@ export class TraceSlice {
     return all.filter((each) => !owners.has(each) && !this.isRelay(each)).map(wholeOf);
   }
 
-  /** With such a message, `bft` passes on certificates or blocks. Nobody can forge them, so it is never a lie. */
+  /** With such a message, `bft` passes on certificates, evidence or blocks. Nobody can forge them, so it is no lie. */
   isRelay({ kind }: Pick<Saying, "kind">): boolean {
-    return RELAYS.includes(kind) && this.addedKinds.includes(kind);
+    const isEvidence = this.certificates.some(({ name }) => relayKind(name) === kind);
+    return (isEvidence || RELAYS.includes(kind)) && this.addedKinds.includes(kind);
   }
 
   /** The message that has carried the attached fields of this one. */

@@ -205,8 +205,13 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
       .map((each) => `${names.subject(sendersOf(slice.alike(each)), "send")} ${names.kindFor(each)}${when(each)}.`)
       .join(" ");
   }
-  const counts = [...groupBy(votes, ({ kind }) => kind)].map(([kind, all]) => ({ kind, most: correctIn(bestOf(all)) }));
-  const { kind, most } = counts.find((each) => each.most < slice.quorum) ?? {};
+  const counts = [...groupBy(votes, ({ kind }) => kind)].map(([kind, all]) => ({
+    kind,
+    most: correctIn(bestOf(all)),
+    phase: all[0].phase,
+  }));
+  const neededIn = (phase: number | null) => (phase === 1 ? slice.needed.first : slice.needed.last);
+  const { kind, most } = counts.find((each) => each.most < neededIn(each.phase)) ?? {};
   if (most === undefined) return `In some of these ${slice.protocol.words.view}s, a quorum votes for the same batch.`;
   if (slice.plan.stakes)
     return `In each ${slice.protocol.words.view}, the correct replicas that send the same ${kind} for a batch hold at most stake ${most}.`;

@@ -167,13 +167,15 @@ function stallIn(slice: TraceSlice, recording: RunRecording): Omit<Symptom, "vio
     isSteered({ ...slice.plan, actions }) && "while an adversary orders timely messages",
   ]);
   return {
-    symptom: [isTurning ? turningText(latest) : waitingText(slice, core), ...circumstances].join(", "),
+    symptom: [isTurning ? turningText(slice, latest) : waitingText(slice, core), ...circumstances].join(", "),
     title: [isTurning ? turningTitle(slice, latest) : waitingTitle(slice, core), ...circumstances].join(", "),
   };
 }
 
-function turningText(messages: readonly SliceMessage[]): string {
-  const forBatches = messages.filter(({ phase, digest }) => phase !== null && digest !== NIL);
+function turningText({ protocol }: TraceSlice, messages: readonly SliceMessage[]): string {
+  // For a file with one kind of votes, the ids of release 0.9.0 don't tell a vote for nil from one for a batch.
+  const countsNil = protocol.usesRuntime === true && protocol.words.phases.length === 2;
+  const forBatches = messages.filter(({ phase, digest }) => phase !== null && (digest !== NIL || countsNil));
   const furthest = forBatches.toSorted((a, b) => (a.phase ?? 0) - (b.phase ?? 0)).at(-1);
   return furthest === undefined ? "views go on without a proposal" : `views go on, and get no further than ${furthest.kind}`;
 }

@@ -12,7 +12,7 @@ import {
   stakeIn,
   stakeOf,
 } from "@bft/core";
-import type { Rules } from "./rules.js";
+import { neededIn, type Rules } from "./rules.js";
 
 /**
  * What happened to one sequence number: who was told what, who voted for what, what each replica counted, and who
@@ -138,11 +138,12 @@ export function toldIn({ kind, phases: [proposal] }: Act, replica: number): stri
   return proposal?.messages.find(holds)?.says ?? null;
 }
 
-export function tallyOf(rules: Rules, act: Act, { messages }: Phase, replica: number): Tally {
+export function tallyOf(rules: Rules, act: Act, phase: Phase, replica: number): Tally {
+  const { messages } = phase;
   const stake = (votes: readonly Delivery[]) => stakeIn(rules, votes, ({ from }) => from);
   const counted = messages.filter(({ to, fate }) => to === replica && fate === "counted");
   const [most] = [...groupBy(counted, ({ says }) => says).values()].sort((a, b) => stake(b) - stake(a));
-  const hasQuorum = most !== undefined && stake(most) >= rules.quorum;
+  const hasQuorum = most !== undefined && stake(most) >= neededIn(rules, phase);
   const says = hasQuorum ? most[0].says : (toldIn(act, replica) ?? most?.[0].says ?? null);
   const senders = (isFor: boolean) => ascending(counted.flatMap((vote) => ((vote.says === says) === isFor ? vote.from : [])));
   return { says, voters: senders(true), contrary: senders(false), hasQuorum };

@@ -1,6 +1,6 @@
 import { ascending, getOrCreate, stakeOf, without } from "@bft/core";
 import type { Act, Delivery, Execution, Fate, Phase, Reply } from "./account.js";
-import type { Rules } from "./rules.js";
+import { neededIn, type Rules } from "./rules.js";
 
 /** A liar can invent any number of views and digests. */
 const ACTS_MAX = 12;
@@ -21,7 +21,7 @@ export class Exchange {
 
   constructor(name: string, isVote: boolean, rules: Rules) {
     const isFirstVote = name === rules.words.phases[1]?.name;
-    this.#enough = Math.max(rules.quorum, isFirstVote ? (rules.fastPath ?? 0) : 0);
+    this.#enough = Math.max(neededIn(rules, { name }), isFirstVote ? (rules.fastPath ?? 0) : 0);
     this.name = name;
     this.isVote = isVote;
     this.#rules = rules;

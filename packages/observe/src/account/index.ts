@@ -9,7 +9,7 @@ export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
 export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
-export { type Rules, rulesOf } from "./rules.js";
+export { neededIn, type Rules, rulesOf } from "./rules.js";
 export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
 export { changeName, type SummarySentence, summaryOf } from "./summary.js";
 export {

@@ -1,4 +1,4 @@
-import { type ProtocolWords, type Staked, stakesField, thresholdsOf } from "@bft/core";
+import { type ProtocolWords, type Staked, stakesField, thresholdsOf, type VotesToDecide, votesToDecide } from "@bft/core";
 import { DEFAULT_PROTOCOL, isProtocol, protocolNamed } from "@bft/core/protocols";
 
 /** What an account must know about a cluster and its protocol. */
@@ -7,6 +7,7 @@ export interface Rules extends Staked {
   readonly replicas: number;
   readonly faults: number;
   readonly quorum: number;
+  readonly needed: VotesToDecide;
   /** So many first votes decide a batch without any second ones. Set only if the protocol has such a fast path. */
   readonly fastPath?: number | undefined;
   /** How many matching replies a client needs. */
@@ -20,6 +21,13 @@ export interface Rules extends Staked {
 /** The trace of a user's protocol can be read without its module. It then gets the rules of PBFT. */
 export function protocolOr(name: string) {
   return protocolNamed(isProtocol(name) ? name : DEFAULT_PROTOCOL);
+}
+
+/** How much stake of matching messages of this phase a replica needs. A view change needs a quorum. */
+export function neededIn({ words, needed, quorum }: Rules, { name }: { readonly name: string }): number {
+  const [, first, second] = words.phases;
+  if (name === first?.name) return needed.first;
+  return name === second?.name ? needed.last : quorum;
 }
 
 export function rulesOf(
@@ -40,6 +48,7 @@ export function rulesOf(
     faults,
     ...stakesField(system),
     quorum: system.quorum,
+    needed: votesToDecide(plain?.module, system),
     fastPath: words.phases.length === 3 ? (decide.first ?? execute?.first ?? undefined) : undefined,
     answers: protocol.clientRules(system, reads).answers,
     toleratesLies,

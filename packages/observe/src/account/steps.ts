@@ -30,6 +30,7 @@ import {
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { decidedByText, decidingRound, isNeedless, learnedText, shownRound } from "./proof.js";
+import { neededIn } from "./rules.js";
 import {
   answerText,
   batchText,
@@ -196,7 +197,6 @@ function proposalText(account: Account, act: Act, phase: Phase, isLie: boolean):
 
 function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): string {
   const { rules } = account;
-  const { quorum } = rules;
   const counters = countersIn(phase);
   const votes = votesNameIn(account, act, phase);
   const winners = hasLiarsQuorum(account, act, phase)
@@ -205,7 +205,7 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
   const [only] = counters.length === 1 && sendersIn(phase).length > 1 ? counters : [];
   const rule =
     phase === act.phases[2]
-      ? `A replica with ${amountText(rules, quorum, `matching ${votesNameIn(account, act, act.phases[1] as Phase)}`)} sends its ${phase.name}.`
+      ? `A replica with ${amountText(rules, rules.needed.first, `matching ${votesNameIn(account, act, act.phases[1] as Phase)}`)} sends its ${phase.name}.`
       : only === undefined
         ? "The replicas tell each other what they were told."
         : `The replicas send their votes only to replica ${only}.`;
@@ -213,7 +213,8 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
   const fast = hasty.length > 0 && `${capital(replicasDo(hasty, "need"))} no ${votes}, because the fast path has decided.`;
   if (winners.size === 0) return fast || lackText(account, act, phase);
   const gets = [...winners].map(
-    ([says, ids]) => `${replicasDo(ids, "get")} ${amountText(rules, quorum, votes)} for ${batchText(account, says)}`,
+    ([says, ids]) =>
+      `${replicasDo(ids, "get")} ${amountText(rules, neededIn(rules, phase), votes)} for ${batchText(account, says)}`,
   );
   const losers = correctIn(account).filter(
     (id) => counters.includes(id) && !hasty.includes(id) && toldIn(act, id) !== null && !winners.has(toldIn(act, id)),
@@ -248,7 +249,11 @@ function lackText(account: Account, act: Act, phase: Phase): string {
   const candidates = act.collector !== null ? [act.collector] : correct.length > 0 ? correct : counters;
   const tallies = candidates.map((id) => ({ id, ...tallyOf(rules, act, phase, id) }));
   const [best] = tallies.sort((a, b) => stakeOf(rules, b.voters) - stakeOf(rules, a.voters));
-  const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${votesNameIn(account, act, phase)}`);
+  const needed = amountText(
+    rules,
+    neededIn(rules, phase),
+    `${act.kind === "round" ? "matching " : ""}${votesNameIn(account, act, phase)}`,
+  );
   if (best === undefined) {
     const addressed = countersIn(phase);
     const why = addressed.length > 0 ? `${replicaList(addressed)} can't count them` : "no replica has sent one";

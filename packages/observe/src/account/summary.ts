@@ -68,9 +68,10 @@ function decisionText(account: Account, round: Act): string | false {
   const proposed = round.leader === null ? null : toldIn(round, round.leader);
   const hasQuorums = votes.every((phase) => winnersIn(account, round, phase).has(proposed));
   const decidedBy = decidedByText(account);
-  if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined)) return `The proposal was ${decidedBy}.`;
+  if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined || rules.needed.first !== rules.needed.last))
+    return `The proposal was ${decidedBy}.`;
   const where = votes.length > 1 ? ` in ${listed(votes.map(({ name }) => name))}` : "";
-  return hasQuorums && `The proposal got the needed quorum: ${amountText(rules, rules.quorum, "matching votes")}${where}.`;
+  return hasQuorums && `The proposal got the needed quorum: ${amountText(rules, rules.needed.last, "matching votes")}${where}.`;
 }
 
 function executedText(account: Account): string | false {

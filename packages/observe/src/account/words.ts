@@ -277,7 +277,8 @@ function couldMislead({ rules }: Account, lies: readonly Lie[]): boolean {
 }
 
 function whyItFailed(account: Account, lies: readonly Lie[]): string {
-  const { quorum, answers, words } = account.rules;
+  const { answers, words } = account.rules;
+  const quorum = account.rules.needed.first;
   const digest = correctExecutions(account)[0]?.digest ?? null;
   const executed = batchText(account, digest);
   const lie = lies.find((each) => each.kind !== "false-reply");

@@ -11,6 +11,7 @@ import {
   isNeedless,
   isSkipped,
   type Lie,
+  neededIn,
   outcomeOf,
   type Phase,
   resultsAt,
@@ -129,7 +130,7 @@ function tallyCell(scene: Scene, act: Act, phase: Phase, id: number): readonly M
   // Only the next leader's count decides whether a view begins.
   const isCounting = act.collector === null || act.collector === id;
   const isSpare = !tally.hasQuorum && isNeedless(scene.account, act, phase, id);
-  const count = isSpare ? span(`${stakeOf(rules, tally.voters)}`, "dim") : countOf(scene, tally);
+  const count = isSpare ? span(`${stakeOf(rules, tally.voters)}`, "dim") : countOf(scene, phase, tally);
   return [...spread(marks, scene.density), ...(isCounting ? [count] : [])];
 }
 
@@ -137,10 +138,10 @@ function enoughMark(amount: number, tone: Tone = "good"): Mark {
   return { text: `${amount} ${glyphs.enough}`, tone, means: "enough" };
 }
 
-function countOf({ account, isWordy }: Scene, { says, voters, contrary, hasQuorum }: Tally): Mark {
+function countOf({ account, isWordy }: Scene, phase: Phase, { says, voters, contrary, hasQuorum }: Tally): Mark {
   if (hasQuorum) return enoughMark(stakeOf(account.rules, voters));
   const which = contrary.length === 0 ? "" : ` ${isWordy ? "for " : ""}${letterOf(account, says)}`;
-  return span(`${stakeOf(account.rules, voters)}/${account.rules.quorum}${which}`, "warn");
+  return span(`${stakeOf(account.rules, voters)}/${neededIn(account.rules, phase)}${which}`, "warn");
 }
 
 /** An answer is nothing good if a lie has worked. */

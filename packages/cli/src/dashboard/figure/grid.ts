@@ -148,7 +148,8 @@ function legendLines(account: Account, columns: readonly Column[], width: number
     return texts.length === 0 ? [] : [[span(`${texts.join(" ")} ${words}`, "dim")]];
   });
   const hasEnough = marks.some(({ means }) => means === "enough");
-  const { quorum, answers } = account.rules;
+  const { needed, answers } = account.rules;
+  const quorum = needed.first === needed.last ? needed.last : `${needed.first}, then ${needed.last}`;
   const hasReplies = columns.some(({ title, state }) => title === "reply" && state !== "future");
   const enough = account.rules.stakes
     ? `enough: stake ${quorum}${hasReplies ? `, in replies ${answers}` : ""}`

@@ -1,3 +1,4 @@
+import { votersNeeded } from "@bft/cluster/folder/stakes";
 import { currentPrimary, isLying, type Observation } from "@bft/cluster/model/model";
 import { amountText } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
@@ -21,7 +22,8 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
     const name = primary === null ? "" : role;
     return isLying(replica) ? { name, remark: ["liar", "liars"], tone: "lying" } : { name, tone: "plain" };
   };
-  const empty = votesCell(facts, 0);
+  const needed = votersNeeded(facts);
+  const empty = votesCell({ ...facts, quorum: needed }, 0);
   const slots = { ...empty, ...cell("dim", empty.early ?? "") };
   const names = ["request", ...words.phases.map(({ name }) => name), "reply"];
   const stations = names.map((name): Station => ({ name, state: "future" }));
@@ -35,7 +37,7 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
       cells: words.phases.map((_, index) => (index > 0 && counts ? slots : NO_CELL)),
     };
   });
-  const quorum = amountText(facts, facts.quorum, "matching votes");
+  const quorum = amountText(facts, needed, "matching votes");
   const rule = `The ${words.primary} proposes each request with its ${words.seq}. The proposal needs ${quorum} (a quorum).`;
   const legend = empty.early && replicas.some(isCounting) ? "Each circle fills with one vote." : "";
   const text = flowed(

@@ -15,6 +15,7 @@ import {
   isSkipped,
   type Lie,
   liesIn,
+  neededIn,
   outcomeOf,
   type Phase,
   resultsText,
@@ -154,7 +155,7 @@ function tallyCell({ account }: RequestScene, act: Act, phase: Phase, id: number
   const { voters, hasQuorum } = tallyOf(rules, act, phase, id);
   const have = stakeOf(rules, voters);
   if (!hasQuorum && isNeedless(account, act, phase, id)) return cell("dim", "not needed");
-  const votes = votesCell(rules, have);
+  const votes = votesCell({ ...rules, quorum: neededIn(rules, phase) }, have);
   // A replica can learn the decision from the others. It then lacks votes, but doesn't wait for them.
   const isDeciding = act === shownRound(account) && !deceivedIn(account, act).includes(id);
   const needsNoMore = !hasQuorum && isDeciding && executions.some(({ replica }) => replica === id);

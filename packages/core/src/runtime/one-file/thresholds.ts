@@ -26,6 +26,39 @@ type Declaration = Pick<RuntimeProtocol, "certificates" | "phases" | "paths" | "
 
 const least = (sizes: readonly number[]) => (sizes.length === 0 ? null : Math.min(...sizes));
 
+/** The stake with which a batch gets decided on the easiest declared path. Without `decides`, each is a quorum. */
+export interface VotesToDecide {
+  /** For the first and for the last kind of votes in `phases`, which can be the same kind. */
+  readonly first: number;
+  readonly last: number;
+  /** With less stake at work, a cluster can't serve. It is at least a quorum, which checkpoints need. */
+  readonly voters: number;
+}
+
+/** Every screen and report that says whether votes or voters are enough counts against this. */
+export function votesToDecide(protocol: Declaration | undefined, cluster: Cluster): VotesToDecide {
+  const { quorum } = cluster;
+  const { certificates = {}, phases = [], paths = [] } = protocol ?? {};
+  // With `fewer`, the proposal counts as its leader's vote, on screens too.
+  const sizeOf = (name: string) => votesNeeded({ ...certificates[name], fewer: 0 }, cluster);
+  const largestIn = (names: readonly string[]) => Math.max(...names.map(sizeOf));
+  const [easiest] = paths.map((path) => path.certificates).sort((a, b) => largestIn(a) - largestIn(b));
+  if (easiest === undefined) return { first: quorum, last: quorum, voters: quorum };
+  const sure = totalStake(cluster) - mostMissing(cluster);
+
+  function neededOf(kind: string | undefined, path: readonly string[]): number {
+    const names = Object.keys(certificates).filter((name) => certificates[name]?.of === kind);
+    const deciding = names.filter((name) => path.includes(name));
+    if (deciding.length > 0) return largestIn(deciding);
+    // These votes only lead to the deciding ones. That takes one of their certificates, but not that of a fast path.
+    const smallest = least(names.map(sizeOf).filter((size) => size <= sure));
+    return Math.max(quorum, smallest ?? quorum);
+  }
+
+  const first = neededOf(phases[1], easiest);
+  return { first, last: neededOf(phases.at(-1), easiest), voters: Math.max(quorum, first, largestIn(easiest)) };
+}
+
 export function thresholdsOf(protocol: Declaration, cluster: Cluster): Thresholds {
   const { certificates = {}, phases = [], paths = [] } = protocol;
   const sizesOf = (names: readonly string[], phase: number) =>

@@ -12,6 +12,7 @@ import type { Protocol } from "../interface.js";
 import { type Fields, fieldsIn, isDigest } from "../json.js";
 import { inOrder } from "../table/check.js";
 import { tableOf } from "../table/table.js";
+import { votesToDecide } from "../thresholds.js";
 import { codec, type ProtocolMessage, type RuntimeMessage } from "./messages.js";
 import type { Decision, Executed, RuntimeState } from "./state.js";
 import { CERTIFICATE, Certified, fieldsOf, partsIn } from "./values.js";
@@ -91,14 +92,21 @@ const BATCH_REFERENCES = /\{"\(batch\)":"[0-9a-f]{64}"\}/g;
 type Topic = Readonly<{ seq: number; view: number; digest: string }>;
 
 /**
- * A `digest` of null stands for an empty batch.
- * But with two kinds of votes, a vote with null is for no batch (nil), and has no topic.
+ * Whether the digest null in this kind of `phases` means a vote for no batch (nil). That is so if the file has two kinds
+ * of votes, or says what decides. Otherwise, null stands for the empty batch.
+ */
+function canBeNil({ phases = [], paths = [] }: Expanded, kind: string): boolean {
+  return kind !== phases[0] && (phases.length > 2 || paths.length > 0);
+}
+
+/**
+ * A vote for nil has no topic, so nothing counts it towards a decision.
  * This is not only for display: through `Instance.lastVoted`, it decides whether a replica reports that it is stuck.
  */
-export function topicOf({ words = {}, phases = [] }: Protocol, kind: string, fields: Fields): Topic | null {
+export function topicOf(own: Protocol, kind: string, fields: Fields): Topic | null {
+  const { words = {}, phases = [] } = own;
   if (!phases.includes(kind)) return null;
-  const canBeNil = phases.length > 2 && kind !== phases[0];
-  const digest = fields["digest"] === null && !canBeNil ? EMPTY_DIGEST : fields["digest"];
+  const digest = fields["digest"] === null && !canBeNil(own, kind) ? EMPTY_DIGEST : fields["digest"];
   const seq = fields[words.seq ?? "seq"];
   const view = fields[words.view ?? "view"];
   return isNatural(seq) && isNatural(view) && isDigest(digest) ? { seq, view, digest } : null;
@@ -193,7 +201,8 @@ function votesFor({ protocol, system }: RuntimeState, said: readonly Said[], { s
   };
   const prepares = of(phases[1]);
   const prePrepared = votes.some(({ kind }) => kind === phases[0]);
-  return { prePrepared, prepares, prepared: stakeOf(system, prepares) >= system.quorum, commits: of(phases.at(-1)) };
+  const prepared = stakeOf(system, prepares) >= votesToDecide(protocol, system).first;
+  return { prePrepared, prepares, prepared, commits: of(phases.at(-1)) };
 }
 
 /** Numbers above the window are left out, because a liar can vote for any number. */
