@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename } from "node:path";
 import { compileFunction } from "node:vm";
@@ -82,7 +82,7 @@ export class Modules {
       ...["observe", "sim", "search"].map((name) => `import * as ${name} from "@bft/${name}";`),
       "export const simulator = { ...observe, ...sim, ...search };",
       'export { addProtocol } from "@bft/core/protocols";',
-      ...protocols.map((name) => `export * as "${name}" from "./${name in FILES ? `${name}.js` : `core/${fileOf(name)}`}";`),
+      ...protocols.map((name) => `export * as "${name}" from ${JSON.stringify(name in FILES ? `./${name}.js` : fileOf(name))};`),
     ].join("\n");
     const stdin = { contents, resolveDir: inProject("build", "rules") };
     const { outputFiles } = await build({
@@ -101,7 +101,7 @@ export class Modules {
     if (mutant?.edits !== undefined) {
       // The file exports an object, whose fields change for a while.
       const { edits, ...rest } = mutant;
-      const path = core(fileOf(mutant.protocol));
+      const path = fileOf(mutant.protocol);
       const changed = evaluated(edited(path, edits), path, {})["default"] as object;
       return during(this.#protocols[mutant.protocol]?.["default"] as object, changed, () => this.with(rest, work));
     }
@@ -155,10 +155,11 @@ const SOURCES: Plugin = {
   },
 };
 
-/** Where a protocol that consists of a single file is in the core. */
+/** Where a protocol that consists of a single file is: among those of the search's benchmark, or else in the core. */
 function fileOf(protocol: string): string {
   const name = basename(protocol, ".js");
-  return `protocols/one-file/${name}.ts`;
+  const ofBenchmark = inProject("test", "yardstick", "protocols", `${name}.js`);
+  return existsSync(ofBenchmark) ? ofBenchmark : core("protocols", "one-file", `${name}.ts`);
 }
 
 /** Runs a CommonJS module with these variables, and returns its exports. */

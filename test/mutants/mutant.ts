@@ -15,8 +15,8 @@ interface Bug<Core> {
   readonly breaks: Breaks<Core>;
 }
 
-/** The simulator knows PBFT on one page and Minimmit only as users' own protocols. */
-export const OWN = ["./pbft.js", "./minimmit.js"] as const;
+/** The simulator knows PBFT on one page, Minimmit and the benchmark's Two-chain only as users' own protocols. */
+export const OWN = ["./pbft.js", "./minimmit.js", "./two-chain.js"] as const;
 /** Protocols that consist of a single file. Bugs in them are changes of the source text. */
 export type OneFileProtocol = "hotstuff" | "tendermint" | (typeof OWN)[number];
 

@@ -64,6 +64,7 @@ const PLANTED = [
   "pbft-page-repeats-first-proof",
   "pbft-page-votes-without-batch",
   "tendermint-keep-first-lock",
+  "certificates-skip-justifies",
 ];
 
 const PLANTED_HELD_OUT = [

@@ -1,6 +1,6 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { type Finding, viewSearchFor } from "@bft/search";
+import { type Finding, LongOutages, planFor, viewSearchFor } from "@bft/search";
 import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { moduleOf } from "./cases.js";
@@ -52,6 +52,14 @@ describe("protocols that leave duties to bft", () => {
     it(`the search finds nothing in ${protocol} @long`, () => {
       expect(searched(load(protocol, protocol), 1_000, () => true)?.violation).to.equal(undefined);
     }).timeout(600_000);
+
+  it("the long outages find replicas that can't skip a view @long", () => {
+    const protocol = load("no-skip", "two-paths", "ahead[faults]", "ahead[replicas]");
+    const search = new LongOutages(planFor({ protocol, f: 1 }, []), { seed: 1 });
+    let found: Finding | null = null;
+    while (found === null && !search.isOver) found = search.next();
+    expect(found?.violation.checker).to.equal("liveness");
+  }).timeout(600_000);
 
   const MISTAKES = [
     ["a forgotten forward", "two-paths", "votes: small, forward: true", "votes: small, keep: true", true],

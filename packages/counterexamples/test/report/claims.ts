@@ -61,10 +61,13 @@ function checkDeadEnd({ plan, sent, hasGot, isNamed }: Run, text: string, each: 
   const [, who, kind, wanted, view] = new RegExp(subject).exec(text) ?? [];
   if (kind === undefined) return;
   const [waiters, all] = [idsIn(who), alike(kind, view)];
+  const isForNil = text.includes(`waits for ${kind} for nil`);
   const of = (id: number) => all.filter(({ from }) => from === id);
   each(`(\\w+) of (\\w+)(?: for ("[^"]*"))?(?:, | \\()(?:from (${IDS})|its own)`, (has, needs, name = wanted as string, ids) =>
     waiters.every((waiter) => {
-      const got = all.filter((one) => hasGot(waiter, one) && isNamed(one.digest, name));
+      const got = all.filter(
+        (one) => hasGot(waiter, one) && (name === undefined && isForNil ? one.digest === null : isNamed(one.digest, name)),
+      );
       const senders = distinct(got.map(({ from }) => from)).sort();
       return (
         `${senders}` === `${ids === undefined ? waiter : idsIn(ids)}` &&

@@ -1,12 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { ascending, mostMissing, quorumsIn, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Action, at, type Plan, sampleWithin, simulating } from "@bft/sim";
+import { type Action, at, cutClient, HEAL_LINKS, kill, type Plan, sampleWithin, simulating } from "@bft/sim";
 import type { SampleOptions } from "../driver/options.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
 
-const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS } = TUNING.longOutages;
+const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS, grace: GRACE } = TUNING.longOutages;
 
 /** However long an outage is, it has this many status intervals. More would only make the simulator slow. */
 const INTERVALS = 10;
@@ -28,14 +28,20 @@ export function withOutage(plan: Plan, { behind, stopped, timeouts }: Outage): P
     0,
     { kind: "cut", from: behind, to: ahead },
     { kind: "cut", from: ahead, to: behind },
+    range(plan.clients).map((client) => cutClient(client, ...behind)),
     { kind: "lose", message: proposal, from: ahead, to: ahead },
+  );
+  const end = at(
+    outageMs,
+    HEAL_LINKS,
+    stopped.map((id) => kill(id)),
   );
   return {
     ...plan,
     settings: { ...plan.settings, viewChangeTimeoutMs: TIMEOUT_MS, statusIntervalMs: intervalMs, clientRetryMs: intervalMs },
     network: { ...plan.network, drop: 0 },
-    actions: [...faults, ...plan.actions],
-    heal: { ...plan.heal, at: outageMs, core: without(all, ...stopped) },
+    actions: [...faults, ...plan.actions, ...end],
+    heal: { ...plan.heal, at: outageMs + GRACE * intervalMs, core: without(all, ...stopped) },
   };
 }
 

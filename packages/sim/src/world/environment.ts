@@ -22,6 +22,8 @@ export interface Environment {
   readonly onStep: ((step: Step) => void) | undefined;
   /** A story uses this to see how the run ends if a replica never gets an input. */
   readonly withholds: ((replica: number, input: Input) => boolean) | undefined;
+  /** Whether this replica is correct, and in a later view than `view`. */
+  isAhead(replica: number, view: number): boolean;
   /** A timer of this process is due. */
   onDue(process: number, timer: string, fire: () => void): void;
   /** Ends the run with a violation. */

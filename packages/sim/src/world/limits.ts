@@ -39,6 +39,14 @@ export function kindOf({ kind, message }: Signed): string {
   return "name" in message && typeof message.name === "string" ? message.name : kind;
 }
 
+/** How a replica compares with the others. */
+interface Lag {
+  /** Whether another correct replica has executed more. */
+  isBehind(): boolean;
+  /** Whether this sender is correct, and in a later view. */
+  isAhead(sender: number): boolean;
+}
+
 /**
  * The work that other replicas cause one replica, from its start until it stops.
  * The bounds are generous, and independent of the budgets that they test. They separate work that grows with the
@@ -76,8 +84,8 @@ export class Work {
     return { ...ports, verify };
   }
 
-  /** Call this after each step of the machine. `isBehind` is true if another correct replica has executed more. */
-  afterStep(input: Input, effects: readonly Effect[], isBehind: () => boolean): Breach | null {
+  /** Call this after each step of the machine. */
+  afterStep(input: Input, effects: readonly Effect[], { isBehind, isAhead }: Lag): Breach | null {
     const checks = this.#checks;
     this.#checks = 0;
     let logged = 0;
@@ -101,6 +109,11 @@ export class Work {
     }
     const bytes = logged === 0 ? 0 : add(this.#logged, sender, logged);
     if (bytes <= this.#loggedMax) return null;
+    // A replica that catches up view by view writes what the others have written in those views.
+    if (isAhead(input.via.id)) {
+      this.#logged.delete(sender);
+      return null;
+    }
     return { checker: "log-bytes", what: `wrote ${bytes} bytes to its log for messages of ${sender}, and executed nothing` };
   }
 

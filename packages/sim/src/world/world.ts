@@ -514,6 +514,11 @@ export class World implements Environment {
     this.violated(from.id, { checker: "frame-limit", what: `could not send a ${kindOf(signed)}: ${sizes}` });
   }
 
+  isAhead(id: number, view: number): boolean {
+    const replica = this.replicas[id];
+    return replica?.isLying === false && (replica.status()?.view ?? 0) > view;
+  }
+
   violated(replica: number, { checker, what }: Breach): void {
     if (this.plan.without?.includes(checker)) return;
     const breach = { checker, at: this.scheduler.now, what: `replica ${replica} ${what}.`, replicas: [replica], seq: null };

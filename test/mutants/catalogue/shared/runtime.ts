@@ -2,6 +2,14 @@ import { runtimeMutantsOf } from "../../mutant.js";
 
 /** What runs the protocols of one file. With each of these bugs, one liar can stop a cluster, or break a promise. */
 export const RUNTIME = [
+  ...runtimeMutantsOf("./two-chain.js", [
+    {
+      name: "certificates-skip-justifies",
+      section: "docs/protocols/certificates.md",
+      what: "keeps and forwards a certificate in which a liar's vote claims a lock without evidence",
+      breaks: { Claims: { isJustified: () => () => true } },
+    },
+  ]),
   ...runtimeMutantsOf("hotstuff", [
     {
       name: "votes-can-be-padded",
