@@ -74,14 +74,18 @@ export class Certificates {
   }
 
   /**
-   * A certificate of this view's votes of this kind, in which the liars claim as much as `accepts` allows. A
+   * A certificate of this view's votes, in which the liars claim as much as `accepts` allows. A
    * certificate has no attached fields, so the liars need no evidence for that. Null while too few votes exist.
    */
-  boasting(kind: string, view: number): Certificate | null {
+  boasting(view: number): Certificate | null {
     const { roles, overheard } = this.#cluster;
-    const tally = this.#random.pick(roles.setting.tallies.filter(({ of }) => of === kind));
-    const group = tally && overheard.groupsOf(tally).find(([vote]) => vote?.view === view && hasClaims(tally, vote));
-    if (group === undefined) return null;
+    const choices = roles.setting.tallies.flatMap((tally) =>
+      overheard
+        .groupsOf(tally)
+        .flatMap((group) => (group[0]?.view === view && hasClaims(tally, group[0]) ? { tally, group } : [])),
+    );
+    if (choices.length === 0) return null;
+    const { tally, group } = this.#random.pick(choices);
     const model = group[0] as Envelope;
     const correct = new Map(group.filter(({ from }) => !roles.liars.includes(from)).map((vote) => [vote.from, vote]));
     const lies = roles.liars.flatMap((liar) => this.#boast(tally, liar, model) ?? []);

@@ -111,8 +111,8 @@ export class Spoiler implements TimelyAdversary {
       }
       if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name))
         this.#replace(cue, tell);
-      if (cue.kind === "sends" && this.#boasts) this.#boast(cue, tell);
     }
+    if (this.#boasts) this.#boast(cues, tell);
     const told = this.#dare(cues);
     if (told) tell(told);
   }
@@ -123,11 +123,13 @@ export class Spoiler implements TimelyAdversary {
       tell({ cue, lies: [lie], receivers: running, isQuitting: true });
   }
 
-  /** The liars overhear each vote as it is sent, so their certificate arrives before any correct replica has one. */
-  #boast(cue: Cue, tell: (told: Told) => void): void {
+  /** The liars overhear each timeout as it is sent. Just before the last one that a certificate needs, theirs is first. */
+  #boast(cues: readonly Cue[], tell: (told: Told) => void): void {
+    const cue = cues.findLast(({ kind }) => kind === "before-timer");
+    if (cue === undefined) return;
     const { cluster, running } = this.#network;
     const { forger } = this.#lies;
-    const certificate = forger.certificates.boasting(cue.name, cue.view);
+    const certificate = forger.certificates.boasting(cue.view);
     const lie = certificate && forger.around(certificate, this.#random.pick(cluster.roles.liars), cue.view);
     if (lie === null) return;
     this.#boasts = false;
