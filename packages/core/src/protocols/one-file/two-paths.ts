@@ -11,6 +11,8 @@
 import type { Declared, TypeOf } from "../../runtime/one-file/declared.js";
 
 const P = 1;
+/** Up to this view, the certificates that `bft` resends reach back to view 0, so nobody needs a report. */
+const FEW_VIEWS = 8;
 type Cluster = { replicas: number; faults: number };
 const small = ({ replicas, faults }: Cluster) => replicas - 2 * faults - P;
 const medium = ({ replicas, faults }: Cluster) => replicas - faults - P;
@@ -43,9 +45,9 @@ type Lock = { fast: TypeOf<typeof table, "fast"> | null; slow: TypeOf<typeof tab
 
 const NO_LOCK: Lock = { fast: null, slow: null };
 
-/** Locks rank by their views. Within a view, `slow` ranks above `fast`. */
-const rankOf = ({ fast, slow }: Lock) => (slow ? 2 * slow.view + 1 : 2 * (fast?.view ?? -1));
-const higher = (a: Lock, b: Lock): Lock => (rankOf(b) > rankOf(a) ? { fast: b.slow ? null : b.fast, slow: b.slow } : a);
+/** Locks rank by their views. Within a view, `slow` ranks above `fast`. If a liar shows both, only `fast` counts. */
+const rankOf = ({ fast, slow }: Lock) => (fast ? 2 * fast.view : 2 * (slow?.view ?? -1) + 1);
+const higher = (a: Lock, b: Lock): Lock => (rankOf(b) > rankOf(a) ? { fast: b.fast, slow: b.fast ? null : b.slow } : a);
 
 export default {
   title: "Two paths",
@@ -88,7 +90,7 @@ export default {
 
     function enter(view: number, lock: Lock) {
       Object.assign(my, { view, lock: higher(my.lock, lock) });
-      replica.tell({ kind: "entered", seq: my.seq, view, ...my.lock });
+      if (view > FEW_VIEWS) replica.tell({ kind: "entered", seq: my.seq, view, ...my.lock });
     }
 
     return {
