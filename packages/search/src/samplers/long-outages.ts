@@ -6,7 +6,13 @@ import type { SampleOptions } from "../driver/options.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
 
-const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS, grace: GRACE } = TUNING.longOutages;
+const {
+  views: VIEWS_WANTED,
+  timeouts: TIMEOUTS,
+  timeoutMs: TIMEOUT_MS,
+  grace: GRACE,
+  messagesMax: MESSAGES_MAX,
+} = TUNING.longOutages;
 
 /** However long an outage is, it has this many status intervals. More would only make the simulator slow. */
 const INTERVALS = 10;
@@ -74,14 +80,15 @@ export class LongOutages extends Sampler {
     const { violation, stats } = yield* simulating(plan);
     this.counts.randomPlans += 1;
     if (violation !== null || stats.view >= VIEWS_WANTED) this.#sizes = [];
-    else this.#prepareNext(stats.view);
+    else this.#prepareNext(stats);
     return violation && { plan, violation };
   }
 
   /** If no more views can be expected from a longer outage, fewer replicas are cut off. */
-  #prepareNext(views: number): void {
-    if (views > this.#plan.replicas && this.#timeouts < TIMEOUTS.most) {
-      const growth = Math.min(TIMEOUTS.growthMax, (TIMEOUTS.surplus * VIEWS_WANTED) / views);
+  #prepareNext({ view: views, delivered }: Readonly<{ view: number; delivered: number }>): void {
+    const affordable = MESSAGES_MAX / delivered;
+    const growth = Math.min(TIMEOUTS.growthMax, (TIMEOUTS.surplus * VIEWS_WANTED) / views, affordable);
+    if (views > this.#plan.replicas && this.#timeouts < TIMEOUTS.most && growth >= TIMEOUTS.surplus) {
       this.#timeouts = Math.min(TIMEOUTS.most, Math.ceil(growth * this.#timeouts));
       return;
     }

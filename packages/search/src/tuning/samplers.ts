@@ -52,6 +52,8 @@ export const longOutages = {
   /** More than the 128 certificates or messages that the runtime keeps of one kind. */
   views: 140,
   timeoutMs: 40,
+  /** No outage is tried that might have more messages than this. */
+  messagesMax: 40_000,
   /** The length of an outage. The next one aims at `surplus` times the wanted views, because views often get slower. */
   timeouts: { first: 100, most: 50_000, growthMax: 16, surplus: 1.3 },
   /**

@@ -6,7 +6,7 @@
  * decide it in three. The digest null is the source's ⊥. The source decides once, so this file runs it for each number.
  *
  * Unlike the source, a replica doesn't need the certificates of all earlier views, because `bft` keeps and resends only
- * the latest ones. It sums them up in one lock, which it reports. A replica that is far behind follows f+1 such reports.
+ * the latest ones. It sums them up in one lock, which it reports. A replica that is far behind follows f+1 reports.
  */
 import type { Declared, TypeOf } from "../../runtime/one-file/declared.js";
 

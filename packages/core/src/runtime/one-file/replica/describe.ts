@@ -92,8 +92,8 @@ const BATCH_REFERENCES = /\{"\(batch\)":"[0-9a-f]{64}"\}/g;
 type Topic = Readonly<{ seq: number; view: number; digest: string }>;
 
 /**
- * Whether the digest null in this kind of `phases` means a vote for no batch (nil). That is so if the file has two kinds
- * of votes, or says what decides. Otherwise, null stands for the empty batch.
+ * Whether the digest null in this kind of `phases` means a vote for no batch (nil). That is so if the file has two
+ * kinds of votes, or says what decides. Otherwise, null stands for the empty batch.
  */
 function canBeNil({ phases = [], paths = [] }: Expanded, kind: string): boolean {
   return kind !== phases[0] && (phases.length > 2 || paths.length > 0);

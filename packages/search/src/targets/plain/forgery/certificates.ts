@@ -94,7 +94,7 @@ export class Certificates {
     return new Certificate(tally, model.message, firstWith(tally, votes, tally.needed, voterOf));
   }
 
-  /** Numbers in a vote mostly name views, such as that of a lock. If the latest views don't do, any other claim might. */
+  /** Numbers in a vote mostly name views, such as that of a lock. If the latest views fail, any claim will do. */
   #boast({ same }: Tally, liar: number, { message, view }: Envelope): Envelope | null {
     const { setting } = this.#cluster.roles;
     const claiming = (claim: number) => {

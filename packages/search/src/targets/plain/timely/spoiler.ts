@@ -123,7 +123,7 @@ export class Spoiler implements TimelyAdversary {
       tell({ cue, lies: [lie], receivers: running, isQuitting: true });
   }
 
-  /** The liars overhear each timeout as it is sent. Just before the last one that a certificate needs, theirs is first. */
+  /** The liars overhear each timeout as it is sent. So they have a certificate before the last timer fires. */
   #boast(cues: readonly Cue[], tell: (told: Told) => void): void {
     const cue = cues.findLast(({ kind }) => kind === "before-timer");
     if (cue === undefined) return;
