@@ -15,7 +15,7 @@ export const portfolio = {
   /** Each kind of whole run: random plans, mixed plans and crash points. Beside plain nodes, they only fill gaps. */
   wholeRuns: { oneFile: 0.12, machines: 0.3 },
   /** The long outages end after a few runs, and only the last of these can find anything. */
-  longOutages: 0.3,
+  longOutages: 1,
   /** A whole run that looks like a stall. It needs a hundred views to show that, and is the best lead that there is. */
   stalling: 1,
   /** A DAG has no complete search, and only whole runs reach its epochs. So mixed plans get this many shares. */
