@@ -1,18 +1,13 @@
 import { Random } from "@bft/basics/random";
 import { ascending, mostMissing, quorumsIn, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Action, at, cutClient, HEAL_LINKS, kill, type Plan, sampleWithin, simulating } from "@bft/sim";
+import { type Action, at, cutClient, HEAL_LINKS, kill, type Plan, sampleWithin } from "@bft/sim";
 import type { SampleOptions } from "../driver/options.js";
+import { judging } from "../driver/referee.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
 
-const {
-  views: VIEWS_WANTED,
-  timeouts: TIMEOUTS,
-  timeoutMs: TIMEOUT_MS,
-  grace: GRACE,
-  messagesMax: MESSAGES_MAX,
-} = TUNING.longOutages;
+const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS, messagesMax: MESSAGES_MAX } = TUNING.longOutages;
 
 /** However long an outage is, it has this many status intervals. More would only make the simulator slow. */
 const INTERVALS = 10;
@@ -47,7 +42,7 @@ export function withOutage(plan: Plan, { behind, stopped, timeouts }: Outage): P
     settings: { ...plan.settings, viewChangeTimeoutMs: TIMEOUT_MS, statusIntervalMs: intervalMs, clientRetryMs: intervalMs },
     network: { ...plan.network, drop: 0 },
     actions: [...faults, ...plan.actions, ...end],
-    heal: { ...plan.heal, at: outageMs + GRACE * intervalMs, core: without(all, ...stopped) },
+    heal: { ...plan.heal, at: outageMs, core: without(all, ...stopped) },
   };
 }
 
@@ -77,7 +72,7 @@ export class LongOutages extends Sampler {
 
   protected *run(): Run {
     const plan = withOutage(this.#plan, this.#draw());
-    const { violation, stats } = yield* simulating(plan);
+    const { violation, stats } = yield* judging(plan);
     this.counts.randomPlans += 1;
     if (violation !== null || stats.view >= VIEWS_WANTED) this.#sizes = [];
     else this.#prepareNext(stats);

@@ -56,9 +56,4 @@ export const longOutages = {
   messagesMax: 40_000,
   /** The length of an outage. The next one aims at `surplus` times the wanted views, because views often get slower. */
   timeouts: { first: 100, most: 50_000, growthMax: 16, surplus: 1.3 },
-  /**
-   * Liveness is judged only so many status intervals after the outage. A replica that catches up can go through a
-   * hundred views without a decision, which would look like a livelock.
-   */
-  grace: 4,
 };

@@ -59,8 +59,9 @@ export default {
 
   start(replica) {
     const { replicas, faults } = replica;
-    // Neither path has decided anything that ranks above `lock` in a view before `view`.
-    const atFirst = { view: 0, proposed: -1, voted: -1, finaled: -1, lock: NO_LOCK };
+    // Neither path has decided anything that ranks above `lock` in a view before `summed`. That is `view`, unless an
+    // earlier version of this file has entered the view.
+    const atFirst = { view: 0, proposed: -1, voted: -1, finaled: -1, lock: NO_LOCK, summed: 0 };
     const my = replica.remember({ seq: 0, ...atFirst });
     const leaderOf = (view: number, seq: number) => replica.leaderAt(seq + view);
     const isForBatch = ({ digest }: { digest: string | null }) => digest !== null;
@@ -76,7 +77,7 @@ export default {
 
     /** U2: certificates for ⊥ must show that neither path has decided anything above the proposal's lock. */
     function isSafe({ fast, slow }: Lock) {
-      if (rankOf({ fast, slow }) >= rankOf(my.lock)) return true;
+      if (my.summed === my.view && rankOf({ fast, slow }) >= rankOf(my.lock)) return true;
       if (fast && !hasNil("finals", fast.view)) return false;
       for (let view = ((fast ?? slow)?.view ?? -1) + 1; view < my.view; view++)
         if (!hasNil("fast", view) || !hasNil("finals", view)) return false;
@@ -88,9 +89,9 @@ export default {
       replica.tell({ kind, seq: my.seq, view: my.view, digest });
     }
 
-    function enter(view: number, lock: Lock) {
-      Object.assign(my, { view, lock: higher(my.lock, lock) });
-      if (view > FEW_VIEWS) replica.tell({ kind: "entered", seq: my.seq, view, ...my.lock });
+    function enter(view: number, lock: Lock, isSummed: boolean) {
+      Object.assign(my, { view, lock: higher(my.lock, lock), summed: isSummed ? view : my.summed });
+      if (isSummed && view > FEW_VIEWS) replica.tell({ kind: "entered", seq: my.seq, view, ...my.lock });
     }
 
     return {
@@ -149,14 +150,14 @@ export default {
 
         // U8
         const hasEnded = slow || (hasNil("finals", view) && (fast || hasNil("fast", view)));
-        if (hasEnded && my.voted === view && my.finaled === view) return enter(view + 1, { fast, slow });
+        if (hasEnded && my.voted === view && my.finaled === view) return enter(view + 1, { fast, slow }, my.summed === view);
 
         // One of f+1 reports is true, so their highest lock is safe in the earliest of their views. This replica first
         // waits for the certificates of its own view, because the others might need its final.
         const ahead = reports.filter((each) => each.view > view).sort((a, b) => b.view - a.view);
         const earliest = ahead[faults];
         if (earliest && replica.waited("behind", 3 * delta, `${seq} ${view}`))
-          enter(earliest.view, ahead.slice(0, faults + 1).reduce<Lock>(higher, NO_LOCK));
+          enter(earliest.view, ahead.slice(0, faults + 1).reduce<Lock>(higher, NO_LOCK), true);
       },
     };
   },

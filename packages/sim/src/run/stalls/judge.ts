@@ -175,12 +175,18 @@ export class StallJudge implements LivenessJudge, Watched {
     const leader = moment?.leader ?? null;
     wait.views.push({ at: this.#now, moment, hasFaultyLeader: leader !== null && !this.core.includes(leader), timeouts: [] });
     if (leader !== null) wait.onLeader(leader);
+    if (moment !== null) wait.onGap(this.#gap());
     const isExpensive = wait.steps >= this.#limits.steps;
     if (hasFailedAllViews(wait, this.#limits) || (isExpensive && hasFailedEnoughViews(wait, this.#limits)))
       return this.#rule(fruitlessViews(wait, this.#words, this.#limits));
     if (wait.count >= GIVING_UP.views * this.#limits.views) return this.#giveUp(this.#whyStillWaiting());
     // The replica ends its step first.
     if (wait.count > this.#limits.replicas) this.world.scheduler.after(0, () => this.#idle.hurry());
+  }
+
+  #gap(): number {
+    const views = this.core.flatMap((id) => this.world.replicas[id]?.status()?.view ?? []);
+    return Math.max(...views) - Math.min(...views);
   }
 
   #moment(replica: number, view: number): Moment {

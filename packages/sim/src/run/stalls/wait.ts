@@ -14,6 +14,7 @@ import type { Moment } from "./loop.js";
 //
 // - A replica leads that has not led before.
 // - A replica sends a kind of message that it has not sent before.
+// - A replica that is many views behind has come closer than before.
 // - A timeout is too short for the links, but longer than before.
 // - A timeout is too short for a replica that enters its views late, but comes closer than before.
 //
@@ -186,6 +187,12 @@ export class Wait {
 
   onLeader(leader: number): void {
     this.#noteRecord(`${leader} leads`, 0, () => `replica ${leader} has only just had its first turn as the leader`);
+  }
+
+  /** @param views how far the last replica is behind the first one */
+  onGap(views: number): void {
+    if (views > this.#limits.replicas)
+      this.#noteRecord("gap", -views, () => `a replica that is ${views} views behind is catching up`);
   }
 
   onTimeout({ timer, ms, ticks }: Timeout): void {
