@@ -8,7 +8,7 @@ import { statusJson, statusLines } from "../status/report.js";
 export default anyClusterCommand({
   summary: "show the state of each replica, and whether the cluster is working",
   description: [
-    `Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. ${manualPage("dashboard")} describes each column. The last line says whether the cluster serves, or why not. It says "might serve" if nobody can know, for example because a liar's vote decides, or because requests wait and nothing is executed.`,
+    `Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. ${manualPage("dashboard-legend")} describes each column. The last line says whether the cluster serves, or why not. It says "might serve" if nobody can know, for example because a liar's vote decides, or because requests wait and nothing is executed.`,
     "With --json: {dir, clusterId, protocol, service, faults, quorum, auth, crypto, view, primary, verdict: {kind, serves, up, of, quorum, headline, why}, replicas: [{id, address, state, role, pid, replay, whyDown, status}]}. All protocols use these names: view also holds the ballot or term, and primary the leader. status is null if a replica does not answer, and serves is null if it cannot be known. A protocol with a budget for crashes adds crashes.",
     "For nodes (bft up --node): {dir, clusterId, system, app, faults, quorum, verdict, replicas: [{id, address, state, pid, height, position, isReady, failure, hasHalted, whyDown, problem, log}], twins, links, liars, evidence, fork}. A stopped cluster lacks the last three.",
   ],
