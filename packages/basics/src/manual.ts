@@ -63,6 +63,7 @@ export const PAGES = {
   glossary: "reference/glossary.md",
   checkers: "reference/checkers.md",
   "dashboard-legend": "reference/dashboard-legend.md",
+  "node-clusters": "reference/node-clusters.md",
   modules: "reference/modules.md",
   scenarios: "reference/scenarios.md",
   "trace-format": "reference/trace-format.md",

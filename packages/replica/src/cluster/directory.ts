@@ -57,7 +57,7 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
   const json = jsonIn(text);
   if (isOfNodes(json)) {
     const why = `this needs replicas of bft itself, but the cluster in ${dir} runs nodes of another program`;
-    throw new ClusterError("not-for-nodes", `${why}; ${manualPage("nodes")} lists what works with them`);
+    throw new ClusterError("not-for-nodes", `${why}; ${manualPage("node-clusters")} lists what works with them`);
   }
   const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
   if (!VERSIONS.includes(version)) {
