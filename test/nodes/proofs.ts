@@ -1,6 +1,5 @@
 // npm run nodes -- <evidence|fork|apps> [runs] [node]
-// Measures the figures in docs/reference/node-clusters.md
-, with the programs from the PATH.
+// Measures the figures in docs/reference/node-clusters.md, with the programs from the PATH.
 import { median } from "@bft/core";
 import { Lab } from "../support/lab.js";
 import { doubleSignWith } from "./support.js";
