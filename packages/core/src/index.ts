@@ -25,7 +25,7 @@ export { areAlike, enoughOf, type Filter, serves, type Tally, talliesOf } from "
 export { Interpreter, type Kinds, kindsOf } from "./runtime/one-file/replica/interpreter.js";
 export type { PackedCertificate, ProtocolMessage } from "./runtime/one-file/replica/messages.js";
 export { isRuntimeTimer } from "./runtime/one-file/replica/runtime.js";
-export { STATUS_TIMER, Timers } from "./runtime/one-file/replica/timers.js";
+export { STATUS_TIMER, Timers, timerKind } from "./runtime/one-file/replica/timers.js";
 export { BATCH, CERTIFICATE, Certified, canonical, pack } from "./runtime/one-file/replica/values.js";
 export { inOrder, mismatchIn } from "./runtime/one-file/table/check.js";
 export {

@@ -59,7 +59,7 @@ export interface SavedCheckpoint {
 /** A message that has been neither decoded nor verified. */
 export type Encoded = Pick<Signed, "signer" | "payload" | "attachment">;
 
-/** The kinds of messages that a replica would send, and whether it would execute a batch or change its view. */
+/** The kinds of messages that a replica would send, and whether it would execute, enter a view or start a timer. */
 export type Rehearsal = Readonly<{ kinds: readonly string[]; advances: boolean }>;
 
 /** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only on a bug. */
@@ -81,10 +81,11 @@ export interface Machine<M extends MessageBase = MessageBase> {
   /** What a protocol of one file remembers, by the names in its code. It leaves out the slots of executed numbers. */
   remembered?(): Readonly<Record<string, unknown>> | undefined;
   /**
-   * What a protocol of one file would do if it remembered these values, and this timer fired. Nothing is sent or saved.
-   * But variables outside of `remember()` keep their changes, so call this only at the end of a run.
+   * What a protocol of one file would do if it remembered these values, and the timer fired, if any.
+   * Nothing is sent or saved. But variables outside of `remember()` keep their changes, so call this only at the end
+   * of a run.
    */
-  rehearse?(values: Readonly<Record<string, unknown>>, timer: string): Rehearsal | undefined;
+  rehearse?(values: Readonly<Record<string, unknown>>, timer: string | null): Rehearsal | undefined;
   /** The message with which a protocol of one file has justified this execution, while the replica keeps it. */
   proofOf?(seq: SeqNum): unknown;
   /** What the invariants of a protocol of one file see. Undefined while the replica must not vote. */

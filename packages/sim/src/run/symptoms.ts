@@ -1,10 +1,9 @@
-import { isRuntimeTimer, type TraceEvent } from "@bft/core";
+import { isRuntimeTimer, type TraceEvent, timerKind } from "@bft/core";
 import { longestWaitMs, type Timing, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { Step } from "../world/environment.js";
 import type { World } from "../world/world.js";
 import { viewIn } from "./fruitless-views.js";
-import { timerKind } from "./stalls/idle-time.js";
 
 // A cluster that stalls also breaks two other rules: its answers are late, and its memory can grow with each view. So a
 // run without a deadline goes on after such a violation, which counts only if there is no stall.
@@ -54,8 +53,9 @@ export class Symptoms {
 }
 
 /**
- * Measures the waits of clients in the protocol's own terms. The bound grows with its longest timeout. And a view that
- * fails doesn't count, up to eight timeouts, unless it follows two whole turns of correct leaders that have failed.
+ * Measures the waits of clients in the protocol's own terms. The bound grows with the protocol's longest timeout, and
+ * the clock stops for up to eight timeouts in each view that fails. Once two whole turns of correct leaders have failed
+ * in a row, it stops no more.
  */
 class OwnTimes {
   readonly #timing: Timing;
@@ -68,7 +68,7 @@ class OwnTimes {
   #correctLeaders = 0;
   /** When the latest view has begun, or a batch was executed. */
   #changedAt = 0;
-  /** How often each timer has fired and begun anew since then. A protocol can count such ticks as one long timeout. */
+  /** How often each timer has begun anew at a firing since then. A protocol can count such ticks as one timeout. */
   readonly #firings = new Map<string, number>();
   #longestTimeoutMs = 0;
   #excusedMs = 0;

@@ -262,7 +262,7 @@ export abstract class SimReplica {
     return this.machine?.remembered?.();
   }
 
-  rehearse(values: Readonly<Record<string, unknown>>, timer: string): Rehearsal | undefined {
+  rehearse(values: Readonly<Record<string, unknown>>, timer: string | null): Rehearsal | undefined {
     return this.machine?.rehearse?.(values, timer);
   }
 

@@ -138,10 +138,16 @@ describe("a run without a deadline", () => {
     expect(stallOf({ restsIn: 0, decidesAfterBeats: Number.POSITIVE_INFINITY }).witness).to.deep.equal({ kind: "dead-end" });
   });
 
+  it("fails in a dead end although messages go back and forth too quickly for any time to pass @long", () => {
+    const plan = planWith({ restsIn: 0, echoes: true }, "", "delay from: 0.01 ms");
+    const { violation } = simulate({ ...plan, heal: { ...plan.heal, isHasty: true } });
+    expect(violation?.witness).to.deep.equal({ kind: "dead-end" });
+  });
+
   it("is unconfirmed if a replica would act after more ticks than the simulator plays @long", () => {
     const report = simulate(planWith({ restsIn: 0, decidesAfterBeats: 1_000_000 }, "", "without: bounded-wait"));
     expect([report.violation, report.stats.answered]).to.deep.equal([null, 0]);
-    expect(report.unconfirmed).to.match(/waiting longer might help\. Replica 0 counts the ticks of its timer beat/);
+    expect(report.unconfirmed).to.match(/waiting longer might help\. Replica 0 counts ticks or heartbeats/);
   });
 
   it("is unconfirmed while timeouts that are too short still grow @long", () => {

@@ -25,6 +25,8 @@ export interface Habits {
   readonly decidesAfterBeats?: number;
   /** They go on to the next view if they hear no beat for so long. */
   readonly suspectsAfterMs?: number;
+  /** If true, replicas 0 and 1 answer each other's numbered messages for ever. */
+  readonly echoes?: boolean;
   /** If true, replica 3 leads all views. */
   readonly isLedByLiar?: boolean;
   /** In this view, they stop for good. */
@@ -60,8 +62,14 @@ function turning(habits: Habits): CustomProtocol {
         if (suspectsAfterMs && replica.waited("silence", suspectsAfterMs, `${my.view} ${latest}`)) my.view += 1;
         return pulse.beats >= decidesAfterBeats;
       }
+      let hasCalled = false;
       return {
+        onMessage(message, from) {
+          if (habits.echoes && message.kind === "beat") replica.tell({ kind: "beat", count: message["count"] + 1 }, from);
+        },
         advance() {
+          if (habits.echoes && replica.id === 0 && !hasCalled) replica.tell({ kind: "beat", count: 0 }, 1);
+          hasCalled = true;
           replica.view = my.view;
           if (habits.isLedByLiar) replica.leader = 3;
           if (!replica.isBusy) return;

@@ -5,14 +5,14 @@ import { batchNamed } from "../../support/forge.js";
 import { OneFileReplica } from "../../support/hosted.js";
 
 /** A replica in view 2 that has no certificates, and whose disk has these further fields. */
-function votesOfReplicaWith(saved) {
+function votesOfReplicaWith(saved: object) {
   const name = `./two-paths-${Object.keys(saved).length}.js`;
-  const start = (replica) => {
+  const start = (replica: Parameters<typeof twoPaths.start>[0]) => {
     const rules = twoPaths.start(replica);
     Object.assign(replica.remember({ seq: 0, view: 0, summed: 0 }), { seq: 1, view: 2, ...saved });
     return rules;
   };
-  addProtocol(name, { ...twoPaths, start } as CustomProtocol);
+  addProtocol(name, { ...twoPaths, start } as unknown as CustomProtocol);
   const batch = batchNamed("a");
   const proposal = { kind: "propose", seq: 1, view: 2, digest: batch.digest, batch, fast: null, slow: null };
   const said = new OneFileReplica(name, 0, undefined, { replicas: 6 }).hear([3, proposal]);

@@ -1,4 +1,4 @@
-import { isRuntimeTimer, STATUS_TIMER } from "@bft/core";
+import { isRuntimeTimer, STATUS_TIMER, timerKind } from "@bft/core";
 import type { RunningTimer } from "../../world/scheduler.js";
 import type { World } from "../../world/world.js";
 import { HORIZON_MS, type Limits } from "./limits.js";
@@ -12,18 +12,20 @@ import type { Wait } from "./wait.js";
 //
 // This assumes that more repetitions would have changed nothing. Most views allow only a few, but some whole turns of
 // the leaders are *thorough*, and allow many. A protocol that needs the repetitions decides in those turns.
+//
+// A cluster can also be busy in vain, with quick views or with later requests. Its long timers are then fired early,
+// which assumes that the protocol doesn't need many ticks of one in a row.
 
 /**
- * How many firings of a timer that only resends are played in a standstill. A replica resends at least once in 16
- * status intervals. So it does in each standstill of the first turn, once in a thorough turn, and twice before a dead
- * end.
+ * How many firings of a timer that only resends are played in a standstill: in the first turn of the leaders, in a
+ * later thorough turn, and before a dead end. A replica resends its messages at least once in 16 status intervals.
  */
 const RESENDS = { first: 18, thorough: 5, spent: 40 };
-/** The status timer also renews what a replica may receive. So even a held one fires after so many steps each. */
+/** The status timer also renews what a replica may receive. So a held one still fires once in this many steps. */
 const STEPS_PER_STATUS = 200;
 /** The ticks of any other timer that are played in a brief turn, and the share of `limits.ticks` in a thorough one. */
 const TICKS = { brief: 30, thoroughShare: 1 / 20 };
-/** Views can follow each other at the speed of the network. No timer waits for more than this share of them. */
+/** Views can be as quick as the network. No timer waits for more than this share of `limits.views`. */
 const QUICK_SHARE = 1 / 5;
 
 export type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
@@ -42,11 +44,6 @@ export interface Watched {
   readonly wait: Wait;
   /** The correct replicas that must finish. */
   readonly core: readonly number[];
-}
-
-/** Timers that differ only in a number are the same timer, because a protocol can put a count into the name. */
-export function timerKind(name: string): string {
-  return name.replace(/\d+/g, "");
 }
 
 /** The first two turns, and then ever fewer: 4, 16, 64 and so on. */
@@ -173,13 +170,20 @@ export class IdleTime {
     const views = Math.ceil(QUICK_SHARE * this.#limits.views);
     const longAgo = wait.views.at(-1 - views)?.at;
     if (longAgo === undefined) return;
-    const resends = wait.count < 2 * views && this.#now - wait.beganAt < this.#limits.quietMs;
-    for (const timer of this.timers()) {
-      const isOverdue = isRuntimeTimer(timer.name) ? resends : timer.due - timer.ms < longAgo;
-      if (isOverdue && !this.isHeld(timer)) world.replicas[timer.replica]?.timers.fire(timer.name);
-    }
-    if (!resends || wait.count % this.#limits.replicas !== 0) return;
+    this.fireOlderThan(longAgo);
+    if (wait.count >= 2 * views || this.#now - wait.beganAt >= this.#limits.quietMs) return;
+    for (const timer of this.timers()) if (isRuntimeTimer(timer.name)) this.#fireEarly(timer);
+    if (wait.count % this.#limits.replicas !== 0) return;
     for (const client of world.clients) if (!client.isLying) client.retry();
+  }
+
+  /** Fires the timers of the protocol that have been running since before this time. */
+  fireOlderThan(time: number): void {
+    for (const timer of this.timers()) if (!isRuntimeTimer(timer.name) && timer.due - timer.ms < time) this.#fireEarly(timer);
+  }
+
+  #fireEarly(timer: CoreTimer): void {
+    if (timer.due < HORIZON_MS && !this.isHeld(timer)) this.#judge.world.replicas[timer.replica]?.timers.fire(timer.name);
   }
 }
 

@@ -1,4 +1,4 @@
-import { capital, type Effect, isRuntimeTimer, STATUS_TIMER, type TraceEvent, viewInEpoch } from "@bft/core";
+import { capital, type Effect, isRuntimeTimer, STATUS_TIMER, type TraceEvent, timerKind, viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../../plan/plan.js";
 import type { Step } from "../../world/environment.js";
@@ -6,7 +6,7 @@ import { kindOf } from "../../world/limits.js";
 import type { World } from "../../world/world.js";
 import { type LivenessJudge, viewIn } from "../fruitless-views.js";
 import { carriedForward } from "./counters.js";
-import { type CoreTimer, IdleTime, timerKind, type Watched } from "./idle-time.js";
+import { type CoreTimer, IdleTime, type Watched } from "./idle-time.js";
 import { HORIZON_MS, type Limits, limitsOf } from "./limits.js";
 import type { Moment } from "./loop.js";
 import { Standstill, type Timeout, Wait } from "./wait.js";
@@ -24,14 +24,18 @@ import {
 // Judges the liveness of a one-file protocol, without a deadline (docs/adr/0180-stalls.md). After the faults, a run
 // goes on until its requests are answered, or until this judge ends it. There are three jobs:
 //
-// 1. Skipping idle time (idle-time.ts) makes the waiting cheap, and decides nothing.
+// 1. Skipping idle time (idle-time.ts) makes the waiting cheap. It holds timers that repeat themselves, and fires
+//    overdue ones early, so each verdict also rests on its assumption.
 // 2. Recognising a witness (witness.ts) is the only way in which a run becomes a stall. This file feeds the record on
 //    which that rests (wait.ts), and asks for a witness at each new view, at each batch, and during a standstill.
-// 3. Giving up (`#giveUp`) ends a run without a witness as *unconfirmed*: neither a stall nor a pass. It assumes
-//    nothing about the protocol, and counts steps instead of seconds, so that a run always gets the same verdict.
+// 3. Giving up (`#giveUp`) ends a run that has used up its steps, or that would act after more ticks than can be
+//    played. Unless the run has a witness by then, it is *unconfirmed*: neither a stall nor a pass. That assumes
+//    nothing about the protocol. It counts steps instead of seconds, so that a run always gets the same verdict.
 
 /** Without an execution, the judge gives up after this many times `limits.steps`, or `limits.views`. */
 const GIVING_UP = { steps: 3, views: 100 };
+/** After so many steps of a standstill, whatever still changes in the replicas' memory is taken for a counter. */
+const STEPS_BEFORE_COUNTING = 500;
 /** The pause between two looks at a standstill: a share of its length, and at least so long. */
 const LOOK = { share: 1 / 4, ms: 5_000 };
 
@@ -53,8 +57,6 @@ export class StallJudge implements LivenessJudge, Watched {
   /** The messages that replicas have made. The runtime resends the same objects. */
   readonly #made = new WeakSet<object>();
   #latestBatch = { seq: 0, at: 0 };
-  /** At the first look at the standstill: when the messages on their way arrive, and what the replicas remember. */
-  #firstLook: Readonly<{ lastArrival: number; memories: Moment["memories"] }> | null = null;
   /** The duration of the timer that is due at this moment. */
   #dueMs = 0;
   /** Set if a timer of the protocol has caused the current step. */
@@ -139,7 +141,6 @@ export class StallJudge implements LivenessJudge, Watched {
 
   #onProgress(): void {
     this.wait.standstill = new Standstill(this.#now);
-    this.#firstLook = null;
     this.#idle.release();
   }
 
@@ -157,8 +158,14 @@ export class StallJudge implements LivenessJudge, Watched {
     this.#beginWait();
     const isLater = ({ client, timestamp }: Executed["requests"][number]) =>
       this.#later.has(`${client} ${timestamp}`) || this.world.clients[client]?.isLying !== false;
-    const stall = isFirst && requests.every(isLater) ? this.#passedOver.onBatch(gapMs) : null;
-    if (stall !== null) this.#rule(stall);
+    if (isFirst && requests.every(isLater)) this.#onLaterBatch(gapMs);
+  }
+
+  #onLaterBatch(gapMs: number): void {
+    const stall = this.#passedOver.onBatch(gapMs);
+    if (stall !== null) return this.#rule(stall);
+    const { overdueMs } = this.#passedOver;
+    if (overdueMs !== null) this.world.scheduler.after(0, () => this.#idle.fireOlderThan(this.#now - overdueMs));
   }
 
   #onView(replica: number, view: number): void {
@@ -223,8 +230,10 @@ export class StallJudge implements LivenessJudge, Watched {
       if (kind !== null && wait.onSent(process, kind)) this.#onActed();
     }
     wait.steps += 1;
+    wait.standstill.steps += 1;
+    if (wait.standstill.steps === STEPS_BEFORE_COUNTING) wait.standstill.memories = this.#memories();
     this.#idle.onStep();
-    if (wait.steps >= GIVING_UP.steps * this.#limits.steps) this.#giveUp(this.#whyStillWaiting());
+    if (wait.steps >= GIVING_UP.steps * this.#limits.steps) this.#onLastStep();
   }
 
   #onFired({ process, honest }: Step, name: string): void {
@@ -278,21 +287,27 @@ export class StallJudge implements LivenessJudge, Watched {
     this.world.scheduler.after(untilQuietMs >= 1 ? Math.min(pauseMs, untilQuietMs) : pauseMs, () => this.#look());
   }
 
-  /** Ends a standstill once nothing can end it any more. */
+  /** Ends a standstill once it has lasted long enough, and nothing can end it any more. */
   #look(): void {
-    const { wait } = this;
+    const { standstill } = this.wait;
     this.#idle.releaseIfUnneeded();
-    this.#firstLook ??= { lastArrival: this.world.lastArrival, memories: this.#memories() };
-    const isQuiet = this.#now >= Math.max(wait.standstill.since + this.#limits.quietMs, this.#firstLook.lastArrival);
-    const timers = isQuiet ? this.#idle.timers() : [];
-    const isSpent = (timer: CoreTimer) => timer.due >= HORIZON_MS || this.#idle.isHeld(timer) || this.#isPutOff(timer);
-    if (!isQuiet || !timers.every(isSpent)) return this.#lookLater();
-    const counting = timers.find((timer) => this.#wouldActLater(timer));
-    if (counting !== undefined)
-      return this.#giveUp(`replica ${counting.replica} counts the ticks of its timer ${counting.name}, and would act after more`);
+    standstill.lastArrival ??= this.world.lastArrival;
+    const isQuiet = this.#now >= Math.max(standstill.since + this.#limits.quietMs, standstill.lastArrival);
+    if (isQuiet && this.#idle.timers().every((timer) => this.#isSpent(timer))) this.#endStandstill();
+    else this.#lookLater();
+  }
+
+  #isSpent(timer: CoreTimer): boolean {
+    return timer.due >= HORIZON_MS || this.#idle.isHeld(timer) || this.#isPutOff(timer);
+  }
+
+  #endStandstill(): void {
+    const timers = this.#idle.timers();
+    const counting = this.core.find((replica) => this.#wouldActLater(replica, timers));
+    if (counting !== undefined) return this.#giveUp(`replica ${counting} counts ticks or heartbeats, and would act after more`);
     const endless = timers.find(({ due }) => due >= HORIZON_MS);
     const isPutOff = timers.some((timer) => this.#isPutOff(timer));
-    this.#rule(standstill(wait, { isPutOff, endless }, this.#words, this.#limits));
+    this.#rule(standstill(this.wait, { isPutOff, endless }, this.#words, this.#limits));
   }
 
   /** Whether messages have restarted this timer often enough, and still do. */
@@ -302,15 +317,27 @@ export class StallJudge implements LivenessJudge, Watched {
     return restarts >= this.#limits.restarts && standstill.isLate(due - ms, this.#now);
   }
 
-  /** Whether this timer would make progress once the numbers that change in the standstill are much higher. */
-  #wouldActLater({ replica, name }: CoreTimer): boolean {
+  /** Whether the replica would make progress once the numbers that change in the standstill are much higher. */
+  #wouldActLater(replica: number, timers: readonly CoreTimer[]): boolean {
+    const { standstill, ticksMax } = this.wait;
     const member = this.world.replicas[replica];
-    const [earlier, later] = [this.#firstLook?.memories[this.core.indexOf(replica)], member?.remembered()];
-    const isTicking = this.wait.standstill.of(replica, timerKind(name)).ticks >= this.wait.ticksMax;
-    if (!isTicking || !earlier || !later) return false;
-    const rehearsal = member?.rehearse(carriedForward(earlier, later), name);
+    const [earlier, later] = [standstill.memories?.[this.core.indexOf(replica)], member?.remembered()];
+    if (!earlier || !later) return false;
+    const isTicking = ({ name }: CoreTimer) => standstill.of(replica, timerKind(name)).ticks >= ticksMax;
+    const ticking = timers.filter((timer) => timer.replica === replica && isTicking(timer)).map(({ name }) => name);
     const { kinds } = this.wait.activityOf(replica);
-    return rehearsal !== undefined && (rehearsal.advances || rehearsal.kinds.some((kind) => !kinds.has(kind)));
+    return [null, ...ticking].some((timer) => {
+      const rehearsal = member?.rehearse(carriedForward(earlier, later), timer);
+      return rehearsal !== undefined && (rehearsal.advances || rehearsal.kinds.some((kind) => !kinds.has(kind)));
+    });
+  }
+
+  /** Replicas can exchange the same kinds of messages so quickly that the steps end before `quietMs` has passed. */
+  #onLastStep(): void {
+    const ofProtocol = this.#idle.timers().filter(({ name }) => !isRuntimeTimer(name));
+    const isLong = this.wait.standstill.steps >= this.#limits.steps;
+    if (isLong && ofProtocol.every((timer) => this.#isSpent(timer))) this.#endStandstill();
+    else this.#giveUp(this.#whyStillWaiting());
   }
 
   #whyStillWaiting(): string {

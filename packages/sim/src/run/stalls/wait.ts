@@ -60,6 +60,12 @@ export class Standstill {
   readonly since: number;
   /** The latest moments at which a message has restarted a timer. */
   readonly restarts: Moment[] = [];
+  /** The steps of the correct replicas. */
+  steps = 0;
+  /** What the replicas have remembered early on, to compare their counters with. */
+  memories: Moment["memories"] | null = null;
+  /** When the messages arrive that were on their way at the judge's first look. */
+  lastArrival: number | null = null;
   readonly #timers = new Map<string, Repeats>();
 
   constructor(since: number) {
@@ -108,7 +114,7 @@ export class Wait {
   /** The steps of the correct replicas. */
   steps = 0;
   standstill: Standstill;
-  /** The sign of change that lasts longest: until so many views have ended. `text` gives a clause that describes it. */
+  /** The sign of change that lasts longest, which is until `count` reaches `until`. `text` describes the sign. */
   #sign: Readonly<{ until: number; text: () => string }> | null = null;
   readonly #limits: Limits;
   readonly #activities = new Map<number, Activity>();

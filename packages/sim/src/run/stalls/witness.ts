@@ -7,20 +7,21 @@ import type { FruitlessView, Wait } from "./wait.js";
 
 // Recognises a stall. No finite run can prove that a cluster will never answer, so each witness assumes something:
 //
-// - A standstill: all messages have arrived, every timer is spent, and there is no progress. A timer is spent after
-//   `wait.ticksMax` ticks or `limits.restarts` restarts, or if it is due after the horizon. This assumes that a
-//   protocol counts no more ticks than that outside of `remember()`. A count in `remember()` is first tried with a far
-//   higher value.
+// - A standstill: there is no progress, the messages that were on their way have arrived, and every timer is spent. A
+//   timer is spent if it is held although the cluster waits for no other one (after `wait.ticksMax` ticks, or 40
+//   resends), if messages have restarted it `limits.restarts` times, or if it is due after the horizon. This assumes
+//   that a protocol counts no further than that. As a check, the rules are run once with their remembered counters far
+//   ahead, which catches a count that `advance` compares with a threshold.
 // - Fruitless views: `limits.views` views have failed, and the run is not changing (wait.ts). This assumes that a
 //   protocol doesn't wait for more failed views than that before it tries something else. If the run can't play so many
 //   views, two turns of the leaders must do.
-// - A request that is passed over: the replicas have executed later ones for `limits.quietMs`. This assumes that no
-//   queue of requests is that long.
+// - A request that is passed over: the replicas have executed later ones for `limits.quietMs`, and no timer has helped.
+//   This assumes that no queue of requests is that long.
 //
 // A loop in the replicas' memory (loop.ts) only explains a witness. It is not sufficient, because replicas also repeat
 // themselves while their timeouts grow. It is not necessary, because a harmless counter keeps memory from repeating.
 
-/** If the later views have had no correct leader, or short or growing timeouts, a run gets this many times as many. */
+/** If the later views had no correct leader, or short or growing timeouts, a run needs this many `limits.views`. */
 const DOUBT_FACTOR = 3;
 /** Empty batches can follow each other quickly, while the waiting request is still on its way. */
 const EMPTY_FACTOR = 5;
@@ -28,6 +29,8 @@ const EMPTY_FACTOR = 5;
 export const TURNS_MIN = 2;
 /** A cluster that passes a request over must do so in at least so many batches. */
 const PASSED_OVER_MIN = 100;
+/** This lets a dozen timeouts pass in half of that time. */
+const OVERDUE_SHARE = 1 / 24;
 
 /** A witness, and the same in full sentences. */
 export type Stall = Readonly<{ witness: Witness; what: string; fruitlessViews: number }>;
@@ -37,7 +40,7 @@ export type Words = Readonly<{ view: string; seq: string }>;
 
 export const ONLY_REPEATS = "The replicas only repeat what they have done before, although their memory shows no loop.";
 
-/** Whether the views are a witness. A hasty run looks for a known stall, so it heeds no signs. */
+/** Whether the views are a witness. Shrinking (`isHasty`) varies a known stall, and doesn't wait for changes. */
 export function hasFailedAllViews(wait: Wait, limits: Limits): boolean {
   const viewsNeeded = wait.emptyBatches > 0 ? EMPTY_FACTOR * limits.views : limits.views;
   if (wait.count < viewsNeeded) return false;
@@ -127,6 +130,11 @@ export class PassedOver {
 
   constructor({ quietMs }: Limits) {
     this.#quietMs = quietMs;
+  }
+
+  /** In the later half of that time, a timer that has run for so long is fired early. Null before then. */
+  get overdueMs(): number | null {
+    return 2 * this.#ms < this.#quietMs ? null : OVERDUE_SHARE * this.#quietMs;
   }
 
   /** Call this for each batch of such requests. @param gapMs the time since the previous batch */

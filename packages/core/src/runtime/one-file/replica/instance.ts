@@ -211,14 +211,14 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   }
 
   /** See `Machine.rehearse`. Undefined if the rules throw, because they might never get such values. */
-  rehearse(values: Readonly<Record<string, unknown>>, timer: string): Rehearsal | undefined {
+  rehearse(values: Readonly<Record<string, unknown>>, timer: string | null): Rehearsal | undefined {
     const { view } = this;
     const undo = this.#beginEvent();
     try {
       this.remembered.assign(values);
       this.timers.whileFired(timer, () => this.runRules(null));
       const kinds = this.#told.map(({ message }) => message.kind);
-      return { kinds, advances: this.view !== view || this.#decisions.length > 0 };
+      return { kinds, advances: this.view !== view || this.#decisions.length > 0 || this.timers.asksForNewTimer };
     } catch {
       return undefined;
     } finally {

@@ -5,6 +5,11 @@ export const STATUS_TIMER = "status";
 /** While the leader is about to stop, timers fire after this many milliseconds. */
 const HURRIED_MS = 1;
 
+/** Timers whose names differ only in a number are of one kind, because a protocol can put a count into the name. */
+export function timerKind(name: string): string {
+  return name.replace(/\d+/g, "");
+}
+
 type Round = number | string | undefined;
 type Timer = { readonly round: Round; readonly isHurried: boolean; fired: boolean };
 type Asked = Readonly<{ ms: number; round: Round; isHurried: boolean }>;
@@ -57,9 +62,8 @@ export class Timers {
   }
 
   /** Lets `run` see a running timer as fired, and then leaves the timer as it was. */
-  whileFired(name: string, run: () => void): void {
-    const timer = this.running.get(name);
-    if (timer === undefined) return;
+  whileFired(name: string | null, run: () => void): void {
+    const timer = (name !== null && this.running.get(name)) || { fired: false };
     const { fired } = timer;
     timer.fired = true;
     try {
@@ -67,6 +71,12 @@ export class Timers {
     } finally {
       timer.fired = fired;
     }
+  }
+
+  /** Whether the last run of `advance` has asked for a timer that doesn't run yet. */
+  get asksForNewTimer(): boolean {
+    const running = [...this.running.keys()].map(timerKind);
+    return [...this.#asked.keys()].some((name) => !running.includes(timerKind(name)));
   }
 
   cancelAll(): void {
