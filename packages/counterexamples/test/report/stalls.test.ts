@@ -64,9 +64,9 @@ describe("the story of a loop", () => {
     expect(turnOf(report).filter((row) => /^:|lockedDigest =/.test(row))).to.deep.equal([
       ': The way in: 1 sets lockedDigest to "set x a" in round 0; 2 sets lockedDigest to "set x b" in round 1. The faults end in round 1. After that, 1 and 3 set polka to "set x b" by round 3.',
       ": The loop, one turn:",
-      "round 5:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
-      "round 9:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
-      ": Round 9 begins like round 5, with the same values of lockedDigest, valid and polka.",
+      "round 4:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
+      "round 8:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
+      ": Round 8 begins like round 4, with the same values of lockedDigest, valid and polka.",
     ]);
     expect(textsIn(report, "cause").slice(-2)).to.deep.equal(["Replica 0 is down.", "The run has 23 such turns in a row."]);
   });

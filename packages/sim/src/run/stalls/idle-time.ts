@@ -25,8 +25,6 @@ const RESENDS = { first: 18, thorough: 5, spent: 40 };
 const STEPS_PER_STATUS = 200;
 /** The ticks of any other timer that are played in a brief turn, and the share of `limits.ticks` in a thorough one. */
 const TICKS = { brief: 30, thoroughShare: 1 / 20 };
-/** Views can be as quick as the network. No timer waits for more than this share of `limits.views`. */
-const QUICK_SHARE = 1 / 5;
 
 export type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
 
@@ -162,16 +160,16 @@ export class IdleTime {
   }
 
   /**
-   * Call this for each view. Quick views prove nothing while a timer might still help. Instead of playing thousands of
-   * them, this fires the timers that have run through many. For a while, it also lets everybody resend in each view.
+   * Call this for each view. Quick views prove nothing while a timer might still help. So once half of the needed views
+   * have failed, this fires the timers that have run through a quarter of them. Until three quarters have failed, it
+   * also lets everybody resend in each view, unless enough time has passed for that anyway.
    */
   hurry(): void {
     const { world, wait } = this.#judge;
-    const views = Math.ceil(QUICK_SHARE * this.#limits.views);
-    const longAgo = wait.views.at(-1 - views)?.at;
-    if (longAgo === undefined) return;
-    this.fireOlderThan(longAgo);
-    if (wait.count >= 2 * views || this.#now - wait.beganAt >= this.#limits.quietMs) return;
+    const quarter = Math.ceil(wait.viewsNeeded / 4);
+    if (wait.count < 2 * quarter) return;
+    this.fireOlderThan(wait.views.at(-1 - quarter)?.at ?? 0);
+    if (wait.count >= 3 * quarter || this.#now - wait.beganAt >= this.#limits.quietMs) return;
     for (const timer of this.timers()) if (isRuntimeTimer(timer.name)) this.#fireEarly(timer);
     if (wait.count % this.#limits.replicas !== 0) return;
     for (const client of world.clients) if (!client.isLying) client.retry();

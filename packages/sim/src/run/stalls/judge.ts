@@ -113,7 +113,10 @@ export class StallJudge implements LivenessJudge, Watched {
     if (!("replica" in event) || !this.core.includes(event.replica)) return;
     if (event.kind === "state-installed" || event.kind === "cluster-entered") return this.#beginWait();
     const view = viewIn(event);
-    if (view !== undefined) this.#onView(event.replica, view);
+    if (view === undefined || this.wait.activityOf(event.replica).views.has(view)) return;
+    // A replica also resends and forwards messages of the views that it has left.
+    const isOld = event.kind === "sent" && view < (this.world.replicas[event.replica]?.status()?.view ?? 0);
+    if (!isOld) this.#onView(event.replica, view);
   }
 
   get #now(): number {
@@ -170,7 +173,7 @@ export class StallJudge implements LivenessJudge, Watched {
 
   #onView(replica: number, view: number): void {
     const isNew = this.wait.isNewView(view);
-    if (!this.wait.onEntered(replica, view, this.#now)) return;
+    this.wait.onEntered(replica, view, this.#now);
     this.#onActed();
     // Most waits end in their first view, and a moment takes time.
     const isWorthNoting = this.wait.views.length > 0 && this.wait.emptyBatches === 0;

@@ -23,6 +23,8 @@ import type { Moment } from "./loop.js";
 //
 // Timeouts that grow although they suffice are no sign, because they might grow for ever, and add only idle time.
 
+/** Empty batches can follow each other quickly, while the waiting request is still on its way. */
+const EMPTY_FACTOR = 5;
 const SIGN_LASTS = { usually: 2, shortTimeout: 3 };
 /** A message to all replicas costs the simulator about ten times as much as a silent firing. */
 const SENDING_TICKS = 10;
@@ -135,6 +137,11 @@ export class Wait {
     return Math.max(0, this.views.length - 1);
   }
 
+  /** The least `count` of a stall. */
+  get viewsNeeded(): number {
+    return (this.emptyBatches > 0 ? EMPTY_FACTOR : 1) * this.#limits.views;
+  }
+
   /** A clause on why later views might go differently. Null unless the run is changing. */
   get whyChanging(): string | null {
     return this.#sign !== null && this.count < this.#sign.until ? this.#sign.text() : null;
@@ -154,14 +161,11 @@ export class Wait {
     return !this.#enteredAt.has(view);
   }
 
-  /** Returns whether that is progress. */
-  onEntered(replica: number, view: number, now: number): boolean {
+  onEntered(replica: number, view: number, now: number): void {
     const activity = this.activityOf(replica);
-    if (activity.views.has(view)) return false;
     activity.views.add(view);
     activity.lagMs = now - getOrCreate(this.#enteredAt, view, () => now);
     for (const each of [activity.kinds, activity.timers, activity.firings]) each.clear();
-    return true;
   }
 
   /** Some protocols count their views anew after each batch. */

@@ -23,8 +23,6 @@ import type { FruitlessView, Wait } from "./wait.js";
 
 /** If the later views had no correct leader, or short or growing timeouts, a run needs this many `limits.views`. */
 const DOUBT_FACTOR = 3;
-/** Empty batches can follow each other quickly, while the waiting request is still on its way. */
-const EMPTY_FACTOR = 5;
 /** If a run can't play all its views, so many turns of the leaders are a witness. */
 export const TURNS_MIN = 2;
 /** A cluster that passes a request over must do so in at least so many batches. */
@@ -42,8 +40,7 @@ export const ONLY_REPEATS = "The replicas only repeat what they have done before
 
 /** Whether the views are a witness. Shrinking (`isHasty`) varies a known stall, and doesn't wait for changes. */
 export function hasFailedAllViews(wait: Wait, limits: Limits): boolean {
-  const viewsNeeded = wait.emptyBatches > 0 ? EMPTY_FACTOR * limits.views : limits.views;
-  if (wait.count < viewsNeeded) return false;
+  if (wait.count < wait.viewsNeeded) return false;
   if (limits.isHasty) return true;
   if (wait.whyChanging !== null) return false;
   const later = laterHalfOf(wait);
