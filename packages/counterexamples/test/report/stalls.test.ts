@@ -68,7 +68,7 @@ describe("the story of a loop", () => {
       "round 8:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
       ": Round 8 begins like round 4, with the same values of lockedDigest, valid and polka.",
     ]);
-    expect(textsIn(report, "cause").slice(-2)).to.deep.equal(["Replica 0 is down.", "The run has 23 such turns in a row."]);
+    expect(textsIn(report, "cause").slice(-2)).to.deep.equal(["Replica 0 is down.", "The run has 24 such turns in a row."]);
   });
 
   it("draws as many views as the adversary's moves need to repeat, with those moves", () => {

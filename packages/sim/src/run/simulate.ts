@@ -136,7 +136,7 @@ export function* simulating(
     world.breach ??
     counted(tooManyMessages(world)) ??
     counted(fruitless.judge(atEnd())) ??
-    symptoms?.deferred ??
+    symptoms?.deferred(typeof fruitless.whyUnconfirmed === "string") ??
     counted(unconfirmed === null ? unservedHeir(world) : null) ??
     counted(clientOrder(history.order.after(0), clients, simulatedMs)) ??
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??

@@ -29,9 +29,10 @@ export class Symptoms {
     world.defers = (breach) => this.defers(breach);
   }
 
-  /** The first violation that counts. */
-  get deferred(): Violation | null {
-    return [...this.#found.values()].find(({ checker }) => checker !== "bounded-wait" || !this.hasExcusedWait) ?? null;
+  /** The first violation that counts. If the run `isUnconfirmed`, nobody knows how long the protocol's timeouts are. */
+  deferred(isUnconfirmed: boolean): Violation | null {
+    const isExcused = isUnconfirmed || this.hasExcusedWait;
+    return [...this.#found.values()].find(({ checker }) => checker !== "bounded-wait" || !isExcused) ?? null;
   }
 
   /** Whether an answer was later than PBFT's bound, but the protocol's own timeouts or leaders explain that. */
