@@ -270,7 +270,7 @@ repeat:
 
     it("says which vote is missing if a replica votes for nil, and quotes no timer that then fires", () => {
       const lines = textsIn(story, "lines").map((line) => line.replace(/^mine.ts:\d+: /, ""));
-      expect(lines[0]).to.match(/^Why replica 1 sends no prevote for "set x b" in round \d+:$/);
+      expect(lines[0]).to.match(/^Why proposer 1 sends no prevote for "set x b" in round \d+:$/);
       expect(lines).to.include('if (answer !== undefined) return vote("prevote", answer); gives false');
       expect(lines.join("\n")).not.to.include("isOver");
     });
@@ -282,7 +282,7 @@ repeat:
         const labels = story.loopRows.flatMap((index) => story.grid.rows[index]?.label || []);
         for (const label of labels) expect(text).to.match(new RegExp(`^${label} `, "m"));
         expect(new Set(labels).size).to.equal(5);
-        expect(text).to.match(/^The way in: .*^The loop, one turn:$.* begins like round .*^Why replica 1 /ms);
+        expect(text).to.match(/^The way in: .*^The loop, one turn:$.* begins like round .*^Why proposer 1 /ms);
         expect(text).not.to.match(/^Round \d+: /m);
         expect(Math.max(...lines.map(lineWidth))).to.be.at.most(width);
       });

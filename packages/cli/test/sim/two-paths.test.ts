@@ -164,6 +164,6 @@ describe("a protocol with two paths", () => {
     const votes = position.picture.views[0]?.rows.find(({ message }) => message === "vote");
     const { waits, memory } = position.inspect(2, votes?.cells[2]?.tick ?? expect.fail(), 0);
     expect(waits.join("; ")).to.include('it needs 3 for "fast", or 4 for "slow", or 5 for "fastCommit" (which decides), and');
-    expect(memory.map(([name]) => name)).to.deep.equal(["seq", "view", "proposed", "voted", "finaled", "lock"]);
+    expect(memory.map(([name]) => name)).to.deep.equal(["seq", "view", "proposed", "voted", "finaled", "lock", "summed"]);
   });
 });

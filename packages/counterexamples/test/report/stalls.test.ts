@@ -116,6 +116,10 @@ describe("the story of a loop", () => {
     );
   });
 
+  it("is told even if no replica sends anything", () => {
+    expect(told(planWith({ isSilent: true })).report.headline).to.match(/^A livelock at sequence number 1/);
+  });
+
   it("names both times if the timeouts stay below the delay of the links", () => {
     const report = trueStory(planWith({ msIn: () => 20 }, "", "delay from: 50 ms\ndelay to: 50 ms"));
     expect(textsIn(report, "cause").at(-1)).to.equal("The timeouts stay at 20 ms, and a message takes up to 50 ms.");

@@ -125,6 +125,10 @@ describe("a run without a deadline", () => {
 
   it("waits for ticks that each send their number", () => expectAnswer({ restsIn: 0, decidesAfterBeats: 600, tickMs: 1_000 }));
 
+  it("counts the views that end without any message", () => {
+    expect(stallOf({ isSilent: true }).fruitlessViews).to.equal(100);
+  });
+
   it("gives a protocol more views while only a liar leads", () => {
     expectAnswer({ isLedByLiar: true, decidesIn: 200 });
     expect(stallOf({ isLedByLiar: true }).fruitlessViews).to.equal(300);

@@ -27,6 +27,8 @@ export interface Habits {
   readonly suspectsAfterMs?: number;
   /** If true, replicas 0 and 1 answer each other's numbered messages for ever. */
   readonly echoes?: boolean;
+  /** If true, nobody says that it has entered a view. */
+  readonly isSilent?: boolean;
   /** If true, replica 3 leads all views. */
   readonly isLedByLiar?: boolean;
   /** In this view, they stop for good. */
@@ -86,7 +88,7 @@ function turning(habits: Habits): CustomProtocol {
           if (waits % (habits.ticksInView ?? 1) !== 0) return void hasWaited();
           Object.assign(my, { view: my.view + 1, sum: counts ? my.sum + 1_000 : 0 });
           // One voice is enough, and keeps the test quick.
-          if (replica.id === 0) replica.tell({ kind: "next", view: my.view }, 1);
+          if (replica.id === 0 && !habits.isSilent) replica.tell({ kind: "next", view: my.view }, 1);
         },
       };
     },

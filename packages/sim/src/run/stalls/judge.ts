@@ -112,11 +112,13 @@ export class StallJudge implements LivenessJudge, Watched {
     if (event.kind === "invoked") this.#later.add(`${event.client} ${event.timestamp}`);
     if (!("replica" in event) || !this.core.includes(event.replica)) return;
     if (event.kind === "state-installed" || event.kind === "cluster-entered") return this.#beginWait();
-    const view = viewIn(event);
-    if (view === undefined || this.wait.activityOf(event.replica).views.has(view)) return;
+    const named = viewIn(event);
+    const { views } = this.wait.activityOf(event.replica);
+    if (named === undefined || views.has(named)) return;
     // A replica also resends and forwards messages of the views that it has left.
-    const isOld = event.kind === "sent" && view < (this.world.replicas[event.replica]?.status()?.view ?? 0);
-    if (!isOld) this.#onView(event.replica, view);
+    const ownView = event.kind === "sent" ? (this.world.replicas[event.replica]?.status()?.view ?? 0) : 0;
+    const view = Math.max(named, ownView);
+    if (!views.has(view)) this.#onView(event.replica, view);
   }
 
   get #now(): number {
@@ -239,7 +241,7 @@ export class StallJudge implements LivenessJudge, Watched {
     if (wait.steps >= GIVING_UP.steps * this.#limits.steps) this.#onLastStep();
   }
 
-  #onFired({ process, honest }: Step, name: string): void {
+  #onFired({ process, honest, machine }: Step, name: string): void {
     const { wait } = this;
     const timer = timerKind(name);
     const kinds = honest.flatMap((effect) =>
@@ -251,6 +253,10 @@ export class StallJudge implements LivenessJudge, Watched {
     const firings = wait.activityOf(process).firings.get(timer) ?? 1;
     const { ticks } = wait.standstill.of(process, timer);
     if (this.#dueMs > 0) this.#timeout = { timer, ms: firings * this.#dueMs, ticks };
+    if (kinds.length > 0) return;
+    // A timeout can end a view without any message.
+    const { view } = machine.inspect();
+    if (!wait.activityOf(process).views.has(view)) this.#onView(process, view);
   }
 
   /** A replica has entered a view, or has sent a new kind of message. */
