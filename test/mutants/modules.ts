@@ -33,6 +33,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   "@bft/basics/random": source("basics", "random.ts"),
   "@bft/sim": source("sim"),
   "@bft/sim/program": source("sim", "program-runs/index.ts"),
+  "@bft/sim/work": source("sim", "base/work.ts"),
   "@bft/search": source("search"),
   "@bft/lies": source("lies"),
   "@bft/observe": source("observe"),
