@@ -3,6 +3,8 @@ import { addProtocol } from "@bft/core/protocols";
 import { parseTranscript, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { casesOf, verdictOn } from "./verdicts/law.js";
+import { SUBJECTS, type Subject } from "./verdicts/subjects.js";
+import { LONG_COUNT, racingClocks } from "./verdicts/variants.js";
 
 const SEED = Number(process.env["FAST_CHECK_SEED"] ?? 1);
 /** A stall takes a hundred times as long as a correct run, so each seed tries a sample of them. */
@@ -16,5 +18,18 @@ describe("a harmless change to a protocol doesn't change its verdict @long", () 
     it(each.title, () => {
       const { verdict, why } = verdictOn(each, { simulate, parseTranscript, addProtocol });
       expect(verdict, `${why} Repeat this with FAST_CHECK_SEED=${SEED}.`).to.equal(each.expected);
+    });
+});
+
+describe("a protocol that counts ticks @long", () => {
+  const subject = SUBJECTS[0] as Subject;
+  for (const [variant, expected] of [
+    [racingClocks(12_000, 30_000, "block"), "holds"],
+    [racingClocks(1_500, 1_000, "timeouts"), "liveness"],
+    [LONG_COUNT, "unconfirmed"],
+  ] as const)
+    it(`gets the verdict "${expected}" with ${variant.title}`, () => {
+      const { verdict, why } = verdictOn({ subject, mistake: [], variant }, { simulate, parseTranscript, addProtocol });
+      expect(verdict, why).to.equal(expected);
     });
 });

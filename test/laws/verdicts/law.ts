@@ -35,7 +35,10 @@ export function casesOf(seed: number): readonly LawCase[] {
 let protocols = 0;
 
 /** The violated rule, or else `holds` or `unconfirmed`, if the first leader fails. */
-export function verdictOn({ subject, mistake, variant }: LawCase, { simulate, parseTranscript, addProtocol }: Simulator) {
+export function verdictOn(
+  { subject, mistake, variant }: Pick<LawCase, "subject" | "mistake" | "variant">,
+  { simulate, parseTranscript, addProtocol }: Simulator,
+) {
   const name = `./variant-${protocols++}.js`;
   addProtocol(name, protocolOf(subject, mistake, variant));
   function planWithout(faulty: number) {

@@ -153,4 +153,53 @@ function otherLeaders(random: Random): Variant {
   return { title, editsOf };
 }
 
+/** A leader proposes after `blockMs`, and each timeout is `timeoutMs`. One of the two is counted in ticks of 10 ms. */
+export function racingClocks(blockMs: number, timeoutMs: number, ticked: "block" | "timeouts"): Variant {
+  const wrap: Wrapper = (protocol) => ({
+    ...protocol,
+    start(replica: Loose) {
+      const clock = replica.remember({ ticks: 0, since: {} });
+      function hasTicked(name: string, ms: number, key: unknown): boolean {
+        if (clock.since[name]?.key !== `${key}`) clock.since = { ...clock.since, [name]: { key: `${key}`, at: clock.ticks } };
+        return 10 * (clock.ticks - clock.since[name].at) >= ms;
+      }
+      const hasWaited = (name: string, ms: number, key: unknown) => replica.waited(name, ms, key);
+      const [block, timeout] = ticked === "block" ? [hasTicked, hasWaited] : [hasWaited, hasTicked];
+      const rules = protocol.start(
+        withMembers(replica, {
+          waited: (name: string, _ms: number, key: unknown) => timeout(name, timeoutMs, key),
+          take: (options: Loose) => (block("block", blockMs, replica.view) ? replica.take(options) : null),
+        }),
+      );
+      return {
+        ...rules,
+        advance() {
+          while (replica.waited("tick", 10, clock.ticks)) clock.ticks += 1;
+          rules.advance();
+        },
+      };
+    },
+  });
+  return { title: `a block time of ${blockMs} ms, timeouts of ${timeoutMs} ms, and ticks for the ${ticked}`, wrap };
+}
+
+/** It looks at its count only when a tick fires, and does nothing before it has counted more than can be played. */
+export const LONG_COUNT: Variant = {
+  title: "a long count of ticks",
+  wrap: (protocol: Loose) => ({
+    ...protocol,
+    start(replica: Loose) {
+      const clock = replica.remember({ ticks: 0, isOver: false });
+      const rules = protocol.start(replica);
+      return {
+        ...rules,
+        advance() {
+          while (!clock.isOver && replica.waited("tick", 10, clock.ticks)) clock.isOver = ++clock.ticks >= 50_000;
+          if (clock.isOver) rules.advance();
+        },
+      };
+    },
+  }),
+};
+
 export const CHANGES = { heartbeats, announcements, ticks, scaledTimeouts, otherLeaders };

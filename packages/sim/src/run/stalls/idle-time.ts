@@ -10,8 +10,9 @@ import type { Wait } from "./wait.js";
 // A timer that has repeated itself often enough during a standstill is held until the next progress. The timers that
 // its messages keep restarting are held with it, so that no failure detector notices the pause.
 //
-// This assumes that more repetitions would have changed nothing. Most views allow only a few, but some whole turns of
-// the leaders are *thorough*, and allow many. A protocol that needs the repetitions decides in those turns.
+// This assumes that more repetitions would have changed nothing. A count of ticks can race with a long timer, so no
+// timer is held before `wait.ticksMax` if a rehearsal shows such a count. For counts that no rehearsal shows, some whole
+// turns of the leaders are *thorough*, and allow many repetitions. A protocol that needs them decides in those turns.
 //
 // A cluster can also be busy in vain, with quick views or with later requests. Its long timers are then fired early,
 // which assumes that the protocol doesn't need many ticks of one in a row.
@@ -42,6 +43,8 @@ export interface Watched {
   readonly wait: Wait;
   /** The correct replicas that must finish. */
   readonly core: readonly number[];
+  /** Whether this timer has fired without bringing any replica closer to acting. False until that is known. */
+  isIdle(process: number, timer: string): boolean;
 }
 
 /** The first two turns, and then ever fewer: 4, 16, 64 and so on. */
@@ -89,7 +92,8 @@ export class IdleTime {
     }
     if (this.#pausedAt !== null && this.#isFed(process, name)) return true;
     const { ticks } = standstill.of(process, timerKind(name));
-    return ticks >= this.#judge.wait.ticksMax || (ticks >= this.#ticksPlayed && this.#awaitsTimer(running?.ms ?? 0));
+    if (ticks >= this.#judge.wait.ticksMax) return true;
+    return ticks >= this.#ticksPlayed && this.#awaitsTimer(running?.ms ?? 0) && this.#judge.isIdle(process, name);
   }
 
   get #turn(): number {

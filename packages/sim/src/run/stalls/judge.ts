@@ -121,6 +121,18 @@ export class StallJudge implements LivenessJudge, Watched {
     if (!views.has(view)) this.#onView(event.replica, view);
   }
 
+  isIdle(process: number, timer: string): boolean {
+    const { standstill } = this.wait;
+    const repeats = standstill.of(process, timerKind(timer));
+    const { probe } = repeats;
+    if (standstill.isCounting || probe === "idle") return !standstill.isCounting;
+    repeats.probe = probe === undefined ? this.#memories() : "idle";
+    if (probe === undefined) return false;
+    standstill.isCounting = this.core.some((id) => this.#wouldActLater(id, probe, id === process ? [timer] : []));
+    if (standstill.isCounting) this.#idle.release();
+    return !standstill.isCounting;
+  }
+
   get #now(): number {
     return this.world.scheduler.now;
   }
@@ -312,7 +324,10 @@ export class StallJudge implements LivenessJudge, Watched {
 
   #endStandstill(): void {
     const timers = this.#idle.timers();
-    const counting = this.core.find((replica) => this.#wouldActLater(replica, timers));
+    const { standstill: still, ticksMax } = this.wait;
+    const ticking = timers.filter(({ replica, name }) => still.of(replica, timerKind(name)).ticks >= ticksMax);
+    const namesOf = (id: number) => ticking.flatMap(({ replica, name }) => (replica === id ? name : []));
+    const counting = this.core.find((replica) => this.#wouldActLater(replica, still.memories, namesOf(replica)));
     if (counting !== undefined) return this.#giveUp(`replica ${counting} counts ticks or heartbeats, and would act after more`);
     const endless = timers.find(({ due }) => due >= HORIZON_MS);
     const isPutOff = timers.some((timer) => this.#isPutOff(timer));
@@ -326,14 +341,14 @@ export class StallJudge implements LivenessJudge, Watched {
     return restarts >= this.#limits.restarts && standstill.isLate(due - ms, this.#now);
   }
 
-  /** Whether the replica would make progress once the numbers that change in the standstill are much higher. */
-  #wouldActLater(replica: number, timers: readonly CoreTimer[]): boolean {
-    const { standstill, ticksMax } = this.wait;
+  /**
+   * Whether the replica would make progress once the numbers that have changed since `memories` are much higher.
+   * @param ticking the timers that might have to fire for that
+   */
+  #wouldActLater(replica: number, memories: Moment["memories"] | null, ticking: readonly string[]): boolean {
     const member = this.world.replicas[replica];
-    const [earlier, later] = [standstill.memories?.[this.core.indexOf(replica)], member?.remembered()];
+    const [earlier, later] = [memories?.[this.core.indexOf(replica)], member?.remembered()];
     if (!earlier || !later) return false;
-    const isTicking = ({ name }: CoreTimer) => standstill.of(replica, timerKind(name)).ticks >= ticksMax;
-    const ticking = timers.filter((timer) => timer.replica === replica && isTicking(timer)).map(({ name }) => name);
     const { kinds } = this.wait.activityOf(replica);
     return [null, ...ticking].some((timer) => {
       const rehearsal = member?.rehearse(carriedForward(earlier, later), timer);

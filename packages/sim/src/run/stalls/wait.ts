@@ -55,6 +55,8 @@ export interface Repeats {
   restarts: number;
   /** When a message of a correct replica last restarted it, if nothing else has started it since. */
   fedAt: number | null;
+  /** What the replicas have remembered when it could first have been held, and "idle" if it counts nothing since. */
+  probe?: Moment["memories"] | "idle";
 }
 
 /** The time since the latest progress. */
@@ -68,6 +70,8 @@ export class Standstill {
   memories: Moment["memories"] | null = null;
   /** When the messages arrive that were on their way at the judge's first look. */
   lastArrival: number | null = null;
+  /** Whether a replica has been seen to count ticks or heartbeats, and would act after more of them. */
+  isCounting = false;
   readonly #timers = new Map<string, Repeats>();
 
   constructor(since: number) {

@@ -19,6 +19,8 @@ export class Timers {
   readonly running = new Map<string, Timer>();
   readonly #r: Pick<RuntimeState, "emit">;
   readonly #asked = new Map<string, Asked>();
+  /** The timer that a rehearsal sees as fired, and the first round that the rules have asked for since. */
+  #rehearsed: { readonly name: string; asked?: Asked } | null = null;
 
   constructor(r: Pick<RuntimeState, "emit">) {
     this.#r = r;
@@ -33,7 +35,12 @@ export class Timers {
     if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
     if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);
     if (ms === Number.POSITIVE_INFINITY && !isHurried) return false;
-    this.#asked.set(name, { ms, round, isHurried });
+    const asked = { ms, round, isHurried };
+    this.#asked.set(name, asked);
+    if (this.#rehearsed?.name === name) {
+      this.#rehearsed.asked ??= asked;
+      return this.#rehearsed.asked.round === round;
+    }
     const timer = this.running.get(name);
     return timer !== undefined && timer.round === round && timer.fired;
   }
@@ -61,15 +68,13 @@ export class Timers {
     if (timer !== undefined) timer.fired = true;
   }
 
-  /** Lets `run` see a running timer as fired, and then leaves the timer as it was. */
+  /** Lets `run` see a timer as fired once. Its round can be any, because a count of ticks often serves as the round. */
   whileFired(name: string | null, run: () => void): void {
-    const timer = (name !== null && this.running.get(name)) || { fired: false };
-    const { fired } = timer;
-    timer.fired = true;
+    this.#rehearsed = name === null ? null : { name };
     try {
       run();
     } finally {
-      timer.fired = fired;
+      this.#rehearsed = null;
     }
   }
 
