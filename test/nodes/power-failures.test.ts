@@ -186,6 +186,14 @@ describe("a power failure @long", function () {
     expect([textOf("node", "log"), spared]).to.eql(["x", ["log"]]);
   });
 
+  it("names a folder that it can't list", async () => {
+    await beginTracking(diskIn());
+    runTracked(
+      'const of = (name) => Buffer.from(name, "latin1"); fs.mkdirSync(of("café")); fs.writeFileSync(of("café/log"), "x")',
+    );
+    expect(discardUnsynced(diskIn()).whySpared).to.eql({ "caf\uFFFD": "inaccessible" });
+  });
+
   it("spares and names all files if the record is gone", async () => {
     await beginTracking(diskIn());
     runTracked('fs.writeFileSync("log", "x")');

@@ -15,7 +15,7 @@ import { join, relative } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { distinct } from "@bft/core";
 import { copyIn, FirstCopy, stampOf } from "./first-copy.js";
-import { filesBelow, isWithin, leadsOutOf, requireOwnFolder } from "./own-folder.js";
+import { isWithin, leadsOutOf, listingOf, requireOwnFolder } from "./own-folder.js";
 import { partsToWrite } from "./power/blocks.js";
 import { callsIn } from "./power/calls.js";
 import { type Fate, type FirstFolder, fateOf, mightBeUnsynced, type SparingReason } from "./power/fate.js";
@@ -58,14 +58,15 @@ function discard(disk: TrackedDisk): Discarded {
   const isData = (path: string) => path.startsWith(`${root}/`) && disk.isData(relative(root, path));
   const record = canTrust(disk.records) ? readRecord(disk, root, isData) : null;
   // The paths come from the folder, and not from a trace. So none leads through a link.
-  const paths = filesBelow(root).filter(isData);
+  const listing = listingOf(root);
+  const paths = listing.files.filter(isData);
   const links = paths.filter((path) => leadsOutOf(root, path));
   const outside = unsyncedOutside(record?.programs ?? [], [root, ...links.map(realOf), ...disk.ignored.map(realOf)]);
   const nameOf = (path: string) => (isWithin(path, realOf(disk.cluster)) ? relative(root, path) : path);
 
   let bytes = 0;
   const files: string[] = [];
-  const spared = new Map<string, SparingReason>();
+  const spared = new Map<string, SparingReason>(listing.unlistable.filter(isData).map((path) => [nameOf(path), "inaccessible"]));
   for (const path of [...paths, ...outside]) {
     const isOutside = links.includes(path) || !isData(path);
     const fate = isOutside ? sparedAs("outside") : (orNull(() => failPowerOf(path, record)) ?? sparedAs("inaccessible"));

@@ -69,3 +69,13 @@ export function filesBelow(folder: string): readonly string[] {
   const entries = ignoring(["ENOENT"], () => readdirSync(folder, { withFileTypes: true })) ?? [];
   return entries.flatMap((entry) => (entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name)));
 }
+
+/** The same for a folder that no program changes. `unlistable` has, for example, folders whose name is no UTF-8. */
+export function listingOf(folder: string): Readonly<{ files: readonly string[]; unlistable: readonly string[] }> {
+  const entries = orNull(() => readdirSync(folder, { withFileTypes: true }));
+  if (entries === null) return { files: [], unlistable: [folder] };
+  const parts = entries.map((entry) =>
+    entry.isDirectory() ? listingOf(join(folder, entry.name)) : { files: [join(folder, entry.name)], unlistable: [] },
+  );
+  return { files: parts.flatMap(({ files }) => files), unlistable: parts.flatMap(({ unlistable }) => unlistable) };
+}
