@@ -18,6 +18,7 @@ import type { Violation } from "@bft/observe";
 import { rulesOf } from "@bft/observe/account";
 import { lyingReplicas, type Plan, simProtocolNamed } from "@bft/sim";
 import { ownersOf } from "./evidence.js";
+import { memoryIn } from "./memory-in.js";
 import type { Letter, MessageFields, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
 import { sayingsOf } from "./program-reports.js";
 import { MessageReader, operationsOf, type Saying } from "./reading.js";
@@ -374,7 +375,7 @@ export class TraceSlice {
   }
 
   memoryAt(replica: number, tick: number): MessageFields | undefined {
-    return this.reactions.findLast((each) => each.replica === replica && each.tick <= tick)?.remembered;
+    return memoryIn(this.reactions, replica, tick);
   }
 }
 

@@ -1,6 +1,7 @@
 import { epochOf, isObject, range, VIEWS_PER_EPOCH } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
 import { lyingReplicas, type Move, type Plan, situationOf } from "@bft/sim";
+import { memoryIn } from "../../recording/memory-in.js";
 import type { Restart, ToldMove } from "../../recording/notes.js";
 import type { RunRecording } from "../../recording/recording.js";
 
@@ -82,7 +83,7 @@ function standstillOf(plan: Plan, { letters, reactions, restarts: all, moves }: 
   const restarts = all.filter(({ replica, tick, at }) => core.includes(replica) && tick > quietSince && at > openedAt);
   const moveOf = ({ tick }: Restart) => moves.find((each) => each.tick === tick)?.move;
   const memoryAt = ({ tick }: Restart) => {
-    const memories = core.map((id) => reactions.findLast((each) => each.replica === id && each.tick <= tick)?.remembered);
+    const memories = core.map((id) => memoryIn(reactions, id, tick));
     return JSON.stringify(situationOf(0, null, memories.filter(isObject)));
   };
   for (const first of restarts) {
