@@ -117,8 +117,7 @@ export class StallJudge implements LivenessJudge, Watched {
     if (named === undefined || views.has(named)) return;
     // A replica also resends and forwards messages of the views that it has left.
     const ownView = event.kind === "sent" ? (this.world.replicas[event.replica]?.status()?.view ?? 0) : 0;
-    const view = Math.max(named, ownView);
-    if (!views.has(view)) this.#onView(event.replica, view);
+    if (named >= ownView) this.#onView(event.replica, named);
   }
 
   isIdle(process: number, timer: string): boolean {
@@ -241,11 +240,15 @@ export class StallJudge implements LivenessJudge, Watched {
     this.#timeout = null;
     if (input.kind === "timer-fired") this.#onFired(step, input.timer);
     if (!this.core.includes(process)) return;
-    for (const effect of honest) {
-      if (effect.kind === "start-timer" && effect.timer !== STATUS_TIMER) this.#onTimerStarted(step, effect.timer);
-      const kind = this.#kindMadeBy(effect);
-      if (kind !== null && wait.onSent(process, kind)) this.#onActed();
+    const kinds = honest.flatMap((effect) => this.#kindMadeBy(effect) ?? []);
+    // A vote or a timeout can end a view without any message about the next one.
+    if (kinds.length > 0 || (input.kind === "timer-fired" && !isRuntimeTimer(input.timer))) {
+      const { view } = step.machine.inspect();
+      if (!wait.activityOf(process).views.has(view)) this.#onView(process, view);
     }
+    for (const kind of kinds) if (wait.onSent(process, kind)) this.#onActed();
+    for (const effect of honest)
+      if (effect.kind === "start-timer" && effect.timer !== STATUS_TIMER) this.#onTimerStarted(step, effect.timer);
     wait.steps += 1;
     wait.standstill.steps += 1;
     if (wait.standstill.steps === STEPS_BEFORE_COUNTING) wait.standstill.memories = this.#memories();
@@ -253,7 +256,7 @@ export class StallJudge implements LivenessJudge, Watched {
     if (wait.steps >= GIVING_UP.steps * this.#limits.steps) this.#onLastStep();
   }
 
-  #onFired({ process, honest, machine }: Step, name: string): void {
+  #onFired({ process, honest }: Step, name: string): void {
     const { wait } = this;
     const timer = timerKind(name);
     const kinds = honest.flatMap((effect) =>
@@ -265,10 +268,6 @@ export class StallJudge implements LivenessJudge, Watched {
     const firings = wait.activityOf(process).firings.get(timer) ?? 1;
     const { ticks } = wait.standstill.of(process, timer);
     if (this.#dueMs > 0) this.#timeout = { timer, ms: firings * this.#dueMs, ticks };
-    if (kinds.length > 0) return;
-    // A timeout can end a view without any message.
-    const { view } = machine.inspect();
-    if (!wait.activityOf(process).views.has(view)) this.#onView(process, view);
   }
 
   /** A replica has entered a view, or has sent a new kind of message. */
