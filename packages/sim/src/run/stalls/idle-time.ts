@@ -11,8 +11,8 @@ import type { Wait } from "./wait.js";
 // its messages keep restarting are held with it, so that no failure detector notices the pause.
 //
 // This assumes that more repetitions would have changed nothing. A count of ticks can race with a long timer, so no
-// timer is held before `wait.ticksMax` if a rehearsal shows such a count. For counts that no rehearsal shows, some whole
-// turns of the leaders are *thorough*, and allow many repetitions. A protocol that needs them decides in those turns.
+// timer is held before `wait.ticksMax` if a rehearsal shows such a count. For counts that no rehearsal shows, some
+// whole turns of the leaders are *thorough*, and allow many repetitions. A protocol that needs them decides then.
 //
 // A cluster can also be busy in vain, with quick views or with later requests. Its long timers are then fired early,
 // which assumes that the protocol doesn't need many ticks of one in a row.
