@@ -13,7 +13,7 @@ import { inProject } from "../support/project.js";
  * the checkers that don't suit the protocol.
  */
 export type Flawed = Edit &
-  Readonly<{ name: string; protocol: string; about: string; what: string; without?: readonly string[] }>;
+  Readonly<{ name: string; protocol: string; about: string; what: string; without?: readonly string[]; replicas?: number }>;
 
 /** Something that the search should find. Nobody may tune the search with a case that `isHeldOut`. */
 export type Case = Readonly<{

@@ -101,7 +101,9 @@ async function searchPlanted(): Promise<Result> {
 
 function searchFlawed(): Promise<Result> {
   const flawed = FLAWED.find(({ name }) => name === subject.name) as Flawed;
-  return searchModule(moduleOf(flawed, contender.checkout), flawed.without ? { without: flawed.without } : {}, { mayGrow: true });
+  const { without, replicas } = flawed;
+  const pins = { ...(without && { without }), ...(replicas !== undefined && { replicas }) };
+  return searchModule(moduleOf(flawed, contender.checkout), pins, { mayGrow: replicas === undefined });
 }
 
 // V8 gets the flags that the checkout's own command gives it.
