@@ -18,8 +18,8 @@ function keepOnly(name: string): string {
   return `rm -rf ${FINDINGS} && mkdir -p ${FINDINGS} && cp "${inProject("docs", "examples", "findings", name)}" ${FINDINGS}`;
 }
 
-function exampleOf(page: PageName): string {
-  return readFileSync(inManual(page), "utf8").replace(/^## Reference.*/ms, "");
+function exampleOf(...pages: readonly PageName[]): string {
+  return pages.map((page) => readFileSync(inManual(page), "utf8")).join("\n");
 }
 
 describe("the pages about findings @long", () => {
@@ -35,7 +35,7 @@ describe("the pages about findings @long", () => {
   it("the stories of a fork and of a stall quote the wrong lines", () => {
     const search = "bft test ./mine.ts --seed 1 --jobs 1";
     const replay = (name: string) => `${keepOnly(name)}\nbft test ./mine.ts --replay-only`;
-    const page = exampleOf("stories").replace(search, replay(FORK)).replace(search, replay(STALL));
+    const page = exampleOf("stories", "stalls").replace(search, replay(FORK)).replace(search, replay(STALL));
     expect(follow(page).at(-1)).to.include("--replay-only");
   });
 
@@ -76,7 +76,7 @@ describe("the pages about findings @long", () => {
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("transcripts").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
+    const page = exampleOf("transcripts", "write-a-transcript").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
     const commands = follow(planting + page);
     expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
     expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts --strict");

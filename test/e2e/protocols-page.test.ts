@@ -11,7 +11,7 @@ import { followTutorial } from "../support/tutorial.js";
 const QUOTATION = /(?<!`:\n\n)^```ts\n(.*?)\n```$/gms;
 
 describe("the example in docs/protocols/from-a-paper.md", () => {
-  const example = readFileSync(inManual("protocols"), "utf8").replace(/^## Reference.*/ms, "");
+  const example = readFileSync(inManual("protocols"), "utf8");
 
   it("quotes lines that Tendermint has", () => {
     const source = readFileSync(inProject("packages", "core", "src", "protocols", "one-file", "tendermint.ts"), "utf8");

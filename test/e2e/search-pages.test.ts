@@ -50,6 +50,7 @@ describe("the pages about the search @long", function () {
     // What a search finds depends on the host's speed, so this replays the runs that the page shows.
     cpSync(inProject("test", "e2e", "ibft-seal"), join(dir, "bft-test", "mine.ts", "findings"), { recursive: true });
     const page = exampleOf("test")
+      .concat(exampleOf("sharding"))
       .replace(/^bft test \.\/mine\.ts(?= +#)/m, "$& --replay-only")
       .replace("--budget 100ms", "$& --jobs 1");
     expect(followTutorial(page, linkProgram(dir)).at(-1)).to.equal("bft test merge ./mine.ts");

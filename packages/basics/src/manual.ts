@@ -42,7 +42,10 @@ export const PAGES = {
 
   test: "testing/ci.md",
   stories: "testing/counterexamples.md",
+  stalls: "testing/stalls.md",
   transcripts: "testing/regressions.md",
+  "write-a-transcript": "testing/write-a-transcript.md",
+  sharding: "testing/sharding.md",
   mutants: "testing/mutants.md",
   explore: "testing/search.md",
   simulator: "testing/simulator.md",
@@ -62,6 +65,10 @@ export const PAGES = {
 
   glossary: "reference/glossary.md",
   checkers: "reference/checkers.md",
+  runtime: "reference/runtime.md",
+  "bft-test": "reference/bft-test.md",
+  "report-legend": "reference/report-legend.md",
+  "transcript-format": "reference/transcript-format.md",
   "dashboard-legend": "reference/dashboard-legend.md",
   "node-clusters": "reference/node-clusters.md",
   modules: "reference/modules.md",

@@ -91,7 +91,7 @@ export async function planChange(
   requireOperator(dir, config);
   if (isCustomModule(config.protocol) && !protocol.usesRuntime)
     throw refuse(
-      `${config.protocol} declares no certificates, so the members of its cluster cannot change; see ${manualPage("protocols")}`,
+      `${config.protocol} declares no certificates, so the members of its cluster cannot change; see ${manualPage("runtime")}`,
     );
   const faults = change.kind === "resize" ? change.faults : config.faults;
   const count = change.kind === "resize" ? (change.count ?? protocol.replicasFor(faults)) : config.replicas.length;

@@ -241,10 +241,11 @@ describe("a transcript with a mistake", () => {
   });
 });
 
-describe("docs/testing/regressions.md", () => {
-  const docs = readFileSync(inManual("transcripts"), "utf8");
+describe("the manual on transcripts", () => {
+  const guide = readFileSync(inManual("write-a-transcript"), "utf8");
+  const reference = readFileSync(inManual("transcript-format"), "utf8");
   // The page's repaired protocol is a copy of Tendermint.
-  const example = (/^```txt\n(.*?)^```/ms.exec(docs)?.[1] ?? "").replace("./mine.ts", "tendermint");
+  const example = (/^```txt\n(.*?)^```/ms.exec(guide)?.[1] ?? "").replace("./mine.ts", "tendermint");
 
   it("shows a valid transcript whose verdict matches a real run", () => {
     const parsed = parseTranscript(example.trim());
@@ -253,7 +254,7 @@ describe("docs/testing/regressions.md", () => {
   });
 
   it("lists only actions that are valid in a transcript", () => {
-    for (const [sentence] of docs.matchAll(
+    for (const [sentence] of reference.matchAll(
       /(?<=^\| .*)`(client|kill|power-cut|wipe|install|mislay|byzantine|cut|clog|slow|end of faults)[^`]*`/gm,
     )) {
       const line = `      5 ms  ${sentence.slice(1, -1)}\n`;

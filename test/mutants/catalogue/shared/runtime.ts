@@ -13,25 +13,25 @@ export const RUNTIME = [
   ...runtimeMutantsOf("hotstuff", [
     {
       name: "votes-can-be-padded",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "accepts a vote with spaces and batches that nothing refers to, and builds it into a certificate",
       breaks: { Forms: { isWellFormed: () => () => true } },
     },
     {
       name: "votes-can-have-any-fields",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "ignores the table, so a liar can pad a vote in fields of its own",
       breaks: { tableOf: () => () => null },
     },
     {
       name: "votes-nest-as-deep-as-messages",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "accepts a vote whose certificates are so deep that a certificate with this vote can't be read",
       breaks: { tableOf: () => () => null, depthOf: () => () => 2 },
     },
     {
       name: "questions-are-remembered",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "remembers the latest message of each kind on disk, so a liar can fill the log of an idle cluster",
       breaks: {},
       edits: [
@@ -46,13 +46,13 @@ export const RUNTIME = [
   ...runtimeMutantsOf("tendermint", [
     {
       name: "batches-have-no-limit",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "locks a batch that no longer fits into a message together with its proof",
       breaks: { Forms: { isBatchSize: () => () => true } },
     },
     {
       name: "valid-messages-are-free",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "checks any number of signatures for a replica, as long as they are valid",
       breaks: { Allowances: { allows: () => () => true } },
     },
@@ -70,7 +70,7 @@ export const RUNTIME = [
     },
     {
       name: "only-the-outermost-batch-is-checked",
-      section: "docs/protocols/from-a-paper.md",
+      section: "docs/reference/runtime.md",
       what: "has its batch in a record, where nobody checks the clients' signatures",
       breaks: { mayWaitForVouchers: () => (_, own) => own.name === "pre-prepare" },
       edits: [
