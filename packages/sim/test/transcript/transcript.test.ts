@@ -254,13 +254,19 @@ describe("the manual on transcripts", () => {
   });
 
   it("lists only actions that are valid in a transcript", () => {
-    for (const [sentence] of reference.matchAll(
-      /(?<=^\| .*)`(client|kill|power-cut|wipe|install|mislay|byzantine|cut|clog|slow|end of faults)[^`]*`/gm,
-    )) {
-      const line = `      5 ms  ${sentence.slice(1, -1)}\n`;
-      const other = sentence.startsWith("`end") ? "" : "   9000 ms  end of faults; none must finish within 0 ms\n";
-      const parsed = parseTranscript(example.trim().replace(/script:\n.*(?=\n\nexpect)/s, `script:\n${line}${other}`));
-      if (!parsed.ok) expect.fail(`${sentence}: ${parsed.error}`);
+    const section = /^## Lines of a script\n(.*?)^## /ms.exec(reference)?.[1] ?? "";
+    const firstCells = section.match(/^\| `[^|]+/gm) ?? [];
+    const lines = firstCells.flatMap((cell) => cell.match(/`[^`]+`/g) ?? []).map((quoted) => quoted.slice(1, -1));
+    expect(lines).to.include.members(["wipe 2", "grow --f 2", "end of faults", "; clients are idle"]);
+
+    for (const line of lines) {
+      const whole = line.startsWith(";") ? `end of faults${line}` : line;
+      const isLast = whole.startsWith("end of faults");
+      const script = isLast ? `5 ms  ${whole}` : `5 ms  ${whole}\n9000 ms  end of faults`;
+      const parsed = parseTranscript(`protocol: tendermint\nliars: 1 silent\nscript:\n${script}`);
+      if (!parsed.ok) expect.fail(`${line}: ${parsed.error}`);
+      const { actions, heal } = parsed.transcript.plan;
+      expect(isLast ? heal.at : actions[0]?.at, line).to.equal(5);
     }
   });
 });
