@@ -9,6 +9,7 @@ import type { Finding } from "./driver/finding.js";
 import type { SampleOptions } from "./driver/options.js";
 import { planFor } from "./driver/plan.js";
 import { merged, NO_PROGRESS, type Progress, type Survey } from "./driver/survey.js";
+import { Yield } from "./driver/yield.js";
 import { CrashPoints } from "./samplers/crash-points.js";
 import { LongOutages } from "./samplers/long-outages.js";
 import { RandomPlans } from "./samplers/random-plans.js";
@@ -41,6 +42,8 @@ interface Part {
   /** Its share of the time, once the portfolio has run for so long. */
   share(elapsedMs: number): number;
   readonly search: Search;
+  /** Set if its share fades while its runs use no new freedom of the adversary. */
+  yield?: Yield;
   /** The time that it has used, divided by its share. */
   turn: number;
 }
@@ -62,7 +65,7 @@ export class Portfolio {
     this.#options = options;
     this.#now = now;
     this.#beganMs = now();
-    const tuning = new Swarm(options.seed, options.withoutIdeas).common.portfolio;
+    const { portfolio: tuning, yields } = new Swarm(options.seed, options.withoutIdeas).common;
     const startMs = hasSecretViews ? 0 : tuning.headStartMs;
     const laterMs = usesRuntime ? tuning.simulationsFromMs : startMs;
     const wholeRuns = usesRuntime ? tuning.wholeRuns.oneFile : tuning.wholeRuns.machines;
@@ -90,6 +93,10 @@ export class Portfolio {
         this.#add("random-plans", from(laterMs, mixed), randomPlans({ mode: "mixed" }));
       if (!hasSecretViews) this.#add("crash-points", from(laterMs, wholeRuns), new CrashPoints(pins, options));
     }
+
+    // Beside plain nodes, these samplers only fill gaps.
+    if (usesRuntime && hasLinks !== true && !hasSecretViews)
+      for (const part of this.#parts.slice(1)) part.yield = new Yield({ ...yields, halfLifeMs: tuning.halfLifeMs });
 
     if (bound === null) return;
     if (aloneMs === undefined && usesRuntime)
@@ -147,6 +154,8 @@ export class Portfolio {
     const part = this.#parts.filter(isReady).reduce((a, b) => (b.turn < a.turn ? b : a));
     const { search, by } = part;
     this.#latestPart = part;
+    const freedomsUsed = () => part.yield && search.counts.used?.length;
+    const freedomsBefore = freedomsUsed();
     try {
       const found = onlyStalling && search.resume !== undefined ? search.resume() : search.next();
       return found && { ...found, by };
@@ -154,7 +163,9 @@ export class Portfolio {
       // A part that has had no share yet must not catch up afterwards.
       for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
       const least = search.stalling ? TUNING.portfolio.stalling : 0;
-      part.turn += (this.#now() - beganMs) / Math.max(least, part.share(elapsedMs));
+      const usedMs = this.#now() - beganMs;
+      part.yield?.note(usedMs, freedomsUsed() !== freedomsBefore);
+      part.turn += usedMs / Math.max(least, part.share(elapsedMs) * (part.yield?.factor ?? 1));
     }
   }
 

@@ -9,7 +9,6 @@ import { inProject } from "../../../test/support/project.js";
 import type { Flight } from "../../sim/src/world/world.js";
 import { DELAY_MS_MAX } from "../src/driver/plan.js";
 import { Strategy } from "../src/driver/strategy.js";
-import { AsynchronousView } from "../src/targets/plain/asynchronous.js";
 import { beginningOf, executedIn, NOBODY, type Snapshot, stepsOf } from "../src/targets/plain/cluster.js";
 import { replayedTo } from "../src/targets/plain/confirm.js";
 import { votesIn } from "../src/targets/plain/envelopes.js";
@@ -21,6 +20,7 @@ import { rewound } from "../src/targets/plain/overturn/rewind.js";
 import { replayed } from "../src/targets/plain/replay.js";
 import { scriptOf } from "../src/targets/plain/script.js";
 import { Setting } from "../src/targets/plain/setting.js";
+import { SmallSteps } from "../src/targets/plain/small-steps/small-steps.js";
 import { TUNING } from "../src/tuning/table.js";
 
 function added(name: string, protocol: unknown): string {
@@ -44,7 +44,8 @@ function played(setting: Setting, seed: number): Snapshot {
   const liars = setting.protocol.toleratesLies ? [1] : [];
   const random = new Random(seed);
   let snapshot = beginningOf({ setting, liars, correct: setting.planWith(liars).heal.core });
-  for (let view = 0; view < 4; view++) snapshot = new AsynchronousView(snapshot, new Strategy(random)).play().next;
+  const tuning = { ...TUNING, smallSteps: { ...TUNING.smallSteps, executions: [0, 2, 2] } };
+  for (let tries = 0; tries < 8; tries++) snapshot = [...new SmallSteps(snapshot, random, tuning).play()].at(-1) ?? snapshot;
   return snapshot;
 }
 
@@ -132,7 +133,7 @@ describe("the search view by view", () => {
       },
     } satisfies CustomProtocol);
     const setting = new Setting({ protocol, f: 1 });
-    const node = new PlainNode(setting, 0, 0, INITIAL_STATE);
+    const node = new PlainNode(setting, 0, INITIAL_STATE);
     const answersTo = (kind: string) => range(400).flatMap(() => node.react(setting.envelope(1, { kind }, 0), 0));
     answersTo("noise");
     expect(runs).to.be.below(100);
@@ -141,7 +142,7 @@ describe("the search view by view", () => {
 
   it("shows the rules the message of each sender that arrived last, whatever its kind", () => {
     const setting = new Setting({ protocol: "tendermint", f: 1 });
-    const node = new PlainNode(setting, 0, 0, INITIAL_STATE);
+    const node = new PlainNode(setting, 0, INITIAL_STATE);
     const vote = (kind: string, round: number) => ({ kind, height: 1, round, digest: null });
     for (const message of [vote("prevote", 0), vote("precommit", 0), vote("prevote", 1)])
       node.react(setting.envelope(2, message, 0), 0);

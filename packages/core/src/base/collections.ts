@@ -42,7 +42,10 @@ export function objectOf<T>(names: readonly string[], fieldOf: (name: string) =>
 }
 
 export function mapFields<T, U>(object: Readonly<Record<string, T>>, change: (value: T, name: string) => U): Record<string, U> {
-  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
+  // The copy has each field as its own, so an assignment to `__proto__` can't reach the prototype.
+  const changed: Record<string, unknown> = { ...object };
+  for (const name of Object.keys(object)) changed[name] = change(object[name] as T, name);
+  return changed as Record<string, U>;
 }
 
 export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {

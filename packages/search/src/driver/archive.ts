@@ -1,6 +1,7 @@
 import type { Random } from "@bft/basics/random";
 import { invariant, sum } from "@bft/core";
 import type { Tuning } from "../tuning/table.js";
+import type { Traits } from "./rarities.js";
 
 /** The same for similar snapshots. */
 type Cell = number | string;
@@ -9,7 +10,7 @@ type Cell = number | string;
  * Where a snapshot belongs. `depth` counts its views. Snapshots with the same `name` share the time of their
  * `weight`.
  */
-export type Score = Readonly<{ depth: number; cell: Cell; name: string; weight: number }>;
+export type Score = Readonly<{ depth: number; cell: Cell; name: string; weight: number; traits?: Traits }>;
 
 export interface Entry<T> {
   readonly cell: Cell;
@@ -48,6 +49,9 @@ function urgencyOf(
  * many cells they have, so a rare kind of snapshot is tried as often as a common one.
  */
 export class Archive<T> {
+  /** How often a new group has outweighed all others. The first few groups don't count, because they always do. */
+  records = 0;
+  #highest = 1;
   readonly #groups = new Map<string, Group<T>>();
   readonly #random: Random;
   readonly #tuning: Tuning["archive"];
@@ -57,6 +61,10 @@ export class Archive<T> {
   constructor(random: Random, { archive }: Tuning) {
     this.#random = random;
     this.#tuning = archive;
+  }
+
+  get groups(): number {
+    return this.#groups.size;
   }
 
   /** Returns whether the cell is new. */
@@ -84,6 +92,8 @@ export class Archive<T> {
   #newGroup(name: string, weight: number): Group<T> {
     const group = { weight, cells: new Map(), buckets: new Map(), depths: [], tries: 0, fruitless: 0 };
     if (this.#latest !== null && weight > this.#latest.weight) this.#latest.fruitless = 0;
+    if (weight > this.#highest && this.#groups.size >= this.#tuning.groupsAtFirst) this.records += 1;
+    this.#highest = Math.max(this.#highest, weight);
     this.#groups.set(name, group);
     return group;
   }

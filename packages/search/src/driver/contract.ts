@@ -1,5 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import type { Plan } from "@bft/sim";
+import type { Shares } from "../tuning/driver.js";
 import type { Changes, Tuning } from "../tuning/table.js";
 import type { Score } from "./archive.js";
 import type { Confirmation, Finding } from "./finding.js";
@@ -24,12 +25,14 @@ export interface Search {
 }
 
 /**
- * A way to run one kind of protocol, for the loop in guided.ts. A `State` is a cluster between two views: a copy of it,
- * or the choices that lead to it.
+ * A way to run one kind of protocol, for the loop in guided.ts. A `State` is a copy of a cluster, or the
+ * choices that lead to it.
  */
 export interface Target<State> {
   readonly freedoms: Freedoms;
   readonly variants: readonly Variant<State>[];
+  /** If a target has several adversaries, schedule.ts shares its time. Otherwise, the variants draw their tries. */
+  readonly adversaries?: Readonly<Record<string, Shares>>;
   /** Each refuted suspicion pauses its kind for this many more views, if the simulator is far slower than a view. */
   readonly pauseViews: number;
   /** A timely run that has stalled more leaders than any other gets this many tries at once. */
@@ -44,14 +47,11 @@ export interface Target<State> {
 /** Clusters of one kind, such as those without liars. Each variant has its own archive. */
 export interface Variant<State> {
   readonly name: string;
-  /** Its weight when the next try is drawn. */
+  /** Its share of the tries, or of the work if the target has `adversaries`. */
   share(): number;
-  /** The probability that a try begins a new run. */
-  readonly newRun: number;
-  /** The probability that a try looks for a livelock. */
-  readonly livelocks: number;
-  /** The probability that another try takes one of the states that the target has offered as `decided`. */
-  readonly overturns?: number;
+  /** Without `adversaries`: the probabilities that a try begins a new run, and that it looks for a livelock. */
+  readonly newRun?: number;
+  readonly livelocks?: number;
   begin(random: Random, tuning: Tuning): State;
 }
 
@@ -69,6 +69,8 @@ export type Confirm = () => Finding | null | Confirmation;
 /** What a target gets for one try, and how it reports. */
 export interface Try<State> {
   readonly variant: string;
+  /** The name of one of the target's `adversaries`. A route from another version can have none, or an unknown one. */
+  readonly adversary: string | undefined;
   /** If true, the network is timely, and the adversary wants views that decide nothing. */
   readonly seeksLivelock: boolean;
   /** True if the search goes on after findings. A shortened run must then not turn into a more common finding. */

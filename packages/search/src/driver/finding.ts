@@ -34,6 +34,7 @@ export interface Move {
   readonly swarm: number;
   readonly rates: number;
   readonly seeksLivelock: boolean;
+  readonly adversary?: string | undefined;
   /** From which of the previous try's states this one goes on. */
   readonly from: number;
 }

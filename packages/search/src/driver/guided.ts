@@ -4,16 +4,16 @@ import type { Plan } from "@bft/sim";
 import { workSoFar } from "@bft/sim/work";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";
-import { Archive, pickWeighted } from "./archive.js";
+import { pickWeighted } from "./archive.js";
 import { type Case, Confirmations } from "./confirmations.js";
 import type { Confirm, Search, Suspicion, Target, Try } from "./contract.js";
 import type { Confirmation, Finding, Route } from "./finding.js";
 import type { Freedom } from "./freedoms.js";
 import type { SampleOptions } from "./options.js";
-import type { Choice, Pool } from "./pool.js";
+import { type Choice, Pool } from "./pool.js";
 import { workingOn } from "./referee.js";
 import { RoutedTries } from "./routes.js";
-import { Stalls } from "./stalls.js";
+import { Schedule } from "./schedule.js";
 import type { Survey } from "./survey.js";
 
 /** What a try has handed to the simulator. `script` is null if the run doesn't count as unconfirmed. */
@@ -35,6 +35,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #random: Random;
   readonly #swarm: Swarm;
   readonly #pools: readonly Pool<State>[];
+  readonly #schedule: Schedule<State> | undefined;
   readonly #routed: RoutedTries<State> | undefined;
   readonly #repeats: SampleOptions["repeats"];
   readonly #onUnconfirmed: SampleOptions["onUnconfirmed"];
@@ -52,12 +53,9 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     this.#swarm = new Swarm(seed, withoutIdeas);
     const { common } = this.#swarm;
     this.target = targetFor(common);
-    this.#pools = this.target.variants.map((variant) => ({
-      variant,
-      archive: new Archive(random, common),
-      decisions: new Archive(random, common),
-      stalls: new Stalls(random, common, this.target.burst),
-    }));
+    const { variants, adversaries, burst } = this.target;
+    this.#pools = variants.map((variant) => new Pool(variant, random, common, burst));
+    this.#schedule = adversaries && new Schedule(this.#pools, adversaries, random, this.#swarm);
     const loop = { target: this.target, pools: this.#pools, choose: () => this.#choose(), tryOf: this.#tryOf.bind(this) };
     this.#routed = leads && new RoutedTries(loop, leads, options);
   }
@@ -76,9 +74,13 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   next(): Finding | null {
     const confirmed = this.#confirmations.takeTurn();
     if (confirmed !== null) return confirmed;
-    if (this.#routed !== undefined) return this.#routed.next();
-    const choice = this.#choose();
-    return this.target.play(choice.from.state, this.#tryOf(choice));
+    try {
+      if (this.#routed !== undefined) return this.#routed.next();
+      const choice = this.#choose();
+      return this.target.play(choice.from.state, this.#tryOf(choice));
+    } finally {
+      this.#schedule?.charge();
+    }
   }
 
   resume(): Finding | null {
@@ -86,34 +88,28 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   #choose(): Choice<State> {
+    if (this.#schedule !== undefined) return this.#schedule.choose();
     const random = this.#random;
-    for (const pool of this.#pools) {
-      const record = pool.stalls.promising();
-      if (record !== null) return { pool, from: record, seeksLivelock: true };
-    }
     const pool = pickWeighted(random, this.#pools, ({ variant }) => variant.share());
     invariant(pool !== undefined, "a target has a variant");
-    const { variant, archive, decisions, stalls } = pool;
+    const { variant } = pool;
 
-    const seeksLivelock = random.chance(variant.livelocks);
-    const stall = seeksLivelock ? stalls.pick() : null;
+    const seeksLivelock = random.chance(variant.livelocks ?? 0);
+    const stall = seeksLivelock ? pool.pick("stalled") : null;
     if (stall !== null) return { pool, from: stall, seeksLivelock };
 
     const rates = random.below(SWARM_SIZE);
-    const overturns = !seeksLivelock && variant.overturns !== undefined && random.chance(variant.overturns);
-    const decision = overturns ? decisions.pick() : null;
-    if (decision !== null) return { pool, from: { ...decision, rates }, seeksLivelock };
-
-    const known = random.chance(variant.newRun) ? null : archive.pick();
+    const known = random.chance(variant.newRun ?? 0) ? null : pool.pick("dangerous");
     if (known === null)
       return { pool, from: { state: variant.begin(random, this.#swarm.tuningOf(rates)), rates }, seeksLivelock };
     const keepsRates = random.chance(this.#swarm.common.archive.sameRates);
     return { pool, from: keepsRates ? known : { ...known, rates }, seeksLivelock };
   }
 
-  #tryOf({ pool, from: { rates }, seeksLivelock }: Choice<State>, route?: Route): Try<State> {
+  #tryOf({ pool, from: { rates }, seeksLivelock, adversary }: Choice<State>, route?: Route): Try<State> {
     return {
       variant: pool.variant.name,
+      adversary,
       seeksLivelock,
       goesOn: this.#repeats !== undefined,
       random: this.#random,
@@ -125,7 +121,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
         this.#sizes.add(replicas);
       },
       used: (freedoms) => this.#noteUsed(freedoms),
-      reached: (state, score) => pool.archive.add({ state, rates }, score),
+      reached: (state, score) => pool.add({ state, rates }, score),
       decided: (state, score) => void pool.decisions.add({ state, rates }, score),
       stalled: (state, length, cell) => pool.stalls.add({ state, rates }, length, cell),
       suspect: (kind, confirm, { look = "", script }) => this.#examine({ kind, look: `${kind} ${look}`, script, route }, confirm),

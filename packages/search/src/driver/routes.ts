@@ -37,9 +37,9 @@ export class RoutedTries<State> {
     return recall?.done === false ? recall.value : this.#playNew(this.#loop.choose());
   }
 
-  #playNew({ pool, from, seeksLivelock }: Choice<State>): Finding | null {
+  #playNew({ pool, from, seeksLivelock, adversary }: Choice<State>): Finding | null {
     const seed = this.#random.below(2 ** 32);
-    const move = { seed, swarm: this.#options.seed, rates: from.rates, seeksLivelock, from: from.origin?.nth ?? 0 };
+    const move = { seed, swarm: this.#options.seed, rates: from.rates, seeksLivelock, adversary, from: from.origin?.nth ?? 0 };
     return this.#play(pool, from.origin && from, move, false).found;
   }
 
@@ -60,7 +60,7 @@ export class RoutedTries<State> {
     for (const [index, move] of moves.entries()) {
       const start = reached[move.from] ?? reached.at(-1);
       if (index > 0 && start === undefined) break;
-      const seeksLivelock = start?.seeksLivelock === true || (move.seeksLivelock && pool.variant.livelocks > 0);
+      const seeksLivelock = start?.seeksLivelock === true || (move.seeksLivelock && pool.variant.livelocks !== 0);
       const result = this.#play(pool, start?.from, { ...move, seeksLivelock }, true);
       reached = result.reached;
       way.push(...reached);
@@ -71,7 +71,7 @@ export class RoutedTries<State> {
 
   /** @param start undefined for a new run */
   #play(pool: Pool<State>, start: Kept<State> | undefined, move: Move, isRecall: boolean): Played<State> {
-    const { rates, seeksLivelock } = move;
+    const { rates, seeksLivelock, adversary } = move;
     const random = new Random(move.seed, "try");
     const swarm = getOrCreate(this.#swarms, move.swarm, () => new Swarm(move.swarm, this.#options.withoutIdeas));
     const tuning = (style?: Changes) => swarm.tuningOf(rates, style);
@@ -84,13 +84,13 @@ export class RoutedTries<State> {
       return kept;
     };
     const found = this.#loop.target.play(from.state, {
-      ...this.#loop.tryOf({ pool, from, seeksLivelock }, route),
+      ...this.#loop.tryOf({ pool, from, seeksLivelock, adversary }, route),
       // A target's periodic inspection must not take the place of a repeated try.
       ...(isRecall && { views: 0 }),
       random,
       tuning,
       // A target can go further from a new state, and the first try might have done so.
-      reached: (state, score) => pool.archive.add(keep(state, false), score) || isRecall,
+      reached: (state, score) => pool.add(keep(state, false), score) || isRecall,
       decided: (state, score) => void pool.decisions.add(keep(state, false), score),
       stalled: (state, length, cell) => pool.stalls.add(keep(state, true), length, cell),
     });

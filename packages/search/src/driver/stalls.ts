@@ -4,6 +4,8 @@ import { type Entry, lessTried } from "./archive.js";
 
 /** Timely runs that have not decided yet, by the number of correct leaders that have failed in them. */
 export class Stalls<T> {
+  /** How often a run has been longer than all before it. */
+  records = 0;
   readonly #levels: Entry<T>[][] = [];
   readonly #random: Random;
   readonly #tuning: Tuning;
@@ -18,7 +20,10 @@ export class Stalls<T> {
 
   add(item: T, depth: number, cell: number): void {
     const { bucketMax, replace } = this.#tuning.archive;
-    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#burstLength;
+    if (depth >= Math.max(2, this.#levels.length)) {
+      this.records += 1;
+      this.#burst = this.#burstLength;
+    }
     while (this.#levels.length <= depth) this.#levels.push([]);
     const level = this.#levels[depth] as Entry<T>[];
     const known = level.find((entry) => entry.cell === cell);

@@ -14,6 +14,8 @@ export const portfolio = {
   singleSteps: 0.1,
   /** Each kind of whole run: random plans, mixed plans and crash points. Beside plain nodes, they only fill gaps. */
   wholeRuns: { oneFile: 0.12, machines: 0.3 },
+  /** `yields.halfLifeMs` for single steps and whole runs, of which one can take a second. */
+  halfLifeMs: 1_000,
   /** The long outages end after a few runs, and only the last of these can find anything. */
   longOutages: 1,
   /** A whole run that looks like a stall. It needs a hundred views to show that, and is the best lead that there is. */
@@ -36,6 +38,8 @@ export const archive = {
   depthOffset: 2,
   /** A new group counts as tried this often, so it doesn't take all of the time at once. */
   triesAtFirst: 10,
+  /** Only a group after so many others can set a record. */
+  groupsAtFirst: 15,
   /** After so many tries without a better group, a group has only the square root of its weight. */
   patience: 100,
   /** That a run goes on with the rates that have brought it so far. Its next step might need others. */
@@ -43,6 +47,43 @@ export const archive = {
   /** The factor for the weight of a run that has broken a user's invariant: its author expects harm from there. */
   brokenInvariant: 8,
 };
+
+/** rarities.ts: which states count as rare. */
+export const rarities = {
+  /** The most features of one family. This bounds the memory. */
+  familyMax: 1_500,
+  /** To replace a feature's example by one of the same depth. They differ in everything else. */
+  replace: 0.3,
+  /** A pick takes the best of so many features. With few, common features get some tries, too. */
+  compared: [4, 16, 64],
+  /** How much a try from a feature adds to the square root of the times that it was seen. */
+  triesWeight: 0.5,
+  /** So many states wait for a check of their recovery. The last state of a try is this many times as urgent. */
+  uncheckedMax: 32,
+  lastState: 2,
+};
+
+/** yield.ts and schedule.ts: the factor by which a part's share of the time follows its discoveries. */
+export const yields = {
+  afterNewKind: 1,
+  /** A bug shows as one record after the other, and a correct protocol allows only a few records. */
+  afterRecord: 4,
+  least: 0.4,
+  /** After so much work of its own without a discovery, a part is halfway down to the least factor. */
+  halfLifeMs: 300,
+  usualTryMs: 5,
+  /** A try costs at least this much, even if there was no state for it. */
+  leastTryMs: 1,
+};
+
+/**
+ * Where a try begins: in a new run, close to a fork, in a state with a rare feature, in a kind of state from which
+ * recovery has not been checked, after a lone decision, or in a timely run whose leaders have failed.
+ */
+export type Start = "beginning" | "dangerous" | "rare" | "unchecked" | "decided" | "stalled";
+
+/** An adversary's shares of the work for the tries from each start, before its yield changes them. */
+export type Shares = Readonly<Partial<Record<Start, number>>>;
 
 /** stalls.ts: which timely run without a decision goes on. */
 export const stalls = {

@@ -1,29 +1,18 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import type { Shares } from "./driver.js";
+import { ANY, HIGH, LOW, RARE, Rate } from "./rates.js";
 
 /** plain/target.ts: what the next try is. */
 export const tries = {
   /** The most views before GST. Published flaws need up to eight. */
   depthMax: 14,
-  /** To begin a new run. Otherwise, the first views would all be alike. */
-  newRun: 0.1,
-  /** The same in the variants that look for livelocks. Many need no way in, above all those that need two liars. */
-  newLoop: { livelocks: 0.25, livelocksOfTwo: 0.7 },
-  /** That a view is `FOCUSED`. */
-  focus: ANY,
-  /** That a view is `UNDISTURBED`, if its variant is about a later height. */
-  undisturbed: ANY,
-  /** That an adversary delays a timely cluster. A livelock needs a dozen such views in a row. */
-  synchronous: 0.12,
-  /** The same in the variant that looks for livelocks. */
-  livelocks: 0.6,
-  /** That a view varies a strategy that has stalled a leader, or broken a promise. Few new strategies do. */
-  reuse: ANY,
+  /** Each height after the one that a variant is about counts as so many more views. It mostly repeats the first. */
+  viewsPerHeight: 3,
+  /** That a liar leads the first view of a new run, besides by chance. Only a leader can split the votes at once. */
+  liarFirst: 0.3,
   /** That a varied strategy draws one of its choices anew. Most must stay, or it loses what made it work. */
   redraw: 0.2,
-  /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
-  recovery: { ofNew: 0.35, ofKnown: 0.03 },
-  /** To check that from the middle of a view instead. Of so many cuts, the rarest kind is taken. */
-  cuts: { rate: 0.1, drawn: 6 },
+  /** That a check of recovery waits for all requests. Otherwise, one more is enough, which takes half as long. */
+  wholeRecovery: 0.25,
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */
   stopForGood: ANY,
   /** The checkers see one run in so many views, but none in the beginning, when a fork would tell more. */
@@ -32,22 +21,24 @@ export const tries = {
   pauseViews: 300,
   /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
   burst: 100,
-  /** The shares of clusters with stakes or two liars grow during so many views, because few flaws need them. */
-  slowStart: 1_500,
-  /** Most forks show early. During so many views, the share of the search for livelocks grows by this factor. */
-  lateLivelocks: { views: 8_000, factor: 4 },
   /** That a try looks whether the protocol keeps something outside of `remember()`. */
-  probe: 0.01,
+  probe: 0.03,
 };
+
+/** plain/target.ts: the adversaries' shares of the work, and where their tries begin. */
+export const adversaries = {
+  smallSteps: { beginning: 1.5, dangerous: 1, rare: 1.5 },
+  swings: { beginning: 1, dangerous: 1.5, rare: 0.5 },
+  overturn: { decided: 2 },
+  recovery: { unchecked: 3 },
+  /** Many livelocks need no way in, above all those that need two liars. */
+  game: { beginning: 1.3, rare: 1, stalled: 1.5 },
+} satisfies Record<string, Shares>;
 
 /** plain/target.ts: the clusters' shares of the time. Each has its own archive. */
 export const variants = {
   /** The fewest replicas, f of which lie. Most flaws show here. */
-  smallest: 4,
-  /** The same cluster, without focused views. Stalls that begin after those seldom last. */
-  livelocks: 2,
-  /** The same cluster again, in short runs that drive the replicas apart. */
-  deadEnds: 1.5,
+  smallest: 7,
   /** A flaw that needs no liar is worse, and its run is shorter. */
   withoutLiars: 1,
   /** One or two replicas more, because a wrong quorum can be right for the smallest size. */
@@ -60,8 +51,6 @@ export const variants = {
   unevenStakes: 1,
   /** f = 2, with liars that work together. */
   twoLiars: 2,
-  /** The same cluster, for livelocks. Two liars can reach a threshold that one can't. */
-  livelocksOfTwo: 1,
   /** Only for a protocol that keeps something outside of `remember()`: replicas restart in every view. */
   restarting: 10,
 };
@@ -76,16 +65,12 @@ export const score = {
   contested: 3,
   /** A batch has had enough votes, but no replica has executed it. A later view may still replace it. */
   undecided: 2,
-  /** Only the next leader can prove those votes. */
-  leadersSecret: 4,
   /** A second batch has a few votes. It can come back in a view change. */
   dissent: 1.5,
   /** Two batches have votes, but neither has enough. That is common. */
   weaklyContested: 0.5,
   /** Three batches make a run longer, but no more dangerous. */
   crowded: 0.2,
-  /** One replica has executed a batch. Only a rival is missing for a fork. */
-  ahead: 4,
   /** The power of (1 + the others that remember a rival) / (1 + those that can prove the batch). */
   doubt: 1,
   /** A liar leads the next view, so it can propose that rival. */
@@ -94,14 +79,16 @@ export const score = {
   undermined: 6,
   /** The votes seem to break a rule already. */
   suspicious: 6,
-  /** A decision needs the vote of a replica that has promised the opposite before its restart. */
-  brokenPromise: 16,
+  /** For each replica that has left a view in which a batch can be decided, and does not remember that batch. */
+  unaware: 6,
+  /** A replica has not yet reached that view, and might skip it. */
+  skipping: 2,
+  /** For each replica that has left a view whose quorum only the next leader knows, if restarts can erase reports. */
+  secrecy: 4,
 };
 
 /** plain/overturn: the adversary that plays against one decision. */
 export const overturn = {
-  /** That a try is of this kind. It takes as long as three or four other ones. */
-  rate: 0.25,
   /** Rewinding replays a run. So a run of more views than this is rewound less often. */
   rewoundViews: 1,
   /** Factors of a decision's weight, for each kind of message in which all dissent, or all support it. */
@@ -121,8 +108,6 @@ export const overturn = {
   /** That the liars answer each vote for the batch with one against it. */
   liarsDissent: ANY,
   swings: {
-    /** That a try from an undecided state swings the votes, until a replica decides. */
-    rate: 0.12,
     /** After how many quorums a swing ends. */
     quorums: [1, 1, 2, Number.POSITIVE_INFINITY],
     /** The last of so many swings goes on to a decision. */
@@ -131,8 +116,12 @@ export const overturn = {
     leaveOut: HIGH,
     /** That a swing helps the favourite. */
     support: LOW,
-    /** That a new run begins with them. */
-    ofNewRun: 0.4,
+    /** That a state whose votes allow a decision is rewound to those votes, and all replicas play against them. */
+    possibleDecision: 0.5,
+    /** That the favourite of a state from the archive is decided at once, while that state still matters. */
+    finish: 0.3,
+    /** That the first swing ends with the votes of all phases, before any replica has seen the last ones. */
+    secretDecision: 0.3,
   },
   /** It gives up after so many turns of the leaders, unless replicas vote against the decision. */
   turns: [0.5, 1],
@@ -153,29 +142,80 @@ export const overturn = {
   falseMemories: [0, 3, 8],
 };
 
-/** plain/timely/spread.ts: the adversary that drives the replicas apart. */
-export const spread = {
-  /** That it begins a run of the variant `deadEnds`, which otherwise swings the votes, and that a liar leads first. */
-  ofNewRun: 0.5,
-  liarFirst: 0.5,
-  /** That it goes on from any known state, and that it comes before the check of a recovery. */
-  ofKnown: 0.03,
-  afterViews: ANY,
-  /** A kind of contest gets so many tries for each of its first times. Later, it gets ever fewer. */
-  contests: { tries: 4, times: 8 },
-  /** In a round, each replica gets what was said before that round. */
-  rounds: [1, 1, 2, 3, 5, 8],
-  camps: [2, 3, 3, 4],
-  /** That each replica's camp is the batch for which it has spoken last. */
-  loyal: ANY,
-  /** For each kind of message: that it arrives if it speaks for no batch, and that the liars copy it. */
-  neutral: ANY,
-  copies: ANY,
-  /** That a replica gets such a copy only if it answers at once. */
-  justInTime: HIGH,
-  /** How many lies are tried on a replica that has nothing to say, and that its timer then fires. */
-  lies: [0, 1, 3],
-  timeouts: ANY,
+/**
+ * What a camp of replicas hears about a topic. Except with `all`, a replica gets messages only until it reacts.
+ * `any quorum` has them in random order. The last two have only equal messages: those of an opinion that is drawn for
+ * the camp, or those that agree with the replica's own.
+ */
+export type Hearing = "all" | "nothing" | "any quorum" | "one opinion" | "own opinion";
+
+type Splits = readonly (readonly Hearing[])[];
+
+/** plain/small-steps: the general adversary before GST. */
+export const smallSteps = {
+  /** The moves of one try. A view takes about five. */
+  moves: { ofNewRun: [6, 12, 24], later: [2, 3, 6, 12] },
+  /** A try can end with an outage of the network, in which so many timers fire at each replica. */
+  outage: [0, 0, 2, 3],
+  /** In the variant for the second height, a run first gets so many moves with faults, and then calm ones. */
+  beforeHeight: { disturbed: [0, 6, 12], calmMax: 30 },
+  /** That a topic is split, or that only some of the due timers fire. */
+  disturb: new Rate(0.3, 1),
+  splits: [
+    // A few replicas get past a phase, and the others don't.
+    ["all", "nothing"],
+    ["all", "nothing"],
+    ["all", "any quorum"],
+    // The phase fails, so that the next leader gets its turn.
+    ["nothing"],
+    ["any quorum"],
+    // The replicas are driven apart.
+    ["own opinion"],
+    ["own opinion", "nothing"],
+    ["any quorum", "nothing"],
+    ["one opinion", "one opinion"],
+  ] as Splits,
+  /** That replicas which disagree about a topic each hear only their own opinion. */
+  deepen: ANY,
+  /** That a split has the same camps as the one before. Faults that add up at one replica let it know more, or less. */
+  sameCamps: ANY,
+  /** That a lying leader's message gets one of the following splits instead. */
+  equivocate: HIGH,
+  equivocations: [
+    ["one opinion"],
+    ["one opinion", "one opinion"],
+    ["one opinion", "one opinion", "one opinion"],
+    ["one opinion", "one opinion", "nothing"],
+  ] as Splits,
+  /** That the liars contradict the correct replicas in `any quorum`. A quorum with one such vote often ends a view. */
+  dissent: HIGH,
+  /** That the timers of a camp fire after its messages. Many rules wait for both. */
+  thenTimer: 0.35,
+  /** That two camps are equally large. Otherwise, one has a single replica. */
+  balanced: 0.4,
+  /** That the liars' opinion has changed fields, and is not just about another batch or none. */
+  forgery: LOW,
+  /** That a move departs from the order of the protocol, and how. */
+  detour: new Rate(0, 0.7),
+  detours: ["timer", "missed topic", "lie"] as readonly ("timer" | "missed topic" | "lie")[],
+  /** How many lies a detour tries, until one has an effect. */
+  lies: 4,
+  /** That a missed topic can be one of a view that the replica has left. */
+  pastTopic: LOW,
+  /** That up to f replicas are cut off, and that a move draws them anew. */
+  cutOff: 0.45,
+  regroup: 0.1,
+  /** How many batches a replica may execute. A view that decides leaves little for later views to get wrong. */
+  executions: [0, 0, 0, 0, 1, 1, 3],
+  /** That messages without an effect are taken back. */
+  sparing: HIGH,
+  /** That replicas get the batches that they ask for, and that they don't get forwarded certificates. */
+  fetches: HIGH,
+  lostForwards: HIGH,
+  /** That the next leaders first get another request than the one with the latest votes. */
+  rivalRequest: HIGH,
+  /** That replicas restart after a move. Each restart loses the votes that a replica has heard. */
+  restart: { usually: 0.01, withHiddenState: LOW },
 };
 
 type Darings = readonly Readonly<Record<string, readonly number[]>>[];

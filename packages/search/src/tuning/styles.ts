@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, HIGH, LOW } from "./rates.js";
 import type { Changes } from "./table.js";
 
 /**
@@ -6,24 +6,7 @@ import type { Changes } from "./table.js";
  * several views in a row that get as far as a lock, and with all faults at once, few do (swarm testing).
  */
 export const FOCUSED: Changes = {
-  network: {
-    barrier: HIGH,
-    unheard: LOW,
-    split: { first: 0.25, later: 0.03 },
-    faultRates: [0],
-    faultRatesInPartition: [0],
-    lateArrival: 0.03,
-    release: 1,
-  },
-  timers: { interrupt: 0, outOfOrder: 0, allButOne: RARE },
-  liars: {
-    sources: ["first", "second"],
-    oneSourceEach: 1,
-    eager: HIGH,
-    hearsAll: 1,
-    lateness: 0,
-  },
-  forgeries: { rates: [0, LOW], ofProposals: 0, talkative: 0 },
+  network: { barrier: HIGH },
   restarts: { within: 0 },
   machines: {
     faultRates: [0],
@@ -41,28 +24,8 @@ export const FOCUSED: Changes = {
   },
 };
 
-/** The numbers of a view in which all replicas usually decide. With faults, few runs would get to a later height. */
-export const UNDISTURBED: Changes = {
-  ...FOCUSED,
-  network: {
-    split: { first: 0, later: 0 },
-    isolate: 0,
-    isolateAhead: 1,
-    faultRatesInPartition: [0],
-    faultRates: [0],
-    lostAfterDecision: ["nothing"],
-  },
-};
-
-/** The numbers for a protocol that keeps something outside of `remember()`. */
-export const RESTARTING: Changes = {
-  ...FOCUSED,
-  forgeries: { ...FOCUSED.forgeries, replay: ANY },
-  restarts: { within: HIGH, all: HIGH },
-};
-
-/** The numbers for binding each replica to the batch for which it has spoken. */
-export const LOYAL: Changes = { spread: { loyal: 1, copies: HIGH, rounds: [1, 2, 3] } };
+/** The numbers for a DAG that keeps something outside of `remember()`. */
+export const RESTARTING: Changes = { restarts: { within: HIGH, all: HIGH } };
 
 /** For machines, which have no variant for restarts. */
 export const FOCUSED_WITH_RESTARTS: Changes = { ...FOCUSED, restarts: { within: LOW } };
@@ -75,3 +38,6 @@ export const FOCUSED_PARTITIONS: Changes = {
   ...FOCUSED,
   machines: { ...FOCUSED.machines, ...onlyPartitions },
 };
+
+/** The numbers of a swing that brings about the decision of the favourite. */
+export const SUPPORTING: Changes = { overturn: { swings: { support: 1 } } };

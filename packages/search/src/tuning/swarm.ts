@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import { getOrCreate } from "@bft/core";
+import { getOrCreate, mapFields } from "@bft/core";
 import { IDEAS, type Idea } from "./ideas.js";
 import { changed, drawn } from "./rates.js";
 import { type Changes, TABLE, type Tuning } from "./table.js";
@@ -34,9 +34,18 @@ export class Swarm {
     return this.#without.reduce((table, idea) => changed(table, IDEAS[idea]), changed(TABLE, style));
   }
 
-  /** Each rate is drawn by its name, so a style, a switch or a new rate leaves the others as they are. */
+  /**
+   * Each rate is drawn by its name, so a style, a switch or a new rate leaves the others as they are. A target reads
+   * only a few groups of the table, so each group is drawn when it is first read.
+   */
   #draw(table: typeof TABLE, member: number): Tuning {
     const isFixed = this.#without.includes("drawn-rates");
-    return drawn(table, (name) => (isFixed ? 0.5 : new Random(this.#seed, `${member}${name}`).next()));
+    const groups = mapFields<unknown, PropertyDescriptor>(table, (rates, group) => {
+      const place = (name: string) => (isFixed ? 0.5 : new Random(this.#seed, `${member}.${group}${name}`).next());
+      const get = () => Object.defineProperty(tuning, group, { value: drawn(rates, place) })[group as keyof Tuning];
+      return { get, enumerable: true, configurable: true };
+    });
+    const tuning = Object.defineProperties({}, groups) as Tuning;
+    return tuning;
   }
 }

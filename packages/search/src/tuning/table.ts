@@ -2,11 +2,11 @@
 // sim/src/random-plans. A number between 0 and 1 is a probability, unless it is a share or a weight. From a list, one
 // item is drawn.
 
-import { forgeries, liars, network, restarts, timers } from "./adversary.js";
+import { forgeries, liars, network, restarts } from "./adversary.js";
 import { dag } from "./dag.js";
-import { archive, campaign, confirmations, portfolio, stale, stalls } from "./driver.js";
+import { archive, campaign, confirmations, portfolio, rarities, stale, stalls, yields } from "./driver.js";
 import { machines } from "./machines.js";
-import { overturn, score, spread, timely, tries, variants } from "./plain.js";
+import { adversaries, overturn, score, smallSteps, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
 import { crashPoints, longOutages, walks } from "./samplers.js";
@@ -14,12 +14,13 @@ import { crashPoints, longOutages, walks } from "./samplers.js";
 export const TABLE = {
   portfolio,
   archive,
+  rarities,
+  yields,
   stalls,
   confirmations,
   stale,
   campaign,
   network,
-  timers,
   restarts,
   liars,
   forgeries,
@@ -27,7 +28,8 @@ export const TABLE = {
   variants,
   score,
   overturn,
-  spread,
+  adversaries,
+  smallSteps,
   timely,
   machines,
   dag,

@@ -8,6 +8,8 @@ const COSTS = {
   "line for a program": 100,
   "new node": 100,
   "step of a node": 30,
+  "forged message": 30,
+  "state for the archive": 100,
   "step of a DAG": 50,
   "pause of the complete search": 1_000,
   /** For each pair of its replicas. */

@@ -22,6 +22,7 @@ const MOVE = v.object({
   swarm: natural,
   rates: natural,
   seeksLivelock: v.boolean(),
+  adversary: v.optional(v.string()),
   from: natural,
 });
 const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });

@@ -9,6 +9,8 @@ export interface Count {
   readonly begun: readonly Ballot[];
   /** In the order in which they got enough votes. */
   readonly full: readonly Ballot[];
+  /** The full ballots of the last phase that have enough votes for the largest certificate of their kind. */
+  readonly decidable: readonly Ballot[];
   /** Whether a correct replica has voted for two batches in one phase of one view. */
   readonly hasDoubleVote: boolean;
 }
@@ -37,7 +39,11 @@ export function countOf({ roles: { setting, liars, correct }, log }: Pick<Snapsh
     const surplus = stakeOf(setting.plan, known) - Math.max(1, ballot.needed - lies);
     if (surplus >= 0 && surplus < stakeOfOne(setting.plan, author)) full.push(ballot);
   }
-  return { begun, full, hasDoubleVote };
+  const decidable = full.filter(({ kind, key }) => {
+    const stake = lying + stakeOf(setting.plan, voters.get(key) ?? []);
+    return kind === setting.phases.at(-1) && setting.tallies.every(({ of, needed }) => of !== kind || stake >= needed);
+  });
+  return { begun, full, decidable, hasDoubleVote };
 }
 
 /** Null unless the envelope is a vote for a batch or a block. */

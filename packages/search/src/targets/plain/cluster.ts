@@ -1,5 +1,4 @@
 import type { Random } from "@bft/basics/random";
-import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import { throwIfCut } from "@bft/sim";
 import type { Freedom } from "../../driver/freedoms.js";
@@ -20,33 +19,31 @@ export type Step = Readonly<{ to: number; at: number }> &
     | { kind: "requests" | "start" | "restart" }
   >;
 
-/** A cluster between two views. The nodes of replicas come first, in the order of their ids, then the second twins. */
+/** A cluster between two steps. The nodes are in the order of their ids, and a liar's node is its twin. */
 export interface Snapshot {
   readonly roles: Roles;
   readonly nodes: readonly Readonly<NodeState>[];
   /** All that correct replicas and twins have said. */
   readonly log: readonly Post[];
-  /** What has not arrived yet. */
+  /** What is on its way in a timely network. */
   readonly pending: readonly Step[];
   readonly history: History | null;
   /** The step in which a correct replica has last executed more than any other. */
   readonly decision: Step | null;
-  /** If true, it has no twins and no pending messages, and only `Overturn` goes on from it. */
+  /** If true, the run has only the causes of its latest decision. */
   readonly isRewound?: true;
-  /** The next view to play. */
+  /** The latest view of a correct replica. */
   readonly view: number;
   /** Null until the network is timely. */
   readonly synchrony: SynchronyOf<Snapshot, History> | null;
-  /** The messages that a correct replica has sent only because it has forgotten something in a restart. */
-  readonly brokenPromises: readonly Envelope[];
   readonly brokenInvariants: Broken;
 }
 
-/** The inputs of the correct replicas in one view, and the views before it. */
+/** The inputs of the correct replicas in one try, and the tries before it. `depth` counts all their views. */
 export type History = Readonly<{ steps: readonly Step[]; depth: number; before: History | null }>;
 
 export function beginningOf(roles: Roles): Snapshot {
-  const nodes = new Array(roles.setting.plan.replicas + roles.liars.length).fill(INITIAL_STATE);
+  const nodes = new Array(roles.setting.plan.replicas).fill(INITIAL_STATE);
   return {
     roles,
     nodes,
@@ -56,7 +53,6 @@ export function beginningOf(roles: Roles): Snapshot {
     decision: null,
     view: 0,
     synchrony: null,
-    brokenPromises: [],
     brokenInvariants: [],
   };
 }
@@ -82,7 +78,26 @@ export type Ending = "fork" | "broke" | "undone";
 
 const NONE: readonly never[] = [];
 
-/** A cluster while one view is played. */
+/** The most ticks of a counting timer in one move. */
+const TICKS_MAX = 32;
+
+/** A moment to which one node can return. */
+interface Mark {
+  readonly node: PlainNode;
+  readonly state: Readonly<NodeState>;
+  readonly log: number;
+  readonly steps: number;
+  readonly newViews: number;
+  readonly decision: Step | null;
+  readonly invariants: Broken;
+}
+
+/** In many protocols, each decision begins a new count of views. */
+function isAhead(one: PlainNode, other: PlainNode): boolean {
+  return one.executed === other.executed ? one.view > other.view : one.executed > other.executed;
+}
+
+/** A cluster while one try is played. */
 export class Cluster {
   readonly roles: Roles;
   /** Null for a twin that is left out, or whose rules have thrown. */
@@ -93,13 +108,12 @@ export class Cluster {
   /** The leader of the latest view, as far as it is known when the cluster begins. */
   readonly leader: number;
   ending: Ending | null = null;
-  /** The faults that have happened in this view. */
+  /** The faults that have happened in this try. */
   readonly used = new Set<Freedom>();
   readonly #from: Snapshot;
-  /** For each replica that has restarted in this view: the same replica, had its code kept all its variables. */
-  readonly #unforgetting = new Map<number, PlainNode>();
   #decision: Step | null;
-  #brokenPromises: readonly Envelope[];
+  /** The views that a correct replica has been the first to enter. */
+  #newViews = 0;
   #brokenInvariants: Broken;
   /** As in the simulator, invariants see a replica only once it has started. */
   readonly #states = () =>
@@ -107,20 +121,16 @@ export class Cluster {
       .filter((id) => this.#from.history !== null || this.steps.some(({ to }) => to === id))
       .map((id) => this.node(id).forInvariants());
 
-  /** @param hasTwins false if the liars say nothing of their own in this view */
+  /** @param hasTwins false if the liars say nothing of their own in this try */
   constructor(from: Snapshot, hasTwins: boolean) {
-    const { setting, liars, correct } = from.roles;
-    const { replicas } = setting.plan;
+    const { setting, correct } = from.roles;
     this.roles = from.roles;
-    this.nodes = from.nodes.map((state, index) =>
-      hasTwins || correct.includes(index) ? new PlainNode(setting, liars[index - replicas] ?? index, index, state) : null,
-    );
+    this.nodes = from.nodes.map((state, id) => (hasTwins || correct.includes(id) ? new PlainNode(setting, id, state) : null));
     this.log = [...from.log];
     this.overheard = new Overheard(this.log, correct);
     this.leader = leaderIn(from);
     this.#from = from;
     this.#decision = from.decision;
-    this.#brokenPromises = from.brokenPromises;
     this.#brokenInvariants = from.brokenInvariants;
   }
 
@@ -129,45 +139,31 @@ export class Cluster {
     return this.nodes[id] as PlainNode;
   }
 
-  /** Draws which request each node gets first, if that is still open. The twins of a liar get different ones. */
+  /** Draws which request each node gets first, if that is still open. */
   drawRequestOrder(random: Random, rivalRate = 0): void {
     const { phases, batches } = this.roles.setting;
     const vote = this.log.findLast(({ envelope }) => envelope.message.kind === phases[1] && envelope.message["digest"]);
     const isRival = vote !== undefined && random.chance(rivalRate);
     const rival = Number(vote?.envelope.message["digest"] === batches[0]?.digest);
-    const preferred: number[] = [];
-    for (const id of this.fromLeader) preferred[id] = isRival ? rival : random.below(2);
-    for (const node of this.nodes)
-      if (node !== null) node.preferredRequest = (preferred[node.id] as number) ^ Number(node.index !== node.id);
+    for (const node of this.nodes) if (node !== null) node.preferredRequest = isRival ? rival : random.below(2);
   }
 
   /** Begins a run: all nodes start, and get the requests. */
   begin(random: Random): void {
     this.drawRequestOrder(random);
-    for (const kind of ["start", "requests"] as const) for (const to of this.nodes.keys()) this.apply({ kind, to, at: 0 });
+    for (const kind of ["start", "requests"] as const)
+      for (const to of this.nodes.keys()) this.attempt({ kind, to, at: 0 }, () => true);
   }
 
-  /** The replica at this distance from the leader. */
-  afterLeader(distance: number): number {
-    return (this.leader + distance) % this.roles.setting.plan.replicas;
+  /** The correct replica that has executed the most, and among those the one in the latest view. */
+  get foremost(): PlainNode {
+    const id = this.roles.correct.reduce((a, b) => (isAhead(this.node(b), this.node(a)) ? b : a));
+    return this.node(id);
   }
 
-  /** All replicas, in the order of their distance from the leader. */
-  get fromLeader(): readonly number[] {
-    return range(this.roles.setting.plan.replicas).map((distance) => this.afterLeader(distance));
-  }
-
-  /** How many batches all correct replicas have executed. */
-  get decided(): number {
-    let least = Number.POSITIVE_INFINITY;
-    for (const id of this.roles.correct) least = Math.min(least, this.node(id).executed);
-    return least;
-  }
-
-  /** The correct replicas that have executed more than another one. */
-  get ahead(): readonly number[] {
-    const { decided } = this;
-    return this.roles.correct.filter((id) => this.node(id).executed > decided);
+  /** In how many views this cluster has played. */
+  get views(): number {
+    return 1 + this.#newViews;
   }
 
   isCorrect(index: number): boolean {
@@ -190,15 +186,15 @@ export class Cluster {
     const node = this.nodes[step.to];
     if (!node || !this.#concerns(node, step)) return NONE;
     const isCorrect = this.isCorrect(step.to);
-    const executed = node.executed;
+    const { executed, view } = node;
     if (isCorrect) this.steps.push(step);
     try {
       const posts = isCorrect
         ? this.#react(step.kind === "restart" ? this.#restart(node) : node, step)
         : this.#reactAsLiar(node, step);
-      this.#compare(step, posts);
       for (const post of posts) this.#note(post, isCorrect);
       for (const { envelope } of posts) envelope.cause = step;
+      if (isCorrect && (node.view > view || node.executed > executed) && this.#isAloneAhead(node)) this.#newViews += 1;
       if (node.executed > executed) this.#onExecuted(node, step);
       if (isCorrect) this.#brokenInvariants = brokenAfter(this.#brokenInvariants, this.roles.setting.invariants, this.#states);
       return posts;
@@ -214,51 +210,61 @@ export class Cluster {
   attempt(step: Step, isWanted: (node: PlainNode, said: readonly Post[]) => boolean): readonly Post[] | null {
     const node = this.nodes[step.to];
     if (!node) return null;
-    const state = node.savedState();
-    const before = {
-      log: this.log.length,
-      steps: this.steps.length,
-      decision: this.#decision,
-      invariants: this.#brokenInvariants,
-    };
-    this.#unforgetting.delete(step.to);
+    const mark = this.mark(node);
     const said = this.apply(step);
     if (this.ending === "fork" || this.ending === "broke") return said;
     if (this.ending === null && this.nodes[step.to] !== null && isWanted(node, said)) return said;
-    node.load(state);
-    this.nodes[step.to] = node;
-    this.ending = null;
-    this.log.length = before.log;
-    this.steps.length = before.steps;
-    this.#decision = before.decision;
-    this.#brokenInvariants = before.invariants;
+    this.takeBack(mark);
     return null;
+  }
+
+  mark(node: PlainNode): Mark {
+    return {
+      node,
+      state: node.savedState(),
+      log: this.log.length,
+      steps: this.steps.length,
+      newViews: this.#newViews,
+      decision: this.#decision,
+      invariants: this.#brokenInvariants,
+    };
+  }
+
+  /** Only the marked node may have run since, and the liars must not have looked at what it has said. */
+  takeBack({ node, state, log, steps, newViews, decision, invariants }: Mark): void {
+    node.load(state);
+    this.nodes[node.id] = node;
+    this.ending = null;
+    this.log.length = log;
+    this.steps.length = steps;
+    this.#newViews = newViews;
+    this.#decision = decision;
+    this.#brokenInvariants = invariants;
+  }
+
+  /**
+   * The steps that let a timer run out. Some protocols have a single timer, and count its ticks. So this goes on while
+   * the replica does nothing but start its only timer again. Apply each step before asking for the next one.
+   */
+  *firingsOf(node: PlainNode, timer: string): Iterable<Step> {
+    const { told, view } = node.state;
+    for (let ticks = 0; ticks < TICKS_MAX; ticks++) {
+      const { timers } = node.state;
+      yield { kind: "timer", timer, to: node.id, at: 0 };
+      const runsAgain = node.state.timers !== timers && node.state.timers.length === 1 && node.nextTimer?.name === timer;
+      if (!runsAgain || node.state.told !== told || node.view !== view) return;
+    }
+  }
+
+  #isAloneAhead(node: PlainNode): boolean {
+    return this.roles.correct.every((id) => id === node.id || isAhead(node, this.node(id)));
   }
 
   #restart(node: PlainNode): PlainNode {
     const next = node.restarted();
-    this.nodes[node.index] = next;
+    this.nodes[node.id] = next;
     this.used.add("restarts");
-    const hasRun = this.steps.some(({ to, kind }) => to === node.index && kind !== "restart");
-    if (hasRun) this.#unforgetting.set(node.index, node);
     return next;
-  }
-
-  /** Notes what a restarted replica says although it would not have said it with its old variables. */
-  #compare(step: Step, posts: readonly Post[]): void {
-    const other = this.#unforgetting.get(step.to);
-    if (other === undefined) return;
-    try {
-      const usual = this.#concerns(other, step) ? this.#react(other, step) : NONE;
-      const odd = posts.filter(({ envelope }) =>
-        [...usual, ...this.log].every((post) => post.envelope.content !== envelope.content),
-      );
-      if (odd.length > 0) this.#brokenPromises = [...this.#brokenPromises, ...odd.map(({ envelope }) => envelope)];
-    } catch {
-      throwIfCut();
-      // No real replica has these variables without its messages, so the rules may fail.
-      this.#unforgetting.delete(step.to);
-    }
   }
 
   #concerns(node: PlainNode, step: Step): boolean {
@@ -307,7 +313,7 @@ export class Cluster {
     const { setting, correct } = this.roles;
     // Any replica can ask for the proof of a decision, so liars know it. It goes to no other replica.
     for (const proof of node.proofs.splice(0))
-      this.#note({ envelope: setting.envelope(node.id, proof, node.view), to: NOBODY, author: node.index }, isCorrect);
+      this.#note({ envelope: setting.envelope(node.id, proof, node.view), to: NOBODY, author: node.id }, isCorrect);
     const { executed } = node.state;
     const differs = (id: number) => this.node(id).state.executed.some((batch, i) => (executed[i] ?? batch) !== batch);
     if (isCorrect && correct.some(differs)) this.ending = "fork";
@@ -327,22 +333,18 @@ export class Cluster {
     });
   }
 
-  /** Ends the cluster. */
-  close(next: Pick<Snapshot, "pending" | "view" | "synchrony">): Snapshot {
+  /** The cluster can go on afterwards. @param timely the state of the network, after GST */
+  snapshot(timely?: Pick<Snapshot, "pending" | "view" | "synchrony">): Snapshot {
     const { roles, nodes, history: before } = this.#from;
-    const history = { steps: this.steps, depth: (before?.depth ?? 0) + 1, before };
-    const states = nodes.map((state, index) => this.nodes[index]?.snapshot() ?? state);
-    const { pending, view, synchrony } = next;
     return {
       roles,
-      nodes: states,
-      log: this.log,
-      history,
+      nodes: nodes.map((state, id) => this.nodes[id]?.savedState() ?? state),
+      log: [...this.log],
+      history: { steps: [...this.steps], depth: (before?.depth ?? 1) + this.#newViews, before },
       decision: this.#decision,
-      pending,
-      view,
-      synchrony,
-      brokenPromises: this.#brokenPromises,
+      pending: timely?.pending ?? NONE,
+      view: timely?.view ?? this.foremost.view,
+      synchrony: timely?.synchrony ?? null,
       brokenInvariants: this.#brokenInvariants,
     };
   }

@@ -41,6 +41,7 @@ export class Envelope {
   votes: readonly Envelope[] | undefined;
   /** The step in which a correct replica has sent it. */
   cause: object | null = null;
+  #parts: readonly (Batch | Certificate)[] | null = null;
   #content: string | null = null;
   #gist: string | null = null;
 
@@ -50,6 +51,12 @@ export class Envelope {
     this.message = message;
     this.namedView = namedView;
     this.view = typeof namedView === "number" ? namedView : sentIn;
+  }
+
+  /** The outermost batches and certificates in the message. */
+  get parts(): readonly (Batch | Certificate)[] {
+    this.#parts ??= partsIn(this.message);
+    return this.#parts;
   }
 
   /** The same text for messages that differ only in the signers of their certificates. */
@@ -65,7 +72,7 @@ export class Envelope {
   }
 }
 
-/** An envelope that was sent. `to` is null for all replicas. `author` is the index of the sending node. */
+/** An envelope that was sent. `to` is null for all replicas. `author` is the sender. */
 export type Post = Readonly<{ envelope: Envelope; to: number | null; author: number }>;
 
 export class Certificate {
@@ -130,7 +137,7 @@ export function partsIn(value: unknown, found: (Batch | Certificate)[] = []): re
 export function votesIn(envelope: Envelope): readonly Envelope[] {
   if (envelope.votes === undefined) {
     const votes: Envelope[] = [];
-    for (const part of partsIn(envelope.message)) if (part instanceof Certificate) votes.push(...part.votes);
+    for (const part of envelope.parts) if (part instanceof Certificate) votes.push(...part.votes);
     envelope.votes = votes;
   }
   return envelope.votes;

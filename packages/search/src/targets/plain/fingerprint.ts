@@ -14,7 +14,12 @@ const GAP_MAX = 2;
  */
 export type Fingerprint = Readonly<{ shape: number; views: readonly number[] }>;
 
-const mix = (hash: number, value: number) => Math.imul(hash ^ (hash >>> 15) ^ value, 0x2c1b3c6d) + 0x297a2d39;
+/** A shorter string names a step, and no batch or block. */
+export const DIGEST_LENGTH_MIN = 32;
+
+/** Adds a number to a hash. */
+export const mix = (hash: number, value: number) =>
+  (Math.imul(Math.imul(hash ^ (hash >>> 15), 31) + value, 0x2c1b3c6d) + 0x297a2d39) | 0;
 
 export function fingerprintOf(snapshot: Snapshot): Fingerprint {
   const { roles, nodes, synchrony } = snapshot;
@@ -31,7 +36,10 @@ export function fingerprintOf(snapshot: Snapshot): Fingerprint {
       const name = value instanceof Batch ? value.digest : value;
       if (!names.includes(name)) names.push(name);
       // Short texts name steps, and so are not interchangeable.
-      shape = mix(shape, name.length < 32 ? name.length * 256 + name.charCodeAt(name.length >> 1) : 16 + names.indexOf(name));
+      shape = mix(
+        shape,
+        name.length < DIGEST_LENGTH_MIN ? name.length * 256 + name.charCodeAt(name.length >> 1) : 16 + names.indexOf(name),
+      );
     } else if (Array.isArray(value)) {
       shape = mix(shape, 2);
       for (const item of value.slice(-ITEMS_MAX)) add(field, item);

@@ -49,7 +49,7 @@ export function countViews(
   used: Iterable<Freedom>,
   views = 1,
 ): void {
-  attempt.played(views, { depth: (history?.depth ?? 0) + views - 1, replicas: setting.plan.replicas });
+  attempt.played(views, { depth: history?.depth ?? 0, replicas: setting.plan.replicas });
   attempt.used([
     ...used,
     liars.length > 0 && "liars",

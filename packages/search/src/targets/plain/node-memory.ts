@@ -3,12 +3,22 @@ import type { NodeState } from "./node-state.js";
 
 type Remembered = Record<string, unknown>;
 
+/** The object that the rules change, and what it was at the last `save`: as a copy, and as a list of its values. */
+type Tracked = { readonly key: string; readonly initial: Fields; readonly now: Remembered; saved: Fields; values: unknown[] };
+
+/** This runs several times in each step. A list is quicker to read than a second object by the names of its fields. */
+function hasValues(object: Fields, values: readonly unknown[]): boolean {
+  let place = 0;
+  for (const field in object) if (object[field] !== values[place++]) return false;
+  return true;
+}
+
 /** What a twin reads from a remembered field, instead of its true `value`. */
 export type Misreading = (field: string, value: unknown, initial: unknown) => unknown;
 
 /** The objects that a node's rules have got from `remember` and `rememberEach`. They are plain, which is fast. */
 export class NodeMemory {
-  readonly #objects: { readonly key: string; readonly initial: Fields; readonly now: Remembered; saved: Fields }[] = [];
+  readonly #objects: Tracked[] = [];
   #saved: NodeState["memory"];
   #isSaved = true;
   #falsified: Readonly<{ now: Remembered; field: string; truth: unknown; lie: unknown }>[] = [];
@@ -36,7 +46,7 @@ export class NodeMemory {
     const initial = { ...first } as Fields;
     const saved = this.#saved.get(key) ?? initial;
     const now = { ...saved };
-    this.#objects.push({ key, initial, now, saved });
+    this.#objects.push({ key, initial, now, saved, values: Object.values(now) });
     if (saved === initial) this.#isSaved = false;
     return now as T;
   }
@@ -46,13 +56,10 @@ export class NodeMemory {
     if (this.#falsified.length > 0) this.#restoreTruth();
     let hasChanged = false;
     for (const each of this.#objects) {
-      const { now, saved } = each;
-      for (const field in now) {
-        if (now[field] === saved[field]) continue;
-        each.saved = { ...now };
-        hasChanged = true;
-        break;
-      }
+      if (hasValues(each.now, each.values)) continue;
+      each.saved = { ...each.now };
+      each.values = Object.values(each.now);
+      hasChanged = true;
     }
     if (hasChanged) this.#isSaved = false;
     return hasChanged;
@@ -64,8 +71,10 @@ export class NodeMemory {
     this.#isSaved = true;
     this.#falsified = [];
     for (const each of this.#objects) {
-      each.saved = memory.get(each.key) ?? each.initial;
-      Object.assign(each.now, each.saved);
+      const saved = memory.get(each.key) ?? each.initial;
+      if (saved === each.saved && hasValues(each.now, each.values)) continue;
+      each.saved = saved;
+      each.values = Object.values(Object.assign(each.now, saved));
     }
   }
 

@@ -1,6 +1,6 @@
 import { areAlike, enoughOf, type Filter, serves, type Tally } from "@bft/core";
 import { Certificate, type Envelope, type Fields, type Message } from "./envelopes.js";
-import { inOrder, type NodeState } from "./node-state.js";
+import type { NodeState } from "./node-state.js";
 import type { Setting } from "./setting.js";
 
 const NONE: readonly never[] = [];
@@ -9,39 +9,31 @@ const NOBODY: ReadonlyMap<number, Message> = new Map();
 /** The messages that a node has heard, and the certificates that it has formed from them. They stay in its state. */
 export class NodeMessages {
   readonly #setting: Setting;
-  readonly #state: Pick<NodeState, "heard" | "latest" | "formed">;
-  readonly #heard: Record<string, readonly Envelope[]>;
-  /** `state.latest` as a list, once the rules have asked for it. */
-  #arrivals: Envelope[] | null = null;
+  readonly #state: Pick<NodeState, "heard" | "arrivals" | "formed">;
 
   constructor(setting: Setting, state: NodeState) {
     this.#setting = setting;
     this.#state = state;
-    this.#heard = { ...state.heard };
-    state.heard = this.#heard;
   }
 
   add(envelope: Envelope): void {
+    const state = this.#state;
     const { kind } = envelope.message;
-    this.#heard[kind] = [...(this.#heard[kind] ?? NONE), envelope];
-    if (this.#setting.kinds.ofSlots.includes(kind)) return;
-    this.#state.latest = { envelope, before: this.#state.latest };
-    this.#arrivals?.push(envelope);
+    const heard = { ...state.heard };
+    heard[kind] = [...(heard[kind] ?? NONE), envelope];
+    state.heard = heard;
+    if (!this.#setting.kinds.ofSlots.includes(kind)) state.arrivals = [...state.arrivals, envelope];
   }
 
   /** The latest message of each sender that has these fields. */
   find(fields: Fields, names: readonly string[]): ReadonlyMap<number, Message> {
     const { kind } = fields;
-    const matching = this.#matching(kind === undefined ? this.#latest : (this.#heard[kind as string] ?? NONE), names, fields);
+    const { arrivals, heard } = this.#state;
+    const matching = this.#matching(kind === undefined ? arrivals : (heard[kind as string] ?? NONE), names, fields);
     if (matching.length === 0) return NOBODY;
     const found = new Map<number, Message>();
     for (const { from, message } of matching) found.set(from, message);
     return found;
-  }
-
-  get #latest(): readonly Envelope[] {
-    this.#arrivals ??= inOrder(this.#state.latest);
-    return this.#arrivals;
   }
 
   /**
@@ -77,7 +69,9 @@ export class NodeMessages {
 
   /** As many votes as a certificate needs, or null. */
   votesFor(tally: Tally, fields: Fields, isUsable?: Filter): readonly Envelope[] | null {
-    return enoughOf(this.#matching(this.#heard[tally.of] ?? NONE, tally.same, fields), tally, isUsable);
+    const votes = this.#state.heard[tally.of] ?? NONE;
+    if (tally.stakes === undefined && votes.length < tally.needed) return null;
+    return enoughOf(this.#matching(votes, tally.same, fields), tally, isUsable);
   }
 
   form(tally: Tally, fields: Fields, isUsable?: Filter): Certificate | null {

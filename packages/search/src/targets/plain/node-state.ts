@@ -3,8 +3,6 @@ import type { Certificate, Envelope, Fields, Post } from "./envelopes.js";
 
 export type Round = number | string | undefined;
 
-type Arrivals = Readonly<{ envelope: Envelope; before: Arrivals | null }>;
-
 export type Timer = Readonly<{ name: string; round: Round; ms: number; due: number; fired: boolean }>;
 
 /** Everything that a replica knows. No part is changed in place, so a shallow copy is a snapshot. */
@@ -13,7 +11,7 @@ export interface NodeState {
   memory: ReadonlyMap<string, Fields>;
   heard: Readonly<Record<string, readonly Envelope[]>>;
   /** The same messages in the order of their arrival, except for those of a `window`. */
-  latest: Arrivals | null;
+  arrivals: readonly Envelope[];
   formed: readonly Certificate[];
   /** The latest message of each kind to each receiver. */
   told: readonly Post[];
@@ -33,7 +31,7 @@ export interface NodeState {
 export const INITIAL_STATE: Readonly<NodeState> = {
   memory: new Map(),
   heard: {},
-  latest: null,
+  arrivals: [],
   formed: [],
   told: [],
   timers: [],
@@ -46,8 +44,8 @@ export const INITIAL_STATE: Readonly<NodeState> = {
   leader: null,
 };
 
-export function inOrder(latest: Arrivals | null): Envelope[] {
-  const envelopes: Envelope[] = [];
-  for (let each = latest; each !== null; each = each.before) envelopes.push(each.envelope);
-  return envelopes.reverse();
+/** A spread gives copies of many shapes, and V8 then copies and reads them far more slowly. */
+export function copyOf(state: Readonly<NodeState>): NodeState {
+  const { memory, heard, arrivals, formed, told, timers, executed, first, arrived, fetched, wanted, view, leader } = state;
+  return { memory, heard, arrivals, formed, told, timers, executed, first, arrived, fetched, wanted, view, leader };
 }

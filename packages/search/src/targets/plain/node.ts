@@ -14,7 +14,7 @@ import type { Batch } from "@bft/core/pbft";
 import { countWork, throwIfCut } from "@bft/sim";
 import {
   areEqual,
-  Certificate,
+  type Certificate,
   type Envelope,
   type Fields,
   type Message,
@@ -24,7 +24,7 @@ import {
 } from "./envelopes.js";
 import { type Misreading, NodeMemory } from "./node-memory.js";
 import { NodeMessages } from "./node-messages.js";
-import { INITIAL_STATE, type NodeState, type Round, type Timer } from "./node-state.js";
+import { copyOf, INITIAL_STATE, type NodeState, type Round, type Timer } from "./node-state.js";
 import { isAffected, type Question } from "./questions.js";
 import type { Setting } from "./setting.js";
 
@@ -55,8 +55,6 @@ export class PlainNode
   implements Omit<Replica, "patience" | "hasLostDisk" | "send" | "broadcast" | "save">
 {
   readonly id: number;
-  /** The node's place among all nodes. Twins share an id. */
-  readonly index: number;
   readonly replicas: number;
   readonly faults: number;
   readonly crashes: number;
@@ -77,7 +75,7 @@ export class PlainNode
   readonly proofs: Message[] = [];
   readonly #setting: Setting;
   readonly #memory: NodeMemory;
-  #messages: NodeMessages;
+  readonly #messages: NodeMessages;
   /** What the last run of `advance` has asked. Null if it must run in any case. */
   #questions: Question[] | null = null;
   /** The same list while `advance` runs. */
@@ -92,18 +90,17 @@ export class PlainNode
   #outbox: Post[] = [];
   #now = 0;
 
-  constructor(setting: Setting, id: number, index: number, state: Readonly<NodeState>) {
+  constructor(setting: Setting, id: number, state: Readonly<NodeState>) {
     super(setting.kinds);
     countWork("new node");
     this.id = id;
-    this.index = index;
     this.replicas = setting.plan.replicas;
     this.faults = setting.plan.faults;
     this.crashes = setting.crashes;
     this.quorum = setting.quorum;
     this.timeout = setting.plan.settings.viewChangeTimeoutMs;
     this.#setting = setting;
-    this.state = { ...state };
+    this.state = copyOf(state);
     this.#memory = new NodeMemory(state.memory);
     this.#messages = new NodeMessages(setting, this.state);
     this.#followState();
@@ -122,7 +119,6 @@ export class PlainNode
   load(state: Readonly<NodeState>): void {
     Object.assign(this.state, state);
     this.#memory.load(state.memory);
-    this.#messages = new NodeMessages(this.#setting, this.state);
     this.#followState();
     this.#questions = null;
     this.#asking = null;
@@ -151,7 +147,7 @@ export class PlainNode
 
   /** A snapshot that stays as it is. */
   savedState(): Readonly<NodeState> {
-    return { ...this.snapshot(), heard: { ...this.state.heard } };
+    return copyOf(this.snapshot());
   }
 
   forInvariants(): ReplicaState {
@@ -168,8 +164,7 @@ export class PlainNode
   /** What these lies would make of this node, which stays as it is. Null if a real replica would ignore them. */
   tryOut(lies: readonly Envelope[], now: number): Trial | null {
     if (lies.some((lie) => this.drops(lie))) return null;
-    if (this.#copy === null || this.#setting.hasHiddenState)
-      this.#copy = new PlainNode(this.#setting, this.id, this.index, this.snapshot());
+    if (this.#copy === null || this.#setting.hasHiddenState) this.#copy = new PlainNode(this.#setting, this.id, this.snapshot());
     else this.#copy.load(this.snapshot());
     const node = this.#copy;
     node.preferredRequest = this.preferredRequest;
@@ -181,20 +176,41 @@ export class PlainNode
     }
   }
 
-  /** A new node that has only what this one has on its disk. This one also keeps the variables of its rules. */
+  /** A new node that has only what this one has on its disk. This one stays as it is. */
   restarted(): PlainNode {
     const { memory, told, executed, first } = this.snapshot();
-    this.load({ ...INITIAL_STATE, memory, told, executed, first });
-    for (const { envelope, to } of told) if (to === null || to === this.id) this.hear(envelope);
-    const next = new PlainNode(this.#setting, this.id, this.index, this.state);
+    const next = new PlainNode(this.#setting, this.id, { ...INITIAL_STATE, memory, told, executed, first });
+    for (const { envelope, to } of told) if (to === null || to === this.id) next.hear(envelope);
     next.preferredRequest = this.preferredRequest;
     next.isExact = this.isExact;
     return next;
   }
 
-  /** What this node would be after a restart. It stays as it is. */
-  copyAfterRestart(): PlainNode {
-    return new PlainNode(this.#setting, this.id, this.index, this.snapshot()).restarted();
+  /** Whether this node is at rest only because of a variable outside of `remember()`, such as "I have timed out". */
+  reliesOnVariables(): boolean {
+    const before = this.savedState();
+    const copy = new PlainNode(this.#setting, this.id, before);
+    try {
+      copy.react(null, this.#now);
+    } catch {
+      throwIfCut();
+      return true;
+    }
+    const { told, memory, timers } = copy.snapshot();
+    return told !== before.told || timers.length > before.timers.length || !areEqual([...memory], [...before.memory]);
+  }
+
+  hasHeard(envelope: Envelope): boolean {
+    const { from, view, message } = envelope;
+    const isSame = (each: Envelope) => each.from === from && each.view === view && areEqual(each.message, message);
+    return this.state.heard[message.kind]?.some(isSame) === true;
+  }
+
+  /** Whether the node has said, remembered or executed anything since, or has started or stopped a timer. */
+  hasChangedSince(before: Readonly<NodeState>): boolean {
+    const { told, memory, timers, executed, view } = this.snapshot();
+    const hasActed = told !== before.told || executed !== before.executed;
+    return hasActed || memory !== before.memory || timers !== before.timers || view !== before.view;
   }
 
   protected hear(envelope: Envelope): Envelope {
@@ -330,9 +346,11 @@ export class PlainNode
 
   held(digest: string): Batch | null {
     const { fetched, executed, told, heard } = this.state;
-    const messages = [...Object.values(heard).flat(), ...told.map(({ envelope }) => envelope)].map(({ message }) => message);
-    const places = [fetched, executed, this.#memory.all, messages];
-    return (partsIn(places).find((part) => !(part instanceof Certificate) && part.digest === digest) as Batch) ?? null;
+    const batch = this.#setting.batches.find((each) => each.digest === digest);
+    if (batch === undefined) return null;
+    const carries = ({ parts }: Envelope) => parts.includes(batch);
+    const isInMessage = Object.values(heard).some((all) => all.some(carries)) || told.some(({ envelope }) => carries(envelope));
+    return isInMessage || partsIn([fetched, executed, this.#memory.all]).includes(batch) ? batch : null;
   }
 
   // The rest is what a protocol's code calls (`Replica` in core/src/runtime/one-file/interface.ts).
@@ -420,7 +438,7 @@ export class PlainNode
       ({ envelope: { message: earlier }, to: receiver }) => receiver === to && earlier.kind === kind && isReplaced(earlier),
     );
     if (last !== undefined && areEqual(last.envelope.message, message)) return;
-    const post = { envelope: this.#setting.envelope(this.id, { ...message }, this.view), to, author: this.index };
+    const post = { envelope: this.#setting.envelope(this.id, { ...message }, this.view), to, author: this.id };
     this.state.told = [...told.filter((each) => each !== last), post];
     this.#outbox.push(post);
     if (to === null || to === this.id) this.inbox.push(post.envelope);

@@ -84,7 +84,7 @@ export function replayed(run: Run, onStep?: (node: PlainNode) => void): Replayed
     if (cluster.ending !== null) break;
   }
   if (run.isOrderOpen !== true) for (const id of roles.correct) cluster.node(id).state.first = firsts[id] ?? 0;
-  const end = cluster.close({ pending: [], view: 0, synchrony: null });
+  const end = cluster.snapshot();
   return { run: { ...run, steps: cluster.steps }, sent, end, ending: cluster.ending };
 }
 

@@ -1,8 +1,8 @@
-import { mostFaulty, stakeOf, type Tally } from "@bft/core";
+import { mostFaulty } from "@bft/core";
 import type { Tuning } from "../../tuning/table.js";
-import { ballotOf, batchAt, countOf } from "./ballots.js";
+import { batchAt, type Count } from "./ballots.js";
 import { leaderIn, type Snapshot } from "./cluster.js";
-import { type Ballot, Certificate, type Envelope, partsIn, textOf, votesIn } from "./envelopes.js";
+import { type Ballot, Certificate, partsIn, textOf } from "./envelopes.js";
 import type { NodeState } from "./node-state.js";
 
 /** How close a snapshot is to a fork. Snapshots with the same `name` share the time that `weight` gives them. */
@@ -18,7 +18,7 @@ const HISTORY_MAX = 3;
  * A fork needs enough votes for two batches with one number. So snapshots are told apart by the order in which batches
  * got enough votes, if the liars add theirs, and by whether a replica has executed more than the others.
  */
-export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore {
+export function scoreOf(snapshot: Snapshot, count: Count, weights: Tuning["score"]): ForkScore {
   const { roles, nodes } = snapshot;
   const { phases = [] } = roles.setting.module;
   const states = roles.correct.map((id) => nodes[id] as NodeState);
@@ -26,7 +26,7 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const ahead = states.flatMap(({ executed }) => executed[decided]?.digest ?? []);
   const isOpen = ({ seq }: Ballot) => seq > decided || seq === 0;
   const isNext = (ballot: Ballot) => isOpen(ballot) && ballot.seq <= decided + 1;
-  const { begun, full, hasDoubleVote } = countOf(snapshot);
+  const { begun, full, decidable, hasDoubleVote } = count;
   // Until a batch has enough votes, single ones count.
   const isWeak = !full.some(isNext);
   const next = (isWeak ? begun : full).filter(isNext);
@@ -41,7 +41,6 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const isSuspicious = hasDoubleVote || isOverruled || undermining.some((ballot) => ballot === full.at(-1));
   const against = executed === undefined ? 0 : quorumsAgainst(full, decided + 1, executed);
   const undermined = Math.min(HISTORY_MAX, Math.max(against, Math.sign(undermining.length)));
-  const last = full.at(-1);
   const isContested = batches.length > 1;
   if (decided !== roles.setting.decidedBefore || ahead.length > Math.max(1, mostFaulty(roles.setting.plan))) {
     const name = [Math.min(decided, 2), Math.min(ahead.length, 2), isContested, isSuspicious, undermined].join(" ");
@@ -59,28 +58,26 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const doubting = others.filter((state) => batches.some((batch) => batch !== executed && remembers(state, batch))).length;
   // A batch that has too few votes can still come back in a view change.
   const hasDissent = batches.length === 1 && begun.some((ballot) => isNext(ballot) && ballot.batch !== batches[0]);
-  const supporting = executed === undefined ? [] : full.filter((ballot) => batchAt(ballot, decided + 1) === executed);
-  const isBetrayed = restsOnBrokenPromise(snapshot, supporting);
-  // A leader that alone knows of a quorum can build on it, while the others report that there was none.
-  // That is harmless unless they forget their reports.
-  const isHolder = (id: number) => last !== undefined && canProve(nodes[id] as NodeState, last.batch, nothing);
-  const holders = roles.restarts === true && executed === undefined ? roles.correct.filter(isHolder) : [];
-  const isLeadersSecret = holders.length === 1 && holders[0] === leaderIn(snapshot);
-  // A liar can propose a rival once a batch is executed. After a leader's secret, that is one view later.
-  const rivalsLeader = (leaderIn(snapshot) + Number(isLeadersSecret)) % roles.setting.plan.replicas;
-  const isLiarsTurn = (executed !== undefined || isLeadersSecret) && roles.liars.includes(rivalsLeader);
+  // Safety rests on the replicas that carry a possible decision into later views.
+  const possible = decidable.find(isNext);
+  const unaware = possible && states.filter((state) => isUnawareOf(possible, state, decided)).length;
+  const isSkipping = possible !== undefined && executed === undefined && states.some(({ view }) => view < possible.view);
+  const secrecy = executed === undefined ? secrecyOf(snapshot, full.at(-1)) : 0;
+  // A liar can propose a rival once a batch is executed.
+  const isLiarsTurn = executed !== undefined && roles.liars.includes(leaderIn(snapshot));
   const factors = [
     isContested ? weights.contested : 1,
     !isWeak && executed === undefined ? weights.undecided : 1,
     hasDissent ? weights.dissent : 1,
     isWeak && isContested ? weights.weaklyContested : 1,
     batches.length > 2 ? weights.crowded : 1,
-    knowing === null ? 1 : weights.ahead * ((1 + doubting) / (1 + knowing)) ** weights.doubt,
+    knowing === null ? 1 : ((1 + doubting) / (1 + knowing)) ** weights.doubt,
     weights.undermined ** undermined,
     isLiarsTurn ? weights.liarsTurn : 1,
     isSuspicious ? weights.suspicious : 1,
-    isLeadersSecret ? weights.leadersSecret : 1,
-    isBetrayed ? weights.brokenPromise : 1,
+    (roles.restarts === true ? weights.secrecy : 1) ** secrecy,
+    isSkipping ? weights.skipping : 1,
+    weights.unaware ** Math.min(HISTORY_MAX, unaware ?? 0),
   ];
   const name = [
     leftoversIn(snapshot),
@@ -94,8 +91,9 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
     undermined,
     isLiarsTurn,
     isSuspicious,
-    isLeadersSecret,
-    isBetrayed,
+    unaware,
+    isSkipping,
+    secrecy,
   ].join(" ");
   return { name, weight: factors.reduce((a, b) => a * b) };
 }
@@ -108,25 +106,21 @@ export function leftoversIn({ roles: { setting, correct }, log }: Snapshot): num
 }
 
 /**
- * Whether the deciding ballot has a vote that a replica has cast only because of its restart, while the liars can form
- * a certificate for that view from reports that don't show the batch, such as timeouts.
- * @param supporting the quorums for an executed batch, or for a block after it
+ * 0 unless the next leader alone can prove this quorum. That leader can build on the quorum, while the others report
+ * that there was none. The result then grows with the replicas that have left the quorum's view.
  */
-function restsOnBrokenPromise(
-  { roles: { setting, liars }, brokenPromises, log }: Snapshot,
-  supporting: readonly Ballot[],
-): boolean {
-  const deciding = supporting.at(-1);
-  if (deciding === undefined || !brokenPromises.some((vote) => ballotOf(setting, vote)?.key === deciding.key)) return false;
-  const isSupport = (vote: Envelope) => supporting.some(({ key }) => key === ballotOf(setting, vote)?.key);
-  const unaware = log
-    .map(({ envelope }) => envelope)
-    .filter((each) => each.view === deciding.view && !votesIn(each).some(isSupport));
-  const isFormed = ({ of, needed }: Tally) => {
-    const reports = unaware.filter((each) => each.message.kind === of && ballotOf(setting, each) === null);
-    return stakeOf(setting.plan, [...liars, ...reports.map(({ from }) => from)]) >= needed;
-  };
-  return setting.tallies.some(isFormed);
+function secrecyOf(snapshot: Snapshot, quorum: Ballot | undefined): number {
+  if (quorum === undefined) return 0;
+  const { roles, nodes } = snapshot;
+  const nothing = roles.setting.batches.at(-1)?.digest;
+  const holders = roles.correct.filter((id) => canProve(nodes[id] as NodeState, quorum.batch, nothing));
+  if (holders.length !== 1 || holders[0] !== leaderIn(snapshot)) return 0;
+  return Math.min(HISTORY_MAX, roles.correct.filter((id) => (nodes[id] as NodeState).view > quorum.view).length);
+}
+
+/** Whether the replica has left the ballot's view without executing or remembering its batch. */
+export function isUnawareOf({ view, batch }: Ballot, state: NodeState, decided: number): boolean {
+  return state.view > view && state.executed.length === decided && !remembers(state, batch);
 }
 
 /** How many ballots have had enough votes for another batch at `seq`, in views after the last one for this batch. */
@@ -155,6 +149,9 @@ function canProve({ memory }: NodeState, digest: string, nothing?: string): bool
   return partsIn([...memory.values()]).some((part) => part instanceof Certificate && names(part));
 }
 
+/** The certificates that `bft` keeps for a file bind no replica. Their fields have a space in the name. */
 function remembers({ memory }: NodeState, digest: string): boolean {
-  return textOf([...memory.values()]).includes(digest);
+  for (const fields of memory.values())
+    for (const field in fields) if (!field.includes(" ") && textOf(fields[field]).includes(digest)) return true;
+  return false;
 }

@@ -143,7 +143,11 @@ export class Setting {
   }
 
   hasAllRequests(executed: readonly Batch[]): boolean {
-    return this.requests.every((_, i) => executed.includes(this.batches[i] as Batch));
+    return this.requestsIn(executed) === this.requests.length;
+  }
+
+  requestsIn(executed: readonly Batch[]): number {
+    return this.requests.filter((_, i) => executed.includes(this.batches[i] as Batch)).length;
   }
 
   envelope(from: number, message: Message, view: number): Envelope {
@@ -198,11 +202,11 @@ export function isProof(type: FieldType): boolean {
   return is !== "simple" && is !== "batch";
 }
 
-/** Who lies in a run. Each liar runs two copies of the protocol with one key, its twins. */
+/** Who lies in a run. A liar can run a copy of the protocol, its twin, to learn what it might say. */
 export interface Roles {
   readonly setting: Setting;
   readonly liars: readonly number[];
   readonly correct: readonly number[];
-  /** Whether all correct replicas restart before each view. */
+  /** Whether all correct replicas restart before each try. */
   readonly restarts?: boolean;
 }

@@ -7,7 +7,7 @@ import { type Roles, Setting } from "./setting.js";
 type VariantName = keyof Tuning["variants"];
 
 /** The clusters that the search tries, each with all choices of its liars. tuning/plain.ts says why. */
-export function variantsOf(pins: Pins, { liars, mayGrow, checksLiveness }: Allowed): Map<VariantName, readonly Roles[]> {
+export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<VariantName, readonly Roles[]> {
   const usual = new Setting(pins);
   const { replicas, faults } = usual.plan;
   const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
@@ -18,16 +18,13 @@ export function variantsOf(pins: Pins, { liars, mayGrow, checksLiveness }: Allow
   const rolesFor = (setting: Setting | null) => rolesWith(setting, setting === null ? 0 : mostFaulty(setting.plan));
   return new Map([
     ["smallest", rolesWith(usual, liars)],
-    ["livelocks", liars > 0 ? rolesWith(usual, liars) : []],
-    ["deadEnds", checksLiveness ? rolesWith(usual, liars) : []],
     ["withoutLiars", liars > 0 ? rolesWith(usual, 0) : []],
     ["spareReplicas", spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],
     ["pipelined", usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : []],
     ["secondHeight", rolesWith(possible(pins, 1), liars)],
     ["unevenStakes", uneven.flatMap((stakes) => rolesFor(possible({ ...pins, stakes })))],
     ["twoLiars", counts.flatMap((count) => rolesWith(larger, count))],
-    ["livelocksOfTwo", checksLiveness ? rolesWith(larger, liars + 1) : []],
-    // What the search forgets between two views, a real replica forgets in a restart. So such runs can be repeated.
+    // What the search forgets between two tries, a real replica forgets in a restart. So such runs can be repeated.
     ["restarting", rolesWith(usual, liars).map((roles) => ({ ...roles, restarts: true }))],
   ]);
 }

@@ -78,12 +78,12 @@ export class Editor {
   }
 
   /** Wherever the message names one batch outside of its certificates, it names another one. */
-  aboutAnotherBatch<T extends Fields>(truth: T): T {
+  aboutAnotherBatch<T extends Fields>(truth: T, wanted?: Batch): T {
     const { batches } = this.#setting;
     const text = textOf(truth);
     const before = this.#random.pick(batches.filter(({ digest }) => text.includes(digest)));
     if (before === undefined) return truth;
-    const after = this.#random.pick(without(batches, before));
+    const after = wanted ?? this.#random.pick(without(batches, before));
     const swapped = (value: unknown): unknown => {
       if (value === before || value === before.digest) return value === before ? after : after.digest;
       if (Array.isArray(value)) return value.map(swapped);

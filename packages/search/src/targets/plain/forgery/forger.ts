@@ -1,6 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { distinct, type FieldType, getOrCreate, mapFields, without, withoutNull } from "@bft/core";
+import type { Batch } from "@bft/core/pbft";
 import { Inventor } from "@bft/lies";
+import { countWork } from "@bft/sim";
 import type { Tuning } from "../../../tuning/table.js";
 import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY } from "../cluster.js";
@@ -85,6 +87,35 @@ export class Forger {
       const lie = this.#editor.withOtherProofs(moved, others);
       return isWanted(lie) ? lie : null;
     });
+  }
+
+  /** The same message without what it may leave out: a vote for nil, or a report of no lock. */
+  bare({ from, message, view }: Envelope): Envelope | null {
+    return this.withRightHashes(
+      from,
+      this.#without(message, () => true),
+      view,
+    );
+  }
+
+  /** The same message about this batch. If its proofs don't allow that, it has none. */
+  about({ from, message, view }: Envelope, batch: Batch): Envelope | null {
+    const isNil = message["digest"] === null && !("batch" in message);
+    const claim = isNil ? { ...message, digest: batch.digest } : this.#editor.aboutAnotherBatch(message, batch);
+    if (claim === message) return null;
+    const unproven = () => ({ ...this.#without(claim, isProof), ...("batch" in claim && { batch }) });
+    return this.withRightHashes(from, claim, view) ?? this.withRightHashes(from, unproven(), view);
+  }
+
+  /** Empties the fields of these types, where the table allows that. */
+  #without(message: Message, isUnwanted: (type: FieldType) => boolean): Message {
+    const fields = this.#setting.table.get(message.kind)?.fields;
+    return mapFields(message, (value, field) => {
+      const type = fields?.get(field);
+      if (type === undefined || !isUnwanted(type)) return value;
+      if (type.is === "list") return [];
+      return type.is === "nullable" ? null : value;
+    }) as Message;
   }
 
   /** The same message about another view. */
@@ -184,6 +215,7 @@ export class Forger {
 
   #accepted(liar: number, view: number, draw: () => Message | null): Envelope | null {
     for (let attempt = 0; attempt < this.#tuning.attempts; attempt++) {
+      countWork("forged message");
       const message = draw();
       if (message === null) continue;
       this.#cluster.used.add("reused-values");

@@ -39,7 +39,7 @@ export class Accomplices {
     const state = { ...model.snapshot(), heard, told: [], first: model.preferredRequest };
     const twin = nodes[liar];
     if (twin) twin.load(state);
-    else nodes[liar] = new PlainNode(roles.setting, liar, liar, state);
+    else nodes[liar] = new PlainNode(roles.setting, liar, state);
   }
 
   /** Returns what the twin says. A vote needs no false memory, because the liars copy all useful votes anyway. */

@@ -58,12 +58,10 @@ export class Censor {
     return proof <= (this.proofsMax.get(to) ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Lets all replicas know what one of them does. Returns false if they already may. */
-  levelUp(): boolean {
+  /** Lets all replicas know what one of them does. */
+  levelUp(): void {
     const highest = Math.max(...this.proofsMax.values());
-    const lower = [...this.proofsMax].filter(([, proof]) => proof < highest);
-    for (const [id] of lower) this.proofsMax.set(id, highest);
-    return lower.length > 0;
+    for (const id of this.proofsMax.keys()) this.proofsMax.set(id, highest);
   }
 
   #draw(name: string, origin: Origin, kind: string, stance: Stance) {

@@ -4,7 +4,9 @@ import type { Batch } from "@bft/core/pbft";
 import type { Tuning } from "../../../tuning/table.js";
 import { countOf } from "../ballots.js";
 import { executedIn, type Snapshot } from "../cluster.js";
+import type { Ballot } from "../envelopes.js";
 import type { NodeState } from "../node-state.js";
+import type { Roles } from "../setting.js";
 import { Stances } from "./stance.js";
 
 /** What `Overturn` plays against, and with whom. */
@@ -29,6 +31,14 @@ export function againstDecision({ roles, nodes }: Snapshot, random: Random, tuni
     quorums: Number.POSITIVE_INFINITY,
     hidesOnlyBatch: roles.liars.length > 0 && random.chance(tuning.hideOnlyBatch),
   };
+}
+
+/** Against a ballot that follows these batches, with all replicas. Null if its batch is unknown. */
+export function againstBallot({ setting, correct }: Roles, { message }: Ballot, executed: readonly Batch[]): Goal | null {
+  const stances = setting.batches
+    .map((batch) => new Stances(setting, [...executed, batch]))
+    .find((side) => side.of(message) === "for");
+  return stances === undefined ? null : { stances, present: correct, quorums: Number.POSITIVE_INFINITY, hidesOnlyBatch: false };
 }
 
 /**

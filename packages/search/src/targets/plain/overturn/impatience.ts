@@ -13,7 +13,6 @@ export function timeOutBefore(cluster: Cluster, envelope: Envelope, to: number, 
   const votes = (node: PlainNode) => node.tryOut([envelope], 0)?.said.some(isVote) === true;
   const timer = cluster.node(to).nextTimer?.name;
   if (timer === undefined || cluster.ending !== null || !votes(cluster.node(to))) return null;
-  const stillVotes = (late: PlainNode, said: readonly Post[]) =>
-    said.length > 0 && votes(restarts ? late.copyAfterRestart() : late);
+  const stillVotes = (late: PlainNode, said: readonly Post[]) => said.length > 0 && votes(restarts ? late.restarted() : late);
   return cluster.attempt({ kind: "timer", timer, to, at: 0 }, stillVotes);
 }

@@ -15,8 +15,8 @@ import type { Stances } from "./stance.js";
 import { Tempter } from "./tempter.js";
 
 const EVENTS_MAX = 1_500;
-/** The most views in one try, in turns of the leaders. */
-const TURNS_MAX = 3;
+/** The most views in one try. Four replicas have three turns each as the leader. */
+const VIEWS_MAX = 12;
 
 /** How an attempt to overturn a decision has ended. */
 export type Overturned = Readonly<{
@@ -63,6 +63,8 @@ export class Overturn {
   readonly #shownToTwins = new Set<Envelope>();
   /** Each timer fires once in a view. */
   readonly #fired = new Set<string>();
+  /** The keys of the ballots that have a vote of a correct replica. */
+  readonly #ballots = new Set<string>();
   #view = 0;
   #views = 0;
   #viewsMax: number;
@@ -94,15 +96,19 @@ export class Overturn {
     for (const id of correct) cluster.node(id).preferredRequest = stances.rivalOrder;
   }
 
-  play(): Overturned {
+  /** @param onState gets the cluster whenever a replica is the first to vote for something */
+  play(onState?: (state: Snapshot) => void): Overturned {
     const cluster = this.#cluster;
     const impostors = this.#goal.hidesOnlyBatch ? impostorsOf(cluster, this.#stances.batch) : null;
     const isHopeless = impostors?.length === 0;
     for (const envelope of impostors ?? []) this.#censor.add(envelope, this.#undecided, "twin");
     if (!isHopeless) this.#begin();
-    for (let event = 0; !isHopeless && event < EVENTS_MAX && cluster.ending === null && !this.#hasWon; event++)
+    for (let event = 0; !isHopeless && event < EVENTS_MAX && cluster.ending === null && !this.#hasWon; event++) {
+      const ballots = this.#ballots.size;
       if (!this.#deliver(this.#censor.next()) && !this.#push()) break;
-    const next = cluster.close({ pending: [], view: this.#view, synchrony: null });
+      if (this.#ballots.size > ballots && cluster.ending === null) onState?.(cluster.snapshot());
+    }
+    const next = cluster.snapshot();
     return { next, ending: cluster.ending, hasWon: this.#hasWon, views: this.#views, used: cluster.used };
   }
 
@@ -144,11 +150,15 @@ export class Overturn {
     return [slower, this.#everybody].some((ids) => this.#fireTimer(ids) || this.#concede("last resort", ids)) || this.#disclose();
   }
 
+  /** Lets one more replica learn of the decision, so that as many as possible stay ignorant. */
   #disclose(): boolean {
-    const censor = this.#censor;
-    if (censor.levelUp()) return true;
-    if (censor.proofsMax.size === 0 || !this.#random.chance(this.#strategy.tuning.overturn.disclose)) return false;
-    censor.proofsMax.clear();
+    const { proofsMax } = this.#censor;
+    const highest = Math.max(...proofsMax.values());
+    const ignorant = [...proofsMax.keys()].filter((id) => proofsMax.get(id) !== highest);
+    const isLevel = ignorant.length === 0;
+    if (isLevel && !(Number.isFinite(highest) && this.#random.chance(this.#strategy.tuning.overturn.disclose))) return false;
+    const id = this.#random.pick(isLevel ? [...proofsMax.keys()] : ignorant);
+    proofsMax.set(id, isLevel ? Number.POSITIVE_INFINITY : highest);
     return true;
   }
 
@@ -192,7 +202,7 @@ export class Overturn {
     }
     if (next === null) return false;
     this.#fired.add(next.key);
-    this.#apply({ kind: "timer", timer: next.timer, to: next.to, at: 0 });
+    for (const step of this.#cluster.firingsOf(this.#cluster.node(next.to), next.timer)) this.#apply(step);
     return true;
   }
 
@@ -252,9 +262,11 @@ export class Overturn {
     const addressed = this.#everybody.filter((id) => to === null || to === id);
     if (!cluster.isAccepted(envelope)) return;
     if (isCorrect) this.#hasNews = true;
-    if (isCorrect && stance === "against" && ballotOf(setting, envelope) !== null) {
+    const ballot = isCorrect ? ballotOf(setting, envelope) : null;
+    if (ballot !== null) this.#ballots.add(ballot.key);
+    if (ballot !== null && stance === "against") {
       const { replicas } = setting.plan;
-      this.#viewsMax = Math.min(TURNS_MAX * replicas, Math.max(this.#viewsMax, this.#views + replicas));
+      this.#viewsMax = Math.min(VIEWS_MAX, Math.max(this.#viewsMax, this.#views + replicas));
       this.#hasWon ||= Number.isFinite(this.#quorumsMax) && countOf(cluster).full.length >= this.#quorumsMax;
     }
     if (!isCorrect && stance !== "for") this.#noteLie(envelope);

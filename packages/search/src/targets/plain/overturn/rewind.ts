@@ -1,6 +1,9 @@
+import { ballotOf } from "../ballots.js";
 import { executedIn, type Snapshot, type Step, stepsOf } from "../cluster.js";
-import { type Envelope, type Post, votesIn } from "../envelopes.js";
+import { type Ballot, type Envelope, type Post, votesIn } from "../envelopes.js";
+import type { NodeState } from "../node-state.js";
 import { replayed } from "../replay.js";
+import { isUnawareOf } from "../score.js";
 
 /**
  * Cuts a run down to the causes of its latest decision: one replica has made it, and each other one stops after the
@@ -14,9 +17,23 @@ export function rewound(from: Snapshot): Snapshot | null {
   return end === null || least === most ? null : { ...end, isRewound: true };
 }
 
+/**
+ * The same for a ballot that the liars can make a decision at any time. No replica has executed, so all can take part
+ * in later views. A replica that has got past the ballot without learning of it keeps all its steps.
+ */
+export function rewoundToVotes(from: Snapshot, ballot: Ballot): Snapshot | null {
+  const { roles, nodes, log, history } = from;
+  const steps = stepsOf(history);
+  const { least } = executedIn(from);
+  const votes = log.filter(({ envelope }) => ballotOf(roles.setting, envelope)?.key === ballot.key);
+  const unaware = roles.correct.filter((id) => isUnawareOf(ballot, nodes[id] as NodeState, least));
+  const lastSteps = unaware.map((id) => steps.findLast(({ to }) => to === id) ?? null);
+  return cutDownTo(from, [...votes.map(({ envelope }) => envelope.cause), ...lastSteps]);
+}
+
 /** The run with only these steps and their causes. It has no twins and no pending messages. */
-export function cutDownTo(from: Snapshot, last: readonly (object | null)[]): Snapshot | null {
-  const { roles, nodes, history } = from;
+function cutDownTo(from: Snapshot, last: readonly (object | null)[]): Snapshot | null {
+  const { roles, nodes } = from;
   const steps = causesIn(from, last);
   const { end, ending } = replayed({ roles, firsts: nodes.map(({ first }) => first ?? 0), steps, isOrderOpen: true });
   if (ending !== null || end.history === null) return null;
@@ -26,7 +43,7 @@ export function cutDownTo(from: Snapshot, last: readonly (object | null)[]): Sna
     ),
   );
   const told = [...lies].map((envelope): Post => ({ envelope, to: null, author: envelope.from }));
-  return { ...end, log: [...told, ...end.log], history: { ...end.history, depth: history?.depth ?? 1 } };
+  return { ...end, log: [...told, ...end.log] };
 }
 
 function causesIn({ roles, history }: Snapshot, last: readonly (object | null)[]): readonly Step[] {

@@ -1,22 +1,23 @@
 import type { Try } from "../../../driver/contract.js";
 import type { Finding } from "../../../driver/finding.js";
 import { Strategy } from "../../../driver/strategy.js";
-import type { Snapshot } from "../cluster.js";
+import { SUPPORTING } from "../../../tuning/styles.js";
+import type { Changes } from "../../../tuning/table.js";
+import { countOf } from "../ballots.js";
+import { executedIn, type Snapshot } from "../cluster.js";
 import { countViews, type Judge } from "../judge.js";
-import type { StallTries } from "../timely/tries.js";
-import { againstDecision, againstFavourite, type Goal } from "./goal.js";
+import { offer } from "../offer.js";
+import { againstBallot, againstDecision, againstFavourite, type Goal } from "./goal.js";
 import { Overturn } from "./overturn.js";
-import { rewound } from "./rewind.js";
+import { rewound, rewoundToVotes } from "./rewind.js";
 import { weaknessOf } from "./weakness.js";
 
 /** The tries that aim at a fork: swing the votes until one replica decides, rewind, and overturn that decision. */
 export class ForkTries {
   readonly #judge: Judge;
-  readonly #stalls: StallTries;
 
-  constructor(judge: Judge, stalls: StallTries) {
+  constructor(judge: Judge) {
     this.#judge = judge;
-    this.#stalls = stalls;
   }
 
   /** Offers the run's latest decision to the archive, and returns it. */
@@ -31,38 +32,63 @@ export class ForkTries {
     return this.#playAgainst(attempt, from, goal, () => null);
   }
 
-  /** @param swings the most that are still to be played, with this one */
-  swing(attempt: Try<Snapshot>, from: Snapshot, swings = attempt.tuning().overturn.swings.most): Finding | null {
+  /** Begins the swings, in a new run or in a state from the archive. */
+  begin(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
     const { random } = attempt;
-    const tuning = attempt.tuning();
+    const { secretDecision, possibleDecision, finish } = attempt.tuning().overturn.swings;
+    if (from.history === null && random.chance(secretDecision)) return this.#againstCertificate(attempt, from);
+    if (from.history !== null && random.chance(finish)) return this.#swing(attempt, from, 1, SUPPORTING);
+    const { least } = executedIn(from);
+    const possible = countOf(from).decidable.find(({ seq }) => seq === least + 1);
+    if (possible === undefined || !random.chance(possibleDecision)) return this.#swing(attempt, from);
+    const executed = from.nodes[from.roles.correct[0] as number]?.executed.slice(0, least) ?? [];
+    const goal = againstBallot(from.roles, possible, executed);
+    const start = rewoundToVotes(from, possible);
+    if (goal === null || start === null || executedIn(start).most > least) return this.#swing(attempt, from);
+    offer(attempt, start, false);
+    return this.#playAgainst(attempt, start, goal, (next) => this.#overturnLatest(attempt, next));
+  }
+
+  /** @param swings the most that are still to be played, with this one */
+  #swing(
+    attempt: Try<Snapshot>,
+    from: Snapshot,
+    swings = attempt.tuning().overturn.swings.most,
+    style?: Changes,
+  ): Finding | null {
+    const { random } = attempt;
+    const tuning = attempt.tuning(style);
     const quorums = swings === 1 ? Number.POSITIVE_INFINITY : random.pick(tuning.overturn.swings.quorums);
     const goal = againstFavourite(from, random, tuning.overturn, quorums);
-    if (goal === null) return null;
-    return this.#playAgainst(attempt, from, goal, (next) => {
-      if (next.decision === from.decision)
-        return this.#stalls.sample(attempt, from, next, false) ?? this.swing(attempt, next, swings - 1);
-      const stall = this.#stalls.splitContested(attempt, from, next);
-      const decided = stall === null ? this.keepDecision(attempt, next) : null;
-      return stall ?? (decided && this.overturn(attempt, decided));
-    });
+    if (goal === null) return this.#overturnLatest(attempt, from);
+    return this.#playAgainst(attempt, from, goal, (next) =>
+      next.decision === from.decision ? this.#swing(attempt, next, swings - 1) : this.#overturnLatest(attempt, next),
+    );
+  }
+
+  #overturnLatest(attempt: Try<Snapshot>, end: Snapshot): Finding | null {
+    const decided = this.keepDecision(attempt, end);
+    return decided && this.overturn(attempt, decided);
   }
 
   /**
    * Lets a batch get the votes of all phases, without showing the last ones to anybody, and then plays against it. If a
    * protocol executes only after a further step, a broken lock ends in a stall, and never in a fork.
    */
-  againstCertificate(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+  #againstCertificate(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
     const { random } = attempt;
     const { overturn } = attempt.tuning();
     const first = againstFavourite(from, random, overturn, Math.max(1, from.roles.setting.phases.length - 1));
-    return first && this.#playAgainst(attempt, from, first, (next) => this.swing(attempt, next, 1));
+    return first && this.#playAgainst(attempt, from, first, (next) => this.#swing(attempt, next, 1));
   }
 
   #playAgainst(attempt: Try<Snapshot>, from: Snapshot, goal: Goal, afterWin: (next: Snapshot) => Finding | null): Finding | null {
     const strategy = new Strategy(attempt.random, undefined, attempt.tuning());
-    const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal).play();
+    const onState = from.isRewound === true ? undefined : (state: Snapshot) => offer(attempt, state, false);
+    const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal).play(onState);
     countViews(attempt, next, used, views);
     if (ending !== null) return this.#judge.ending(attempt, ending, next);
-    return this.#judge.invariants(attempt, next) ?? (hasWon ? afterWin(next) : this.#stalls.sample(attempt, from, next, false));
+    offer(attempt, next, true);
+    return this.#judge.invariants(attempt, next) ?? (hasWon ? afterWin(next) : null);
   }
 }

@@ -1,7 +1,7 @@
 import { getOrCreate, sum } from "@bft/core";
 import type { Score } from "../../../driver/archive.js";
 import type { Tuning } from "../../../tuning/table.js";
-import { ballotOf } from "../ballots.js";
+import { ballotOf, countOf } from "../ballots.js";
 import type { Snapshot } from "../cluster.js";
 import { cellOf, fingerprintOf } from "../fingerprint.js";
 import { Overheard } from "../overheard.js";
@@ -37,7 +37,7 @@ export function weaknessOf(snapshot: Snapshot, { score, overturn }: Tuning): Sco
   const weapons = roles.setting.tallies.filter((tally) =>
     overheard.formable(tally, roles.liars).some((vote) => stances.of(vote) !== "for"),
   );
-  const weight = scoreOf(snapshot, score).weight ** overturn.forkScore;
+  const weight = scoreOf(snapshot, countOf(snapshot), score).weight ** overturn.forkScore;
   return {
     name: `${Math.round(2 * Math.log2(weight))} ${leftoversIn(snapshot)} ${turnout} ${weapons.map(({ name }) => name)}`,
     weight: weight * overturn.dissent ** (dissent + weapons.length),

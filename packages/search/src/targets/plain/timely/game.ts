@@ -110,7 +110,7 @@ function periodOfLeaders({ roles: { setting } }: Snapshot): number {
 
 function periodIn(setting: Setting): number {
   const { replicas } = setting.plan;
-  const node = new PlainNode(setting, 0, 0, INITIAL_STATE);
+  const node = new PlainNode(setting, 0, INITIAL_STATE);
   const leaders = range(TURNS_SEEN * replicas, 1).map((view) => node.leaderOf(view, 1));
   const isPeriod = (views: number) => leaders.slice(views).every((leader, i) => leader !== null && leader === leaders[i]);
   return range(leaders.length >> 1, 1).find(isPeriod) ?? replicas;

@@ -60,7 +60,6 @@ export class TimelyNetwork {
     this.#from = from;
     this.#synchrony = from.synchrony as Synchrony;
     this.cluster = new Cluster(from, hasTwins);
-    this.cluster.nodes.fill(null, from.roles.setting.plan.replicas);
     this.running = runningIn(from);
     this.view = this.#latestView;
     this.now = this.#synchrony.now;
@@ -74,12 +73,18 @@ export class TimelyNetwork {
     this.#idle = new IdleTimers(this.cluster);
   }
 
-  /** Without an adversary, it goes on after an execution, and the replicas that are behind catch up. */
-  play(adversary: TimelyAdversary | null): Readonly<{ next: Snapshot; ending: TimelyEnding }> {
+  /**
+   * Without an adversary, it goes on after an execution, and the replicas that are behind catch up.
+   * @param requests the run is finished once each running replica has executed so many
+   */
+  play(
+    adversary: TimelyAdversary | null,
+    requests = this.#from.roles.setting.requests.length,
+  ): Readonly<{ next: Snapshot; ending: TimelyEnding }> {
     this.#adversary = adversary;
     this.#alignTwins();
     if (this.#synchrony.plays.length === 0) this.#resend();
-    const ending = this.#run();
+    const ending = this.#run(requests);
     const play = { view: this.view, leader: this.cluster.leader, told: this.#told, slowed: this.#slowed, from: this.#from };
     const seen = [...this.#seen].slice(-SEEN_MAX * this.running.length);
     const synchrony = {
@@ -91,7 +96,7 @@ export class TimelyNetwork {
       postponing: this.#postponing,
     };
     const pending = [...this.#idle.wake(this.now), ...this.#queue].filter((step) => this.#isDue(step));
-    return { next: this.cluster.close({ pending, view: this.#latestView, synchrony }), ending };
+    return { next: this.cluster.snapshot({ pending, view: this.#latestView, synchrony }), ending };
   }
 
   /** The latest lies that have put a timer off. */
@@ -105,7 +110,7 @@ export class TimelyNetwork {
     return latest;
   }
 
-  #run(): TimelyEnding {
+  #run(requests: number): TimelyEnding {
     const { cluster } = this;
     const eventsMax = EVENTS_MAX * Math.max(5, cluster.roles.setting.plan.replicas) ** 2;
     let hasResent = false;
@@ -114,7 +119,7 @@ export class TimelyNetwork {
       const isHeldAgain = this.#playMoment();
       if (cluster.ending !== null) return cluster.ending;
       if (this.#hasExecuted && this.#adversary !== null) return "executed";
-      if (this.#hasExecuted && this.#isFinished) return "finished";
+      if (this.#hasExecuted && this.#haveExecuted(requests)) return "finished";
       if (isHeldAgain || (this.#latestView > this.view && !this.#hasExecuted)) return "failed";
       if (this.#adversary === null && this.#isQuiet) this.#helpLaggards();
       if (this.#isQuiet && this.#hasExecuted) return "executed";
@@ -131,9 +136,9 @@ export class TimelyNetwork {
     return this.#queue.every(({ kind }) => kind === "timer");
   }
 
-  get #isFinished(): boolean {
+  #haveExecuted(requests: number): boolean {
     const { setting } = this.cluster.roles;
-    return this.running.every((id) => setting.hasAllRequests(this.cluster.node(id).state.executed));
+    return this.running.every((id) => setting.requestsIn(this.cluster.node(id).state.executed) >= requests);
   }
 
   /** False for a timer that has been restarted or cancelled, or that would take too long. */

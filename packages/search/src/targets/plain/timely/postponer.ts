@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import type { Envelope } from "../envelopes.js";
+import type { Repertoire } from "../forgery/repertoire.js";
 import type { PlainNode } from "../node.js";
-import type { Repertoire } from "./repertoire.js";
 
 /** Whether the lies restart or cancel a timer that is due `now`, and leave the replica in its view. */
 export function putsOff(node: PlainNode, timer: string, lies: readonly Envelope[], now: number): boolean {

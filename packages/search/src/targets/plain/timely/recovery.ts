@@ -1,16 +1,16 @@
-import { distinct } from "@bft/core";
+import { distinct, sum } from "@bft/core";
 import { TUNING } from "../../../tuning/table.js";
 import type { Snapshot } from "../cluster.js";
 import { TimelyNetwork } from "./network.js";
-import { afterGst, failedLeadersIn, runningIn } from "./synchrony.js";
+import { afterGst, runningIn } from "./synchrony.js";
 
 /** How a run without faults has gone. */
 export interface Recovery {
   /** Where it has ended, if the replicas have not executed all requests. */
   readonly stalled: Snapshot | null;
   readonly views: number;
-  /** The correct leaders that have failed before the first execution. */
-  readonly failedLeaders: number;
+  /** Whether the first view has ended without an execution. */
+  readonly isSlow: boolean;
 }
 
 /** Whether a correct replica still lacks a request. */
@@ -18,22 +18,25 @@ export function isUnfinished({ roles: { correct, setting }, nodes }: Snapshot): 
   return correct.some((id) => !setting.hasAllRequests(nodes[id]?.executed ?? []));
 }
 
-/** Goes on with fast messages and silent liars. */
-export function recoveryFrom(from: Snapshot, down: readonly number[]): Recovery {
-  const viewsMax = TUNING.timely.turnsMax * from.roles.setting.plan.replicas;
+/** Goes on with fast messages and silent liars. @param isWhole false if one more request is enough */
+export function recoveryFrom(from: Snapshot, down: readonly number[], isWhole = true): Recovery {
+  const { setting, correct } = from.roles;
+  const most = Math.max(...correct.map((id) => setting.requestsIn(from.nodes[id]?.executed ?? [])));
+  const requests = isWhole ? setting.requests.length : Math.min(setting.requests.length, most + 1);
+  const viewsMax = TUNING.timely.turnsMax * setting.plan.replicas;
   let snapshot = afterGst(from, down);
-  let failedLeaders: number | null = null;
+  let isSlow = false;
   let answeredIn = 0;
   for (let views = 1; ; views++) {
-    const { next, ending } = new TimelyNetwork(snapshot, false).play(null);
-    if (ending !== "failed") failedLeaders ??= failedLeadersIn(snapshot);
+    const { next, ending } = new TimelyNetwork(snapshot, false).play(null, requests);
+    if (views === 1) isSlow = ending === "failed";
     if (requestsIn(next) > requestsIn(snapshot)) answeredIn = views;
     const goesOn = ending === "failed" || ending === "executed";
     if (!goesOn || views - answeredIn >= viewsMax)
       return {
         stalled: goesOn || (ending === "stuck" && lacksRequests(next)) ? next : null,
         views,
-        failedLeaders: failedLeaders ?? views,
+        isSlow,
       };
     snapshot = next;
   }
@@ -46,8 +49,7 @@ function lacksRequests(snapshot: Snapshot): boolean {
 /** The sum of the requests that each running replica has executed. */
 function requestsIn(snapshot: Snapshot): number {
   const { nodes, roles } = snapshot;
-  const nothing = roles.setting.batches.at(-1);
-  return runningIn(snapshot).flatMap((id) => distinct(nodes[id]?.executed ?? []).filter((batch) => batch !== nothing)).length;
+  return sum(runningIn(snapshot), (id) => roles.setting.requestsIn(nodes[id]?.executed ?? []));
 }
 
 /** A rough picture of a stall: whether its views go on, and else what the correct replicas have said last. */

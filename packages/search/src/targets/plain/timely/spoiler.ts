@@ -2,12 +2,12 @@ import type { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, without } from "@bft/core";
 import type { Tuning } from "../../../tuning/table.js";
 import type { Envelope } from "../envelopes.js";
+import { Repertoire } from "../forgery/repertoire.js";
 import type { PlainNode } from "../node.js";
 import { LaterLie } from "./again.js";
 import type { TimelyAdversary, TimelyNetwork } from "./network.js";
 import type { Cue, Slowed, Told } from "./plays.js";
 import { postponingLies, putsOff } from "./postponer.js";
-import { Repertoire } from "./repertoire.js";
 import type { Tactic } from "./tactic.js";
 
 /** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
@@ -242,10 +242,7 @@ export class Spoiler implements TimelyAdversary {
 
   /** Whether the lies make a difference to the replica at once, short of an execution. */
   #changes(node: PlainNode, lies: readonly Envelope[]): boolean {
-    const { memory, timers } = node.snapshot();
     const trial = node.tryOut(lies, this.#network.now);
-    if (trial === null || trial.node.executed > node.executed) return false;
-    const after = trial.node.snapshot();
-    return trial.said.length > 0 || after.view !== node.view || after.memory !== memory || after.timers !== timers;
+    return trial?.node.executed === node.executed && trial.node.hasChangedSince(node.snapshot());
   }
 }

@@ -1,30 +1,22 @@
-import { distinct, groupBy, range, stakeOf } from "@bft/core";
+import { stakeOf } from "@bft/core";
 import { sampleWithin, viewsMaxOf } from "@bft/sim";
 import type { Try } from "../../../driver/contract.js";
 import { type Finding, findingIn } from "../../../driver/finding.js";
 import type { Allowed } from "../../../driver/options.js";
-import { LOYAL } from "../../../tuning/styles.js";
-import type { Changes } from "../../../tuning/table.js";
-import { countOf } from "../ballots.js";
 import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.js";
 import { confirmLoop, confirmStall, loopScriptOf } from "../confirm.js";
 import { cellOf, fingerprintOf } from "../fingerprint.js";
-import { countViews, type Judge } from "../judge.js";
+import type { Judge } from "../judge.js";
 import type { Roles } from "../setting.js";
-import { type Cut, cutBeforeDecision, cutOf, drawCut } from "./cut.js";
 import { Game, type Played } from "./game.js";
 import { type Loop, loopIn, movesOf } from "./loop.js";
 import { isUnfinished, lookOf, recoveryFrom } from "./recovery.js";
-import { Spread } from "./spread.js";
 import { afterGst, failedLeadersIn } from "./synchrony.js";
 
 /** The tries that look for dead ends and loops, in a timely network. */
 export class StallTries {
   readonly #allowed: Allowed;
   readonly #judge: Judge;
-  /** How often each kind of contest has come up, and each kind of cut has been checked. */
-  readonly #contests = new Map<string, number>();
-  readonly #cuts = new Map<string, number>();
 
   constructor(allowed: Allowed, judge: Judge) {
     this.#allowed = allowed;
@@ -74,63 +66,15 @@ export class StallTries {
     );
   }
 
-  /** Sometimes declares GST after the latest views, or in the middle of them. The liars then fall silent. */
-  sample(attempt: Try<Snapshot>, from: Snapshot, end: Snapshot, isNew: boolean): Finding | null {
-    if (!this.#allowed.checksLiveness) return null;
-    const { random } = attempt;
-    const { recovery, cuts } = attempt.tuning().tries;
-    const contested = this.splitContested(attempt, from, end);
-    if (contested !== null) return contested;
-    if (random.chance(isNew ? recovery.ofNew : recovery.ofKnown)) return this.#spreadOrCheck(attempt, end);
-    if (!random.chance(cuts.rate)) return null;
-    const timesOf = ({ name }: Cut) => this.#cuts.get(name) ?? 0;
-    const cut = range(cuts.drawn)
-      .map(() => drawCut(from, end, random))
-      .reduce((a, b) => (timesOf(b) < timesOf(a) ? b : a));
-    this.#cuts.set(cut.name, timesOf(cut) + 1);
-    const state = cutOf(from, end, cut);
-    return state && this.#spreadOrCheck(attempt, state);
-  }
-
-  /**
-   * If two batches have had enough votes, the replicas can be bound to different ones, even if none has executed yet.
-   * The rarer such a contest is, the more often the adversary tries that.
-   */
-  splitContested(attempt: Try<Snapshot>, from: Snapshot, end: Snapshot): Finding | null {
-    const contest = this.#allowed.checksLiveness ? contestIn(end) : "";
-    if (contest === "" || contest === contestIn(from)) return null;
-    const { tries, times } = attempt.tuning().spread.contests;
-    const seen = (this.#contests.get(contest) ?? 0) + 1;
-    this.#contests.set(contest, seen);
-    const state = attempt.random.chance(times / seen) ? cutOf(from, end, cutBeforeDecision(from, end)) : null;
-    for (let count = 0; state !== null && count < (seen <= times ? tries : 1); count++) {
-      const found = this.spread(attempt, state, LOYAL);
-      if (found !== null) return found;
-    }
-    return null;
-  }
-
-  #spreadOrCheck(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
-    return attempt.random.chance(attempt.tuning().spread.afterViews)
-      ? this.spread(attempt, from)
-      : this.checkRecovery(attempt, from);
-  }
-
-  /** Drives the replicas apart, and then lets the liars fall silent. */
-  spread(attempt: Try<Snapshot>, from: Snapshot, style?: Changes): Finding | null {
-    const { next, ending, used } = new Spread(from, attempt.random, attempt.tuning(style)).play();
-    countViews(attempt, next, used);
-    if (ending !== null) return ending === "undone" ? null : this.#judge.ending(attempt, ending, next);
-    return this.#judge.invariants(attempt, next) ?? this.checkRecovery(attempt, next);
-  }
-
+  /** Declares GST. The liars fall silent, and the cluster must execute all requests. */
   checkRecovery(attempt: Try<Snapshot>, from: Snapshot, stopped?: readonly number[]): Finding | null {
     if (!this.#allowed.checksLiveness || !isUnfinished(from)) return null;
     const down = stopped ?? this.#crashed(attempt, from.roles);
-    const { stalled, views, failedLeaders } = recoveryFrom(from, down);
+    const isWhole = stopped !== undefined || attempt.random.chance(attempt.tuning().tries.wholeRecovery);
+    const { stalled, views, isSlow } = recoveryFrom(from, down, isWhole);
     attempt.played(views, { depth: 0, replicas: from.roles.setting.plan.replicas });
-    // If even silent liars cost a correct leader its view, active ones might cost the next one, too.
-    if (stalled === null && failedLeaders > 0 && from.synchrony === null && isOpen(from))
+    // If a view fails even with silent liars, active ones might spoil the next one, too.
+    if (stalled === null && isSlow && from.synchrony === null && isOpen(from))
       attempt.stalled(afterGst(from, down), 0, cellOf(fingerprintOf(from)));
     if (stalled === null) return null;
     const look = attempt.goesOn ? lookOf(stalled) : undefined;
@@ -150,16 +94,7 @@ export class StallTries {
 function begun({ random }: Try<Snapshot>, from: Snapshot): Snapshot | null {
   const cluster = new Cluster(from, true);
   cluster.begin(random);
-  return cluster.ending === null ? cluster.close({ pending: [], view: from.view, synchrony: null }) : null;
-}
-
-/** The kinds of votes of which two batches have had enough for one number. */
-function contestIn(snapshot: Snapshot): string {
-  const rivals = groupBy(countOf(snapshot).full, ({ kind, seq }) => `${kind} ${seq}`);
-  const contested = [...rivals.values()].filter((ballots) => ballots.some(({ batch }) => batch !== ballots[0].batch));
-  return distinct(contested.map(([{ kind }]) => kind))
-    .sort()
-    .join();
+  return cluster.ending === null ? cluster.snapshot() : null;
 }
 
 /** Whether a request waits, and all correct replicas have executed the same. */

@@ -7,8 +7,8 @@ import { preimageOf } from "../forgery/hashes.js";
 import { isPublic } from "../overheard.js";
 
 /**
- * Puts a lie into the words of a transcript (docs/testing/regressions.md). `known` has the messages that came before
- * it.
+ * Puts a lie into the words of a transcript (docs/reference/transcript-format.md). `known` has the messages that
+ * came before it.
  */
 export function wordingOf({ message: { kind, ...fields } }: Envelope, { roles, log }: Snapshot, known: number): Wording {
   const { setting, correct } = roles;

@@ -1,13 +1,12 @@
 import type { Random } from "@bft/basics/random";
-import { mapFields } from "@bft/core";
 import { throwIfCut } from "@bft/sim";
 import type { Tuning } from "../../../tuning/table.js";
 import { type Cluster, NOBODY } from "../cluster.js";
 import type { Envelope, Message } from "../envelopes.js";
 import { drawFalseMemory } from "../false-memory.js";
-import { Forger } from "../forgery/forger.js";
 import { PlainNode } from "../node.js";
 import { isPublic } from "../overheard.js";
+import { Forger } from "./forger.js";
 
 /** Draws the lies that an adversary might tell at one moment. The protocol accepts each, but most have no effect. */
 export class Repertoire {
@@ -33,7 +32,7 @@ export class Repertoire {
         return this.#copy(liar, view, kind);
       case "changed": {
         const copy = this.#copy(liar, view, kind);
-        return copy && (random.pick([true, false]) ? this.#bare(copy) : this.forger.instead(copy));
+        return copy && (random.pick([true, false]) ? this.forger.bare(copy) : this.forger.instead(copy));
       }
       case "ahead": {
         const copy = this.#copy(liar, view, kind);
@@ -66,23 +65,13 @@ export class Repertoire {
     return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
   }
 
-  /** The same message without what it may leave out: a vote for nil, or a report of no lock. */
-  #bare({ from, message, view }: Envelope): Envelope | null {
-    const fields = this.#cluster.roles.setting.table.get(message.kind)?.fields;
-    const bare = mapFields(message, (value, field) => {
-      const { is } = fields?.get(field) ?? {};
-      return is === "nullable" ? null : is === "list" ? [] : value;
-    });
-    return this.#accepted(from, bare as Message, view);
-  }
-
   /** What the liar's twin would say if its next timers fired now, perhaps with false memory. */
   afterTimeout(receiver: PlainNode, now: number): Envelope | null {
     const random = this.#random;
     const liar = this.#liarFor(receiver);
     const twin = this.#cluster.nodes[liar];
     if (!twin?.nextTimer) return null;
-    const copy = new PlainNode(this.#cluster.roles.setting, liar, liar, twin.savedState());
+    const copy = new PlainNode(this.#cluster.roles.setting, liar, twin.savedState());
     if (random.chance(this.#tuning.liars.falseMemory)) {
       const { certificates } = this.forger;
       copy.falseMemory = drawFalseMemory(random, { rates: this.#tuning.liars.misreads, certificates, isUnwelcome: () => false });
@@ -108,7 +97,7 @@ export class Repertoire {
     const twin = nodes[liar];
     const [timer] = twin?.state.timers.filter(({ fired }) => !fired).sort((a, b) => a.due - b.due) ?? [];
     if (!twin || timer === undefined) return [];
-    const copy = new PlainNode(roles.setting, liar, liar, twin.savedState());
+    const copy = new PlainNode(roles.setting, liar, twin.savedState());
     const fire = () => (copy.fire(timer.name) ? copy.react(null, now) : []);
     try {
       return (roles.setting.module.asLiar?.(fire) ?? fire())

@@ -1,0 +1,30 @@
+import { countWork } from "@bft/sim";
+import type { Try } from "../../driver/contract.js";
+import { favouring } from "../../driver/invariants.js";
+import { countOf } from "./ballots.js";
+import { executedIn, type Snapshot } from "./cluster.js";
+import { featuresOf } from "./features.js";
+import { mix } from "./fingerprint.js";
+import { scoreOf } from "./score.js";
+
+/** Offers a state from before GST to the archive. Every adversary can then go on from there. */
+export function offer(attempt: Try<Snapshot>, state: Snapshot, isLast: boolean): void {
+  const tuning = attempt.tuning();
+  const heightsTooFar = Math.max(0, executedIn(state).least - state.roles.setting.decidedBefore);
+  const depth = (state.history?.depth ?? 0) + heightsTooFar * tuning.tries.viewsPerHeight;
+  if (depth > tuning.tries.depthMax || isDone(state)) return;
+  countWork("state for the archive");
+  const count = countOf(state);
+  const { name, weight } = scoreOf(state, count, tuning.score);
+  const features = featuresOf(state, count, name);
+  const cell = features.flat().reduce(mix);
+  attempt.reached(state, favouring(state.brokenInvariants, { name, weight, depth, cell, traits: { features, isLast } }));
+}
+
+/** Whether each correct replica has executed all requests, or more batches than that should take. */
+function isDone({ roles: { setting, correct }, nodes }: Snapshot): boolean {
+  return correct.every((id) => {
+    const { executed = [] } = nodes[id] ?? {};
+    return executed.length > setting.requests.length || setting.hasAllRequests(executed);
+  });
+}
