@@ -31,19 +31,20 @@ describe("the search's benchmark", () => {
     expect(plan.heal.moves).to.have.length.within(1, 12);
   }).timeout(600_000);
 
-  for (const [name, what, isStall, seed = 1] of [
+  for (const [name, what, isStall] of [
     ["hotstuff-joins-two-timeouts", "two liars that end each view early", true],
     ["minimmit-any-block-cancels-timer", "a liar that cancels the timers of the others", true],
     ["gossip-eager-jump", "a liar that completes a certificate for the next round, in every round", true],
     ["twothree-no-second-vote", "votes that are split so that no certificate can form", true],
+    ["fast-tendermint-tie", "three camps that a dozen lies in one view bind to three batches", true],
+    ["gossip-no-repeat", "a replica that is alone in the next round", true],
     ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
     ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
     ["jolteon-compares-heights", "a block that extends an old certificate, and names it by a hash", false],
     ["monad-tip-unchecked", "a lie with a new block inside a certificate inside a report", false],
     ["monad-nec-view", "a liar that withholds one block in view after view", true],
     ["votor-counted-twice", "a fork whose decision has no vote to spare", false],
-    // About half of all seeds need more views for this one.
-    ["qbft-replayed-changes", "a certificate from an earlier height", false, 2],
+    ["qbft-replayed-changes", "a certificate from an earlier height", false],
     ["jolteon-equal-turns", "faulty leaders that alternate with correct ones", true],
     ["hotstuff-commit-across-one-gap", "a fork that needs secret quorums for two rivals", false],
     ["hotstuff-copy-batch-unchecked", "another batch under the id of a decided block", false],
@@ -55,7 +56,8 @@ describe("the search's benchmark", () => {
       const protocol = `./found-${name}.js`;
       const flawed = FLAWED.find((each) => each.name === name) as Flawed;
       addProtocol(protocol, moduleOf(flawed) as CustomProtocol);
-      const search = viewSearchFor({ protocol, f: 1, without: flawed.without ?? [] }, { seed, mayGrow: true });
+      const { without = [], replicas } = flawed;
+      const search = viewSearchFor({ protocol, f: 1, without, ...(replicas && { replicas }) }, { seed: 1, mayGrow: !replicas });
       let found: Finding | null = null;
       // A flaw that forks can also stall.
       const isMeant = () => found !== null && (found.violation.checker === "liveness") === isStall;

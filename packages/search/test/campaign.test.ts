@@ -20,7 +20,7 @@ const adding = (): Target<unknown> => ({
   },
 });
 
-/** Each try's route, and the fingerprints that it has reached. Only a finding has a route, so each try counts as one. */
+/** Each try's route, and the cells that it has reached. Only a finding has a route, so each try counts as one. */
 function triesOf(target: Target<unknown>, seed: number, leads: readonly Route[], count: number) {
   const cells: unknown[] = [];
   const search = new GuidedSearch(

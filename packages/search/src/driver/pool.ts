@@ -33,7 +33,7 @@ export class Pool<State> {
 
   /** Grows with each new kind of state that a try has reached or checked. */
   get kinds(): number {
-    return this.#archive.groups + this.decisions.groups + this.#rarities.firstChecks;
+    return this.#archive.groups + this.decisions.groups + this.stalls.kinds + this.#rarities.firstChecks;
   }
 
   /** How often a state for this start has been closer to a fork, or has stalled longer, than all before it. */

@@ -41,15 +41,15 @@ export class Schedule<State> {
     this.#lanes = pools.flatMap((pool) =>
       uses.map((use) => ({ pool, ...use, yield: new Yield(swarm.common.yields), turn: 0, records: 0 })),
     );
-    // Otherwise, the search would begin with one try of each lane, however small its share.
-    for (const lane of this.#lanes) if (shareOf(lane) > 0) lane.turn = swarm.common.yields.usualTryMs / shareOf(lane);
   }
 
   choose(): Choice<State> {
+    // Lanes are compared by the end of their next try, or each would begin with one try, however small its share.
+    const endOf = (lane: Lane<State>) => lane.turn + this.#swarm.common.yields.usualTryMs / shareOf(lane);
     for (;;) {
-      const lane = this.#lanes.filter((each) => shareOf(each) > 0).reduce((a, b) => (b.turn < a.turn ? b : a));
+      const lane = this.#lanes.reduce((a, b) => (endOf(b) < endOf(a) ? b : a));
       // A lane that has had no share yet must not catch up afterwards.
-      for (const each of this.#lanes) each.turn = Math.max(each.turn, lane.turn);
+      for (const each of this.#lanes) if (shareOf(each) === 0) each.turn = lane.turn;
       const { pool, adversary, start } = lane;
       this.#playing = { lane, work: workSoFar(), kinds: pool.kinds };
       const from = this.#startFor(lane);
@@ -67,11 +67,17 @@ export class Schedule<State> {
     lane.yield.note(workMs, pool.kinds > kinds);
     for (const each of this.#lanes) {
       const records = each.pool.recordsOf(each.start);
-      if (records > each.records) each.yield.noteRecord();
+      if (records > each.records) this.#noteRecord(each);
       each.records = records;
     }
     lane.turn += workMs / shareOf(lane);
     this.#playing = null;
+  }
+
+  /** A long stall is as good a lead in a rarely tried variant as in the main one. */
+  #noteRecord({ pool, start, yield: rising }: Lane<State>): void {
+    const largest = Math.max(...this.#lanes.map((each) => each.pool.variant.share()));
+    rising.noteRecord(start === "stalled" ? largest / Math.max(1, pool.variant.share()) : 1);
   }
 
   #startFor({ pool, start }: Lane<State>): Kept<State> | null {

@@ -6,6 +6,8 @@ import { type Entry, lessTried } from "./archive.js";
 export class Stalls<T> {
   /** How often a run has been longer than all before it. */
   records = 0;
+  /** The different runs in which a correct leader has failed. */
+  kinds = 0;
   readonly #levels: Entry<T>[][] = [];
   readonly #random: Random;
   readonly #tuning: Tuning;
@@ -28,6 +30,7 @@ export class Stalls<T> {
     const level = this.#levels[depth] as Entry<T>[];
     const known = level.find((entry) => entry.cell === cell);
     if (known === undefined) {
+      if (depth > 0 && level.length < bucketMax) this.kinds += 1;
       const place = level.length < bucketMax ? level.length : this.#random.below(bucketMax);
       level[place] = { cell, item, depth, tries: 0 };
     } else if (this.#random.chance(replace)) known.item = item;

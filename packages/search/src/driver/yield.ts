@@ -20,8 +20,8 @@ export class Yield {
     this.factor = hasNewKind ? Math.max(faded, afterNewKind) : faded;
   }
 
-  /** A record counts for more than any number of new kinds of states. */
-  noteRecord(): void {
-    this.factor = this.#tuning.afterRecord;
+  /** A record counts for more than any number of new kinds of states. @param times raises the factor further */
+  noteRecord(times = 1): void {
+    this.factor = times * this.#tuning.afterRecord;
   }
 }

@@ -70,8 +70,8 @@ export const yields = {
   afterRecord: 4,
   least: 0.4,
   /** After so much work of its own without a discovery, a part is halfway down to the least factor. */
-  halfLifeMs: 300,
-  usualTryMs: 5,
+  halfLifeMs: 200,
+  usualTryMs: 10,
   /** A try costs at least this much, even if there was no state for it. */
   leastTryMs: 1,
 };

@@ -21,6 +21,8 @@ export const tries = {
   pauseViews: 300,
   /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
   burst: 100,
+  /** A cluster waits for so many views for each replica beyond the fewest, because its findings are harder to read. */
+  viewsPerReplica: 100,
   /** That a try looks whether the protocol keeps something outside of `remember()`. */
   probe: 0.03,
 };
@@ -28,11 +30,11 @@ export const tries = {
 /** plain/target.ts: the adversaries' shares of the work, and where their tries begin. */
 export const adversaries = {
   smallSteps: { beginning: 1.5, dangerous: 1, rare: 1.5 },
-  swings: { beginning: 1, dangerous: 1.5, rare: 0.5 },
+  swings: { beginning: 2, dangerous: 1.5, rare: 1 },
   overturn: { decided: 2 },
   recovery: { unchecked: 3 },
   /** Many livelocks need no way in, above all those that need two liars. */
-  game: { beginning: 1.3, rare: 1, stalled: 1.5 },
+  game: { beginning: 2, dangerous: 0.5, rare: 1, stalled: 3 },
 } satisfies Record<string, Shares>;
 
 /** plain/target.ts: the clusters' shares of the time. Each has its own archive. */
@@ -46,7 +48,7 @@ export const variants = {
   /** Two numbers in progress at once, for protocols with a window. */
   pipelined: 1,
   /** A third request, so that two batches can compete after the first decision. */
-  secondHeight: 2,
+  secondHeight: 3,
   /** Only for protocols that accept stakes. With equal ones, it makes no difference if a rule counts heads. */
   unevenStakes: 1,
   /** f = 2, with liars that work together. */
@@ -91,6 +93,8 @@ export const score = {
 export const overturn = {
   /** Rewinding replays a run. So a run of more views than this is rewound less often. */
   rewoundViews: 1,
+  /** That it goes on from an archived state as it is. Rewinding would undo what has happened since the decision. */
+  asItIs: 0.6,
   /** Factors of a decision's weight, for each kind of message in which all dissent, or all support it. */
   dissent: 1.2,
   /** The power of the fork score in that weight. A few tries exhaust a decision, so weights stay close. */
@@ -121,7 +125,7 @@ export const overturn = {
     /** That the favourite of a state from the archive is decided at once, while that state still matters. */
     finish: 0.3,
     /** That the first swing ends with the votes of all phases, before any replica has seen the last ones. */
-    secretDecision: 0.3,
+    secretDecision: 0.45,
   },
   /** It gives up after so many turns of the leaders, unless replicas vote against the decision. */
   turns: [0.5, 1],
@@ -154,11 +158,11 @@ type Splits = readonly (readonly Hearing[])[];
 /** plain/small-steps: the general adversary before GST. */
 export const smallSteps = {
   /** The moves of one try. A view takes about five. */
-  moves: { ofNewRun: [6, 12, 24], later: [2, 3, 6, 12] },
+  moves: { ofNewRun: [2, 3, 6, 12, 20], later: [2, 3, 6, 12] },
   /** A try can end with an outage of the network, in which so many timers fire at each replica. */
   outage: [0, 0, 2, 3],
   /** In the variant for the second height, a run first gets so many moves with faults, and then calm ones. */
-  beforeHeight: { disturbed: [0, 6, 12], calmMax: 30 },
+  beforeHeight: { disturbed: [0, 6, 12, 20], calmMax: 30 },
   /** That a topic is split, or that only some of the due timers fire. */
   disturb: new Rate(0.3, 1),
   splits: [
@@ -185,6 +189,7 @@ export const smallSteps = {
     ["one opinion"],
     ["one opinion", "one opinion"],
     ["one opinion", "one opinion", "one opinion"],
+    ["one opinion", "one opinion", "one opinion"],
     ["one opinion", "one opinion", "nothing"],
   ] as Splits,
   /** That the liars contradict the correct replicas in `any quorum`. A quorum with one such vote often ends a view. */
@@ -194,14 +199,14 @@ export const smallSteps = {
   /** That two camps are equally large. Otherwise, one has a single replica. */
   balanced: 0.4,
   /** That the liars' opinion has changed fields, and is not just about another batch or none. */
-  forgery: LOW,
+  forgery: new Rate(0, 0.6),
   /** That a move departs from the order of the protocol, and how. */
   detour: new Rate(0, 0.7),
   detours: ["timer", "missed topic", "lie"] as readonly ("timer" | "missed topic" | "lie")[],
   /** How many lies a detour tries, until one has an effect. */
   lies: 4,
   /** That a missed topic can be one of a view that the replica has left. */
-  pastTopic: LOW,
+  pastTopic: ANY,
   /** That up to f replicas are cut off, and that a move draws them anew. */
   cutOff: 0.45,
   regroup: 0.1,

@@ -4,7 +4,7 @@ import { type Confirmation, type Finding, findingIn } from "../../driver/finding
 import { breaking } from "../../driver/invariants.js";
 import { type Ending, type History, type Snapshot, type Step, stepsOf } from "./cluster.js";
 import { textOf } from "./envelopes.js";
-import { fingerprintOf } from "./fingerprint.js";
+import { cellOf } from "./features.js";
 import { type Replayed, replayed, shortened } from "./replay.js";
 import { scriptOf, timelyScriptOf } from "./script.js";
 import { LassoShrinker } from "./timely/lasso.js";
@@ -23,7 +23,7 @@ export function replayedTo({ roles, nodes, history }: Snapshot, steps: readonly 
 
 /**
  * The run in one piece, if that still `shows` the suspicion. The search forgets the protocol's plain variables between
- * two views. If that has made the difference, a real replica must restart there.
+ * two tries. If that has made the difference, a real replica must restart there.
  */
 function repeated(end: Snapshot, shows: (run: Replayed) => boolean): Replayed | null {
   const whole = replayedTo(end);
@@ -37,7 +37,7 @@ function repeated(end: Snapshot, shows: (run: Replayed) => boolean): Replayed | 
 }
 
 /**
- * Between two views, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, the
+ * Between two tries, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, the
  * same inputs lead elsewhere in one piece.
  */
 export function hasHiddenState(end: Snapshot): boolean {
@@ -94,14 +94,14 @@ export function* confirmStall(from: Snapshot, down: readonly number[], look?: st
   // Last, the script also dictates the timely views, in case the stall needs their order of events.
   for (const run of [...beginnings.slice(0, -1).filter(stalls).slice(0, BEGINNINGS_MAX), whole, replayedTo(stall)]) {
     const found = yield* confirm(run);
-    const { shape } = fingerprintOf(run.end);
-    const isAlike = (each: Replayed) => fingerprintOf(each.end).shape === shape && stalls(each);
+    const cell = cellOf(run.end);
+    const isAlike = (each: Replayed) => cellOf(each.end) === cell && stalls(each);
     if (found !== null) return (yield* confirm(shortened(run, isAlike, testSteps))) ?? found;
   }
   return null;
 }
 
-/** The history after each of its views. */
+/** The history after each of its tries. */
 function prefixesOf(history: History | null): readonly History[] {
   return history === null ? [] : [...prefixesOf(history.before), history];
 }

@@ -1,18 +1,22 @@
 import { distinct, getOrCreate } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import type { Traits } from "../../driver/rarities.js";
-import { ballotOf, type Count } from "./ballots.js";
-import type { Snapshot } from "./cluster.js";
+import { ballotOf, type Count, countOf } from "./ballots.js";
+import { leaderIn, type Snapshot } from "./cluster.js";
 import { Certificate, type Fields } from "./envelopes.js";
-import { DIGEST_LENGTH_MIN, mix } from "./fingerprint.js";
 import type { NodeState } from "./node-state.js";
 
 /** Replicas that are further behind count as this far behind. */
 const LAG_MAX = 2;
 /** Of a remembered value, only so many levels count. */
 const LEVELS_MAX = 2;
+/** A shorter string names a step, and no batch or block. */
+const DIGEST_LENGTH_MIN = 32;
 const [NUMBER, BATCH, LIST, RECORD] = [1, 2, 3, 4];
 
+/** Adds a number to a hash. */
+const mix = (hash: number, value: number) =>
+  (Math.imul(Math.imul(hash ^ (hash >>> 15), 31) + value, 0x2c1b3c6d) + 0x297a2d39) | 0;
 const ascending = (a: number, b: number) => a - b;
 const hashOfAll = (hashes: readonly number[], first = 0) => hashes.reduce(mix, first);
 
@@ -94,6 +98,14 @@ export function featuresOf({ roles: { setting, correct }, nodes }: Snapshot, cou
     divisions.push(hashOfAll(sizes.sort(ascending), mix(name, Number(different.includes(0)))));
   }
   return [[hashOfText(votes)], [hashOfAll(positions.sort(ascending))], values, divisions, pairsOf(wholes), pairsOf(phases)];
+}
+
+/** The same number for states with the same features, if their faulty replicas are equally far from the leader. */
+export function cellOf(state: Snapshot, features = featuresOf(state, countOf(state), "")): number {
+  const { liars, setting } = state.roles;
+  const { replicas } = setting.plan;
+  const distances = [...liars, ...(state.synchrony?.down ?? [])].map((id) => (id - leaderIn(state) + replicas) % replicas);
+  return features.reduce((hash, family) => hashOfAll(family, hash), hashOfAll(distances));
 }
 
 function pairsOf(hashes: readonly number[]): readonly number[] {

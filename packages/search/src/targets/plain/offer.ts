@@ -3,8 +3,7 @@ import type { Try } from "../../driver/contract.js";
 import { favouring } from "../../driver/invariants.js";
 import { countOf } from "./ballots.js";
 import { executedIn, type Snapshot } from "./cluster.js";
-import { featuresOf } from "./features.js";
-import { mix } from "./fingerprint.js";
+import { cellOf, featuresOf } from "./features.js";
 import { scoreOf } from "./score.js";
 
 /** Offers a state from before GST to the archive. Every adversary can then go on from there. */
@@ -17,7 +16,7 @@ export function offer(attempt: Try<Snapshot>, state: Snapshot, isLast: boolean):
   const count = countOf(state);
   const { name, weight } = scoreOf(state, count, tuning.score);
   const features = featuresOf(state, count, name);
-  const cell = features.flat().reduce(mix);
+  const cell = cellOf(state, features);
   attempt.reached(state, favouring(state.brokenInvariants, { name, weight, depth, cell, traits: { features, isLast } }));
 }
 

@@ -50,6 +50,7 @@ export class PlainTarget implements Target<Snapshot> {
   /** The sets of liars with stakes whose silence is still to be tried. Chance would take long to draw each. */
   readonly #unsilenced: Roles[];
   #nextInspection: number;
+  #views = 0;
   /** The checkers see the first such run at once, because the way from there to a fork can be long. */
   #hasShownDoubleVote = false;
 
@@ -64,17 +65,23 @@ export class PlainTarget implements Target<Snapshot> {
     this.adversaries = allowed.checksLiveness ? adversaries : { smallSteps, swings, overturn };
     const clusters = variantsOf(pins, allowed);
     this.#unsilenced = [...(clusters.get("unevenStakes") ?? [])];
+    const sizeOf = ([roles]: readonly Roles[]) => roles?.setting.plan.replicas ?? 0;
+    const fewest = sizeOf([...clusters.values()].flat());
     this.variants = [...clusters]
       .filter(([, allRoles]) => allRoles.length > 0)
-      .map(([name, allRoles]) => ({
-        name,
-        share: () => (name !== "restarting" || this.#judge.hasHiddenState ? variants[name] : 0),
-        begin: (random) => beginningOf(drawRoles(allRoles, random, tries.liarFirst)),
-      }));
+      .map(([name, allRoles]) => {
+        const waitsFor = tries.viewsPerReplica * (sizeOf(allRoles) - fewest);
+        const isReady = () => (name === "restarting" ? this.#judge.hasHiddenState : this.#views >= waitsFor);
+        return {
+          name,
+          share: () => (isReady() ? variants[name] : 0),
+          begin: (random) => beginningOf(drawRoles(allRoles, random, tries.liarFirst)),
+        };
+      });
   }
 
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
-    const { random } = attempt;
+    this.#views = Math.max(this.#views, attempt.views);
     from.roles.setting.hasHiddenState = this.#judge.hasHiddenState;
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
@@ -82,14 +89,28 @@ export class PlainTarget implements Target<Snapshot> {
       this.#nextInspection = attempt.views + attempt.tuning().tries.inspect.every;
       return attempt.inspect(inspect(from));
     }
+    const isNew = from.history === null;
+    if (!isNew || from.roles.setting.decidedBefore === 0) return this.#playAdversary(attempt, from, isNew);
+    const steps = new SmallSteps(from, attempt.random, attempt.tuning());
+    steps.reachHeight();
+    const { ending, used, views } = steps.cluster;
+    const start = steps.cluster.snapshot();
+    countViews(attempt, start, used, views);
+    if (ending !== null) return this.#judge.ending(attempt, ending, start);
+    offer(attempt, start, true);
+    return this.#playAdversary(attempt, start, isNew);
+  }
+
+  /** @param isNew whether nothing has happened yet at the height that the variant is about */
+  #playAdversary(attempt: Try<Snapshot>, from: Snapshot, isNew: boolean): Finding | null {
     const names = Object.keys(this.adversaries);
-    const name = names.find((each) => each === attempt.adversary) ?? random.pick(names);
+    const name = names.find((each) => each === attempt.adversary) ?? attempt.random.pick(names);
     switch (name as keyof Tuning["adversaries"]) {
       case "smallSteps":
         return this.#takeSmallSteps(attempt, from);
       case "swings":
       case "overturn":
-        return this.#forks.begin(attempt, from);
+        return this.#forks.begin(attempt, from, isNew);
       case "recovery":
         return this.#checkRecovery(attempt, from);
       case "game":

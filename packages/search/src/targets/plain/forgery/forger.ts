@@ -4,7 +4,6 @@ import type { Batch } from "@bft/core/pbft";
 import { Inventor } from "@bft/lies";
 import { countWork } from "@bft/sim";
 import type { Tuning } from "../../../tuning/table.js";
-import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY } from "../cluster.js";
 import { areEqual, Certificate, type Envelope, type Message } from "../envelopes.js";
 import { isProof, type Setting } from "../setting.js";
@@ -131,12 +130,6 @@ export class Forger {
     );
     const all = [lie, ...copies.filter((copy) => this.#cluster.isAccepted(copy))];
     return all.flatMap((each) => this.#setting.withSignedPart(each));
-  }
-
-  /** A vote for no batch instead of this vote, if the protocol has such votes. */
-  abstention({ from, message, view }: Envelope): Envelope | null {
-    const vote = this.#setting.envelope(from, { ...message, digest: null }, view);
-    return "digest" in message && ballotOf(this.#setting, vote) === null && this.#cluster.isAccepted(vote) ? vote : null;
   }
 
   proofOrUnasked(liar: number, view: number): Envelope | null {

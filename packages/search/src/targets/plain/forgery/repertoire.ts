@@ -2,7 +2,7 @@ import type { Random } from "@bft/basics/random";
 import { throwIfCut } from "@bft/sim";
 import type { Tuning } from "../../../tuning/table.js";
 import { type Cluster, NOBODY } from "../cluster.js";
-import type { Envelope, Message } from "../envelopes.js";
+import type { Envelope, Message, Post } from "../envelopes.js";
 import { drawFalseMemory } from "../false-memory.js";
 import { PlainNode } from "../node.js";
 import { isPublic } from "../overheard.js";
@@ -65,48 +65,40 @@ export class Repertoire {
     return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
   }
 
-  /** What the liar's twin would say if its next timers fired now, perhaps with false memory. */
+  /** Something that the liar's twin would say if one of its timers fired now, perhaps with false memory. */
   afterTimeout(receiver: PlainNode, now: number): Envelope | null {
     const random = this.#random;
-    const liar = this.#liarFor(receiver);
-    const twin = this.#cluster.nodes[liar];
-    if (!twin?.nextTimer) return null;
-    const copy = new PlainNode(this.#cluster.roles.setting, liar, twin.savedState());
+    const twin = this.#copyOfTwin(receiver);
+    if (twin === null) return null;
     if (random.chance(this.#tuning.liars.falseMemory)) {
       const { certificates } = this.forger;
-      copy.falseMemory = drawFalseMemory(random, { rates: this.#tuning.liars.misreads, certificates, isUnwelcome: () => false });
+      twin.falseMemory = drawFalseMemory(random, { rates: this.#tuning.liars.misreads, certificates, isUnwelcome: () => false });
     }
-    const fire = () => {
-      const timer = random.pick(copy.state.timers.filter(({ fired }) => !fired));
-      return timer !== undefined && copy.fire(timer.name) ? copy.react(null, now) : [];
-    };
-    try {
-      const post = random.pick(this.#cluster.roles.setting.module.asLiar?.(fire) ?? fire());
-      return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
-    } catch {
-      throwIfCut();
-      // With false memory, even correct rules can fail.
-      return null;
-    }
+    const { name } = random.pick(twin.state.timers.filter(({ fired }) => !fired));
+    return random.pick(this.#saidAt(name, twin, now))?.envelope ?? null;
   }
 
   /** All that the liar's twin would broadcast if its next timer fired now. */
   givingUp(receiver: PlainNode, now: number): readonly Envelope[] {
-    const { nodes, roles, overheard } = this.#cluster;
-    const liar = this.#liarFor(receiver);
-    const twin = nodes[liar];
-    const [timer] = twin?.state.timers.filter(({ fired }) => !fired).sort((a, b) => a.due - b.due) ?? [];
-    if (!twin || timer === undefined) return [];
-    const copy = new PlainNode(roles.setting, liar, twin.savedState());
-    const fire = () => (copy.fire(timer.name) ? copy.react(null, now) : []);
+    const twin = this.#copyOfTwin(receiver);
+    const said = twin?.nextTimer ? this.#saidAt(twin.nextTimer.name, twin, now) : [];
+    return said.flatMap(({ envelope, to }) => (to === null && this.#cluster.overheard.allows(envelope) ? envelope : []));
+  }
+
+  /** Null unless the twin runs a timer. */
+  #copyOfTwin(receiver: PlainNode): PlainNode | null {
+    const twin = this.#cluster.nodes[this.#liarFor(receiver)];
+    return twin?.nextTimer ? new PlainNode(this.#cluster.roles.setting, twin.id, twin.snapshot()) : null;
+  }
+
+  #saidAt(timer: string, twin: PlainNode, now: number): readonly Post[] {
+    const fire = () => (twin.fire(timer) ? twin.react(null, now) : []);
     try {
-      return (roles.setting.module.asLiar?.(fire) ?? fire())
-        .filter(({ to }) => to === null)
-        .flatMap(({ envelope }) => this.#accepted(liar, envelope.message, envelope.view) ?? [])
-        .filter((lie) => overheard.allows(lie));
+      const said = this.#cluster.roles.setting.module.asLiar?.(fire) ?? fire();
+      return said.filter(({ envelope }) => this.#cluster.isAccepted(envelope));
     } catch {
       throwIfCut();
-      // A twin can have a state that no correct replica reaches.
+      // A twin can have a state that no correct replica reaches, and in which even correct rules fail.
       return [];
     }
   }

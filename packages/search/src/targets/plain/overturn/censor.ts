@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import type { Strategy } from "../../../driver/strategy.js";
-import { type Envelope, partsIn } from "../envelopes.js";
+import type { Envelope } from "../envelopes.js";
 import type { Goal } from "./goal.js";
 import type { Stance, Stances } from "./stance.js";
 
@@ -40,7 +40,7 @@ export class Censor {
 
   add(envelope: Envelope, receivers: readonly number[], origin: Origin): void {
     const { kind } = envelope.message;
-    if (this.#hidesOnlyBatch && partsIn(envelope.message).includes(this.#stances.batch)) return;
+    if (this.#hidesOnlyBatch && envelope.parts.includes(this.#stances.batch)) return;
     const stance = this.#hidesOnlyBatch ? "neutral" : this.#stances.of(envelope);
     const name = `${origin} ${kind} ${stance}`;
     const { urgency, rank } = getOrCreate(this.#rules, name, () => this.#draw(name, origin, kind, stance));

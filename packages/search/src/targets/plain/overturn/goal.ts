@@ -20,7 +20,7 @@ export interface Goal {
   readonly hidesOnlyBatch: boolean;
 }
 
-/** In the snapshot, one correct replica must have executed more than all others. */
+/** In the snapshot, some correct replica must have executed more than another. */
 export function againstDecision({ roles, nodes }: Snapshot, random: Random, tuning: Tuning["overturn"]): Goal {
   const executedBy = (id: number) => (nodes[id] as NodeState).executed;
   const [longest = [], second = []] = roles.correct.map(executedBy).sort((a, b) => b.length - a.length);

@@ -12,10 +12,8 @@ export function impostorsOf(cluster: Cluster, batch: Batch): readonly Envelope[]
   const { setting, liars } = cluster.roles;
   const other = setting.batches.find((each) => each !== batch) as Batch;
   const lies = new Map<string, Envelope>();
-  for (const {
-    envelope: { message, view },
-  } of cluster.log) {
-    if (!partsIn(message).includes(batch)) continue;
+  for (const { message, view, parts } of cluster.log.map(({ envelope }) => envelope)) {
+    if (!parts.includes(batch)) continue;
     const underDigest = replaced(message, batch, other) as Message;
     const hasId = Object.values(message).some((value) => preimageOf(setting, value) !== undefined);
     const models = hasId ? [underDigest, replaced(underDigest, batch.digest, other.digest) as Message] : [underDigest];

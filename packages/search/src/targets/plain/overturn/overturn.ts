@@ -213,7 +213,7 @@ export class Overturn {
     if (!this.#shownToTwins.has(envelope)) {
       this.#shownToTwins.add(envelope);
       for (const liar of this.#cluster.roles.liars)
-        if (!this.#hasHeard(liar, envelope)) this.#apply({ kind: "message", envelope, to: liar, at: 0 });
+        if (!this.#cluster.node(liar).hasHeard(envelope)) this.#apply({ kind: "message", envelope, to: liar, at: 0 });
     }
     if (!this.#cluster.isCorrect(to)) return true;
     if (this.#isImpatient) this.#timeOutBefore(envelope, to);
@@ -232,10 +232,6 @@ export class Overturn {
 
   #restart(to: number): void {
     for (const post of this.#cluster.apply({ kind: "restart", to, at: 0 })) this.#post(post);
-  }
-
-  #hasHeard(id: number, envelope: Envelope): boolean {
-    return this.#cluster.nodes[id]?.state.heard[envelope.message.kind]?.includes(envelope) === true;
   }
 
   #apply(step: Step): void {
@@ -276,7 +272,7 @@ export class Overturn {
           this.#censor.add(copy, addressed, this.#spoken.has(`${message.kind} ${view}`) ? "second copy" : "copy");
     if (isCorrect && !isOld && stance === "for" && this.#dissents)
       for (const dissent of this.#tempter.dissentFrom(envelope)) this.#censor.add(dissent, addressed, "twin");
-    const receivers = addressed.filter((id) => id !== from && !this.#hasHeard(id, envelope));
+    const receivers = addressed.filter((id) => id !== from && !cluster.nodes[id]?.hasHeard(envelope));
     const origin = isCorrect ? "correct" : "twin";
     this.#censor.add(envelope, receivers, isOld ? "old" : origin);
   }

@@ -56,9 +56,8 @@ export class Tempter {
     if (liars.length === 0 || ballotOf(setting, vote) === null) return [];
     const rival = this.#strategy.choice("rival").pick(without(setting.batches, this.#stances.batch));
     const own = setting.envelope(liars[0] as number, vote.message, vote.view);
-    const lie =
-      this.#forger.abstention(own) ??
-      this.#forger.withRightHashes(own.from, { ...vote.message, digest: rival.digest }, vote.view);
+    const bare = this.#forger.bare(own);
+    const lie = bare !== null && ballotOf(setting, bare) === null ? bare : this.#forger.about(own, rival);
     return lie === null || this.#stances.of(lie) === "for" ? [] : this.#forger.fromAll(lie);
   }
 

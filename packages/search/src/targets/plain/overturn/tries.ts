@@ -33,14 +33,15 @@ export class ForkTries {
   }
 
   /** Begins the swings, in a new run or in a state from the archive. */
-  begin(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+  begin(attempt: Try<Snapshot>, from: Snapshot, isNew: boolean): Finding | null {
     const { random } = attempt;
-    const { secretDecision, possibleDecision, finish } = attempt.tuning().overturn.swings;
-    if (from.history === null && random.chance(secretDecision)) return this.#againstCertificate(attempt, from);
-    if (from.history !== null && random.chance(finish)) return this.#swing(attempt, from, 1, SUPPORTING);
-    const { least } = executedIn(from);
+    const { asItIs, swings } = attempt.tuning().overturn;
+    const { least, most } = executedIn(from);
+    if (most > least && random.chance(asItIs)) return this.overturn(attempt, from);
+    if (isNew && random.chance(swings.secretDecision)) return this.#againstCertificate(attempt, from);
+    if (!isNew && random.chance(swings.finish)) return this.#swing(attempt, from, 1, SUPPORTING);
     const possible = countOf(from).decidable.find(({ seq }) => seq === least + 1);
-    if (possible === undefined || !random.chance(possibleDecision)) return this.#swing(attempt, from);
+    if (possible === undefined || !random.chance(swings.possibleDecision)) return this.#swing(attempt, from);
     const executed = from.nodes[from.roles.correct[0] as number]?.executed.slice(0, least) ?? [];
     const goal = againstBallot(from.roles, possible, executed);
     const start = rewoundToVotes(from, possible);

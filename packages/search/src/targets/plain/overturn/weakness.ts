@@ -3,7 +3,7 @@ import type { Score } from "../../../driver/archive.js";
 import type { Tuning } from "../../../tuning/table.js";
 import { ballotOf, countOf } from "../ballots.js";
 import type { Snapshot } from "../cluster.js";
-import { cellOf, fingerprintOf } from "../fingerprint.js";
+import { cellOf } from "../features.js";
 import { Overheard } from "../overheard.js";
 import { leftoversIn, scoreOf } from "../score.js";
 import { Stances } from "./stance.js";
@@ -42,6 +42,6 @@ export function weaknessOf(snapshot: Snapshot, { score, overturn }: Tuning): Sco
     name: `${Math.round(2 * Math.log2(weight))} ${leftoversIn(snapshot)} ${turnout} ${weapons.map(({ name }) => name)}`,
     weight: weight * overturn.dissent ** (dissent + weapons.length),
     depth: history?.depth ?? 0,
-    cell: cellOf(fingerprintOf(snapshot)),
+    cell: cellOf(snapshot),
   };
 }

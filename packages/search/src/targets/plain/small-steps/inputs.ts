@@ -7,7 +7,7 @@ import type { Topics } from "./topics.js";
 /** How the inputs of one try are given. */
 export interface InputRules {
   /** A step with which a correct replica would execute more batches is taken back. */
-  readonly executedMax: number;
+  executedMax: number;
   /** Whether messages without an effect are taken back. A vote that a replica has stored can help it to recover. */
   readonly isSparing: boolean;
   /** The replicas from which a missing batch can be fetched. */

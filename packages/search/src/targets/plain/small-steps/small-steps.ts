@@ -6,7 +6,7 @@ import { Cluster, executedIn, type Snapshot } from "../cluster.js";
 import { drawFalseMemory } from "../false-memory.js";
 import { Repertoire } from "../forgery/repertoire.js";
 import type { PlainNode } from "../node.js";
-import { Inputs } from "./inputs.js";
+import { type InputRules, Inputs } from "./inputs.js";
 import { Split, type Stage } from "./split.js";
 import { isPast, type Topic, Topics } from "./topics.js";
 
@@ -30,6 +30,7 @@ export class SmallSteps {
   readonly #tuning: Tuning;
   readonly #stage: Stage;
   readonly #topics: Topics;
+  readonly #rules: InputRules;
   readonly #inputs: Inputs;
   /** A split also holds for the later messages of its topic. */
   readonly #splits = new Map<Topic, Split>();
@@ -56,12 +57,13 @@ export class SmallSteps {
     this.#tuning = tuning;
     this.#stage = { cluster, random, tuning: tuning.smallSteps, forger: () => this.#lies.forger };
     this.#topics = new Topics(cluster);
-    this.#inputs = new Inputs(cluster, this.#topics, {
+    this.#rules = {
       executedMax: Math.max(setting.decidedBefore, executedIn(from).least) + random.pick(executions),
       // Taking a message back doesn't restore the variables outside of `remember()`.
       isSparing: random.chance(sparing) && !setting.hasHiddenState,
       holders: random.chance(fetches) ? [...correct, ...liars] : [],
-    });
+    };
+    this.#inputs = new Inputs(cluster, this.#topics, this.#rules);
     this.#order = random.sample(correct, correct.length);
     this.#moves = random.pick(from.history === null ? moves.ofNewRun : moves.later);
     this.#losesForwards = random.chance(lostForwards);
@@ -79,7 +81,6 @@ export class SmallSteps {
 
   /** Makes the moves of one try, and yields the cluster after each of them */
   *play(): Iterable<Snapshot> {
-    this.#reachHeight();
     const { setting, correct } = this.cluster.roles;
     const leastExecuted = () => Math.min(...correct.map((id) => this.cluster.node(id).executed));
     const height = Math.max(setting.decidedBefore, leastExecuted());
@@ -94,16 +95,22 @@ export class SmallSteps {
     }
   }
 
-  /** With faults all the way, few runs would get to the height that their variant is about. */
-  #reachHeight(): void {
+  /**
+   * Plays the heights before the one that the variant is about: first with faults and without executions, so that
+   * failed views leave their messages behind, and then calmly.
+   */
+  reachHeight(): void {
     const { cluster } = this;
+    const { decidedBefore } = cluster.roles.setting;
     const { disturbed, calmMax } = this.#tuning.smallSteps.beforeHeight;
-    const isEarly = () => cluster.foremost.executed < cluster.roles.setting.decidedBefore;
-    for (let left = this.#random.pick(disturbed) + calmMax; left > 0 && isEarly(); left--) {
-      this.#isCalm = left <= calmMax;
-      if (!this.#move()) break;
-    }
-    this.#isCalm = false;
+    this.#rules.executedMax = 0;
+    for (let left = this.#random.pick(disturbed); left > 0; left--) if (!this.#move()) break;
+    this.#rules.executedMax = Number.POSITIVE_INFINITY;
+    this.#isCalm = true;
+    this.#present = cluster.roles.correct;
+    this.#splits.clear();
+    const hasArrived = () => this.#present.every((id) => cluster.node(id).executed >= decidedBefore);
+    for (let left = calmMax; left > 0 && !hasArrived(); left--) if (!this.#move()) break;
   }
 
   /** Goes on until a move has changed a correct replica. Returns false if no move does, or if the run has ended. */

@@ -7,7 +7,7 @@ import { INITIAL_STATE } from "../node-state.js";
 import type { Setting } from "../setting.js";
 import { type TimelyEnding, TimelyNetwork } from "./network.js";
 import { type Daring, NO_DARING, Spoiler } from "./spoiler.js";
-import { type Play, runningIn, type Synchrony } from "./synchrony.js";
+import { hasWayIn, type Play, runningIn, type Synchrony } from "./synchrony.js";
 import { sameAs, type Tactic, turned, varied } from "./tactic.js";
 
 /** One view of the game. */
@@ -34,8 +34,8 @@ export class Game {
   explore(from: Snapshot): Played | null {
     const { random } = this.#attempt;
     const { timely } = this.#attempt.tuning();
-    const { plays, after } = from.synchrony as Synchrony;
-    const isOpening = plays.length === 0 && after?.depth === 1 && timely.openings.length > 0;
+    const { plays } = from.synchrony as Synchrony;
+    const isOpening = plays.length === 0 && !hasWayIn(from) && timely.openings.length > 0;
     for (let count = 0; count < timely.plays; count++) {
       const last = plays.at(-1);
       // Another way to win the view before can leave the replicas in a worse state.

@@ -28,8 +28,15 @@ export function runningIn({ roles, synchrony }: Snapshot): readonly number[] {
   return without(roles.correct, ...(synchrony?.down ?? []));
 }
 
-/** The plays in which a correct replica has led in vain. */
+/** Whether anything has happened before GST, except that the replicas have started. */
+export function hasWayIn({ synchrony }: Snapshot): boolean {
+  const after = synchrony?.after;
+  return after?.before !== null || after.steps.some(({ kind }) => kind === "message" || kind === "timer");
+}
+
+/** The plays in which a correct replica has led in vain. A view that began before GST was often lost by then. */
 export function failedLeadersIn(snapshot: Snapshot): number {
   const running = runningIn(snapshot);
-  return snapshot.synchrony?.plays.filter(({ leader }) => running.includes(leader)).length ?? 0;
+  const plays = snapshot.synchrony?.plays.slice(hasWayIn(snapshot) ? 1 : 0) ?? [];
+  return plays.filter(({ leader }) => running.includes(leader)).length;
 }

@@ -5,7 +5,7 @@ import { type Finding, findingIn } from "../../../driver/finding.js";
 import type { Allowed } from "../../../driver/options.js";
 import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.js";
 import { confirmLoop, confirmStall, loopScriptOf } from "../confirm.js";
-import { cellOf, fingerprintOf } from "../fingerprint.js";
+import { cellOf } from "../features.js";
 import type { Judge } from "../judge.js";
 import type { Roles } from "../setting.js";
 import { Game, type Played } from "./game.js";
@@ -35,7 +35,7 @@ export class StallTries {
       if (broken !== null) return broken;
       const loop = loopIn(next, game.period);
       if (loop !== null || isLong(next)) return this.#suspectLoop(attempt, next, loop, game.period);
-      if (isShort(next, game.period)) attempt.stalled(next, failedLeadersIn(next), cellOf(fingerprintOf(next)));
+      if (isShort(next, game.period)) attempt.stalled(next, failedLeadersIn(next), cellOf(next));
     }
     return null;
   }
@@ -75,7 +75,7 @@ export class StallTries {
     attempt.played(views, { depth: 0, replicas: from.roles.setting.plan.replicas });
     // If a view fails even with silent liars, active ones might spoil the next one, too.
     if (stalled === null && isSlow && from.synchrony === null && isOpen(from))
-      attempt.stalled(afterGst(from, down), 0, cellOf(fingerprintOf(from)));
+      attempt.stalled(afterGst(from, down), 0, cellOf(from));
     if (stalled === null) return null;
     const look = attempt.goesOn ? lookOf(stalled) : undefined;
     return this.#judge.suspect(attempt, "stall", from, () => confirmStall(from, down, look), { look, down });
