@@ -240,6 +240,20 @@ describe("the search view by view", () => {
     expect(searched(added("careful", toy({})), 300, {}, ["liveness"]).found).to.equal(null);
   });
 
+  it("reports rules that throw at the first request, also in the twin of a liar", () => {
+    const protocol = added("throwing", {
+      ...toy({}),
+      start: (replica) => ({
+        advance() {
+          if (replica.isBusy) throw new Error("no rule for requests");
+        },
+      }),
+    } satisfies CustomProtocol);
+    const start = beginningOf({ setting: new Setting({ protocol, f: 1 }), liars: [3], correct: [0, 1, 2] });
+    const steps = new SmallSteps(start, new Random(1), { ...TUNING, liars: { ...TUNING.liars, falseMemory: 1 } });
+    expect([[...steps.play()], steps.cluster.ending]).to.deep.equal([[], "broke"]);
+  });
+
   it("finds a vote that is not on the disk, and restarts a replica to show it", () => {
     const { found } = searched(added("forgetful", toy({ forgets: true })), 5_000, {}, ["liveness"]);
     expect(found?.plan.actions.map(({ kind }) => kind)).to.include("restart");

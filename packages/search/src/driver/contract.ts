@@ -35,7 +35,7 @@ export interface Target<State> {
   readonly adversaries?: Readonly<Record<string, Shares>>;
   /** Each refuted suspicion pauses its kind for this many more views, if the simulator is far slower than a view. */
   readonly pauseViews: number;
-  /** A timely run that has stalled more leaders than any other gets this many tries at once. */
+  /** A timely run that has stalled more leaders than any other gets so many of the next tries from stalls. */
   readonly burst?: number;
   /** Set if the protocol has rounds instead of views. */
   readonly word?: "round";

@@ -77,7 +77,8 @@ export class Schedule<State> {
   /** A long stall is as good a lead in a rarely tried variant as in the main one. */
   #noteRecord({ pool, start, yield: rising }: Lane<State>): void {
     const largest = Math.max(...this.#lanes.map((each) => each.pool.variant.share()));
-    rising.noteRecord(start === "stalled" ? largest / Math.max(1, pool.variant.share()) : 1);
+    const isLevelled = start === "stalled" && this.#swarm.common.yields.afterRecord > 1;
+    rising.noteRecord(isLevelled ? largest / Math.max(1, pool.variant.share()) : 1);
   }
 
   #startFor({ pool, start }: Lane<State>): Kept<State> | null {

@@ -19,7 +19,7 @@ export const network = {
   firstReceiver: ANY,
 };
 
-/** driver/restarts.ts, for all targets that play views or rounds. */
+/** driver/restarts.ts, for DAGs and machines. Overturn uses only `between`. */
 export const restarts = {
   /** That replicas restart between two views. Each restart loses the votes that a replica has heard. */
   between: RARE,

@@ -89,7 +89,7 @@ export type Shares = Readonly<Partial<Record<Start, number>>>;
 export const stalls = {
   /** A stall that has led nowhere in this many tries makes room for others. */
   triesMax: 200,
-  /** To begin a new stall. That is more likely while no correct leader has failed. */
+  /** To leave the turn to a new stall. That is more likely while no correct leader has failed. */
   newStall: { atFirst: 0.7, later: 0.25 },
   /** That a try takes one of the longest runs. Not always, as the latest view can have lost what stalls it. */
   longest: 0.5,

@@ -5,11 +5,13 @@ import { ANY, HIGH, LOW, RARE, Rate } from "./rates.js";
 export const tries = {
   /** The most views before GST. Published flaws need up to eight. */
   depthMax: 14,
+  /** The most tries in one run. With heartbeats or restarts, a run could otherwise grow for ever within one view. */
+  triesMax: 24,
   /** Each height after the one that a variant is about counts as so many more views. It mostly repeats the first. */
   viewsPerHeight: 3,
   /** That a liar leads the first view of a new run, besides by chance. Only a leader can split the votes at once. */
   liarFirst: 0.3,
-  /** That a varied strategy draws one of its choices anew. Most must stay, or it loses what made it work. */
+  /** For DAGs and programs: that a varied strategy draws one of its choices anew. Most must stay, or it stops working. */
   redraw: 0.2,
   /** That a check of recovery waits for all requests. Otherwise, one more is enough, which takes half as long. */
   wholeRecovery: 0.25,
@@ -19,7 +21,7 @@ export const tries = {
   inspect: { every: 1_500, after: 15_000 },
   /** Each refuted suspicion pauses its kind for this many more views. The simulator is far slower than a view. */
   pauseViews: 300,
-  /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
+  /** A run in which more correct leaders have failed than in any other gets so many of the next tries from stalls. */
   burst: 100,
   /** A cluster waits for so many views for each replica beyond the fewest, because its findings are harder to read. */
   viewsPerReplica: 100,
@@ -53,7 +55,7 @@ export const variants = {
   unevenStakes: 1,
   /** f = 2, with liars that work together. */
   twoLiars: 2,
-  /** Only for a protocol that keeps something outside of `remember()`: replicas restart in every view. */
+  /** Only for a protocol that keeps something outside of `remember()`: replicas restart before each try. */
   restarting: 10,
 };
 
@@ -196,6 +198,8 @@ export const smallSteps = {
   dissent: HIGH,
   /** That the timers of a camp fire after its messages. Many rules wait for both. */
   thenTimer: 0.35,
+  /** That the twins hear only some quorum of a split topic. A lying leader can choose among the reports. */
+  choosyTwins: ANY,
   /** That two camps are equally large. Otherwise, one has a single replica. */
   balanced: 0.4,
   /** That the liars' opinion has changed fields, and is not just about another batch or none. */

@@ -40,7 +40,7 @@ export interface Snapshot {
 }
 
 /** The inputs of the correct replicas in one try, and the tries before it. `depth` counts all their views. */
-export type History = Readonly<{ steps: readonly Step[]; depth: number; before: History | null }>;
+export type History = Readonly<{ steps: readonly Step[]; depth: number; tries: number; before: History | null }>;
 
 export function beginningOf(roles: Roles): Snapshot {
   const nodes = new Array(roles.setting.plan.replicas).fill(INITIAL_STATE);
@@ -152,7 +152,7 @@ export class Cluster {
   begin(random: Random): void {
     this.drawRequestOrder(random);
     for (const kind of ["start", "requests"] as const)
-      for (const to of this.nodes.keys()) this.attempt({ kind, to, at: 0 }, () => true);
+      for (const to of this.nodes.keys()) if (this.ending === null) this.attempt({ kind, to, at: 0 }, () => true);
   }
 
   /** The correct replica that has executed the most, and among those the one in the latest view. */
@@ -340,7 +340,7 @@ export class Cluster {
       roles,
       nodes: nodes.map((state, id) => this.nodes[id]?.savedState() ?? state),
       log: [...this.log],
-      history: { steps: [...this.steps], depth: (before?.depth ?? 1) + this.#newViews, before },
+      history: { steps: [...this.steps], depth: (before?.depth ?? 1) + this.#newViews, tries: (before?.tries ?? 0) + 1, before },
       decision: this.#decision,
       pending: timely?.pending ?? NONE,
       view: timely?.view ?? this.foremost.view,

@@ -11,7 +11,8 @@ export function offer(attempt: Try<Snapshot>, state: Snapshot, isLast: boolean):
   const tuning = attempt.tuning();
   const heightsTooFar = Math.max(0, executedIn(state).least - state.roles.setting.decidedBefore);
   const depth = (state.history?.depth ?? 0) + heightsTooFar * tuning.tries.viewsPerHeight;
-  if (depth > tuning.tries.depthMax || isDone(state)) return;
+  const isTooLong = depth > tuning.tries.depthMax || (state.history?.tries ?? 0) > tuning.tries.triesMax;
+  if (isTooLong || isDone(state)) return;
   countWork("state for the archive");
   const count = countOf(state);
   const { name, weight } = scoreOf(state, count, tuning.score);

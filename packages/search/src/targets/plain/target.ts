@@ -82,7 +82,7 @@ export class PlainTarget implements Target<Snapshot> {
 
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
     this.#views = Math.max(this.#views, attempt.views);
-    from.roles.setting.hasHiddenState = this.#judge.hasHiddenState;
+    from.roles.setting.hasHiddenState = this.#judge.hasHiddenState || from.roles.restarts === true;
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
     if (from.history !== null && attempt.views >= this.#nextInspection) {

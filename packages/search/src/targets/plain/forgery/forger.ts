@@ -133,7 +133,7 @@ export class Forger {
   }
 
   proofOrUnasked(liar: number, view: number): Envelope | null {
-    return (this.#random.chance(this.#tuning.proof) ? this.#proof(liar, view) : null) ?? this.unasked(liar, view);
+    return (this.#random.chance(this.#tuning.proof) ? this.#proof(liar, view) : null) ?? this.#unasked(liar, view);
   }
 
   /** A false proof of a decision, made from a true one. */
@@ -148,7 +148,7 @@ export class Forger {
   }
 
   /** A message of any kind that no rule has asked for. */
-  unasked(liar: number, view: number): Envelope | null {
+  #unasked(liar: number, view: number): Envelope | null {
     const kind = this.#random.pick(this.#setting.forgeable);
     return this.#accepted(liar, view, () => {
       const about = view + this.#random.pick(this.#tuning.viewsAhead);

@@ -43,7 +43,7 @@ export class Repertoire {
       case "timeout":
         return this.afterTimeout(node, now);
       case "unasked":
-        return this.forger.unasked(liar, view);
+        return this.forger.proofOrUnasked(liar, view);
     }
   }
 

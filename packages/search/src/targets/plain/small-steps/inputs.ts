@@ -73,7 +73,9 @@ export class Inputs {
     const { executedMax, holders } = this.#rules;
     // A twin that has executed before the correct replicas would no longer help them.
     const most = cluster.isCorrect(step.to) ? executedMax : cluster.foremost.executed;
-    const allowed = Math.max(most, cluster.node(step.to).executed);
+    // Taking a step back doesn't restore the variables outside of `remember()`.
+    const { hasHiddenState } = cluster.roles.setting;
+    const allowed = hasHiddenState ? Number.POSITIVE_INFINITY : Math.max(most, cluster.node(step.to).executed);
     const give = (input: Step) => cluster.ending === null && cluster.attempt(input, ({ executed }) => executed <= allowed);
     give(step);
     for (const input of cluster.localInputsOf(step.to, 0, holders)) give(input);

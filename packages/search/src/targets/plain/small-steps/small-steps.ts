@@ -2,7 +2,7 @@ import type { Random } from "@bft/basics/random";
 import { getOrCreate, mostFaulty, without } from "@bft/core";
 import type { Hearing } from "../../../tuning/plain.js";
 import type { Tuning } from "../../../tuning/table.js";
-import { Cluster, executedIn, type Snapshot } from "../cluster.js";
+import { Cluster, executedIn, NOBODY, type Snapshot } from "../cluster.js";
 import { drawFalseMemory } from "../false-memory.js";
 import { Repertoire } from "../forgery/repertoire.js";
 import type { PlainNode } from "../node.js";
@@ -124,7 +124,7 @@ export class SmallSteps {
       const logged = cluster.log.length;
       const hasEffect = !this.#isCalm && this.#random.chance(detour) ? this.#detour() : this.#goOn();
       if (!hasEffect) continue;
-      this.#restartSpeakers(logged);
+      if (cluster.ending === null) this.#restartSpeakers(logged);
       return cluster.ending === null;
     }
     return false;
@@ -266,10 +266,10 @@ export class SmallSteps {
   /** A promise that is not on the disk is lost in a restart, while the other replicas rely on it. */
   #restartSpeakers(logged: number): void {
     const { cluster } = this;
-    const { correct, restarts } = cluster.roles;
+    const { setting, correct, restarts } = cluster.roles;
     const { usually, withHiddenState } = this.#tuning.smallSteps.restart;
     if (this.#isCalm || !this.#random.chance(restarts === true ? withHiddenState : usually)) return;
-    const said = cluster.log.slice(logged);
+    const said = cluster.log.slice(logged).filter(({ to, envelope }) => to !== NOBODY && !setting.isRelay(envelope.message.kind));
     const speakers = correct.filter((id) => said.some(({ author }) => author === id));
     if (speakers.length > 0) cluster.used.add("restarts-after-promises");
     for (const id of this.#someOf(speakers.length > 0 ? speakers : correct)) this.#restart(id);

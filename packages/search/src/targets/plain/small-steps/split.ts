@@ -51,6 +51,8 @@ export class Split {
     const firstSize = random.pick([1, 1, replicas.length - 1]);
     for (const [place, id] of replicas.entries())
       this.#camps.set(id, camps[isBalanced ? place % camps.length : Number(place >= firstSize)] as Camp);
+    if (random.chance(tuning.choosyTwins))
+      for (const liar of stage.cluster.roles.liars) this.#camps.set(liar, { ...UNDISTURBED, hearing: "any quorum" });
   }
 
   /** Different opinions in random order. Only those that are asked for are forged. */

@@ -66,7 +66,7 @@ export class StallTries {
     );
   }
 
-  /** Declares GST. The liars fall silent, and the cluster must execute all requests. */
+  /** Declares GST. The liars fall silent, and the cluster must execute a further request, or all of them. */
   checkRecovery(attempt: Try<Snapshot>, from: Snapshot, stopped?: readonly number[]): Finding | null {
     if (!this.#allowed.checksLiveness || !isUnfinished(from)) return null;
     const down = stopped ?? this.#crashed(attempt, from.roles);
