@@ -110,10 +110,10 @@ describe("bft test --mutants @long", function () {
 
   it("lists first the survivor whose replicas act differently, and not the one with a needless check", async () => {
     write("order.ts", SOURCE);
-    const args = [...(await choosing("order.ts", "replica.id === -3", '"valid" is not sent')), "--work", "15"];
+    const args = [...(await choosing("order.ts", "replica.id === -3", 'hasQuorum("prevote")')), "--work", "15"];
     const { stdout } = await run(0, ...args);
     expect(stdout).to.match(
-      /^\S+ +"valid" is not sent\n.*; a replica acted differently\n.*=== -3.*\n.* survived .*; no difference seen\n/,
+      /^\S+ +hasQuorum\("prevote"\) → true\n.*; a replica acted differently\n.*=== -3.*\n.* survived .*; no difference seen\n/,
     );
   });
 
@@ -131,12 +131,18 @@ describe("bft test --mutants @long", function () {
     write("flawed.ts", SOURCE.replace(` && ${DIGEST_CHECK}`, ""));
     const args = await choosing("flawed.ts", "replica.id === -3");
     const { caught, baseline } = await verdictOf(1, ...args, "--work", "600");
-    const [{ id, file } = expect.fail("no finding")] = baseline.findings;
+    expect(baseline.findings).to.not.have.length(0);
     expect(caught).to.equal(0);
 
-    write("bft-test/flawed.ts/known.txt", `${id} planted\n`);
-    write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
-    // The bug has forks with other ids too. With a budget in time, a faster machine would reach one.
+    const known: string[] = [];
+    function markAsKnown(findings: typeof baseline.findings): void {
+      for (const { id, file } of findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
+      known.push(...findings.map(({ id }) => `${id} planted\n`));
+      write("bft-test/flawed.ts/known.txt", known.join(""));
+    }
+    markAsKnown(baseline.findings);
+    // The bug has forks with other ids too. This much work reaches one of them; a budget in time could reach more.
+    markAsKnown((await verdictOf(1, ...args, "--work", "1")).baseline.findings);
     const [copy] = (await verdictOf(0, ...args, "--work", "1")).mutants;
     expect(copy?.state).to.equal("survived");
     expect(copy?.searched.excused).to.be.above(0);
