@@ -24,7 +24,8 @@ export function unconfirmedTexts(total: number, saved: readonly Omit<Unconfirmed
   const unjudged = saved.filter((run) => run.unjudged !== undefined);
   const refuted = saved.filter((run) => run.unjudged === undefined);
   const count = Math.max(total - unjudged.length, refuted.length);
-  const meaning = "That is no finding, but can be a near miss of one, code that doesn't always do the same, or a bug of bft";
+  const meaning =
+    "That is no finding, but can be a near miss of one, a variable outside of remember(), code that doesn't always do the same, or a bug of bft";
   return truthy([
     unjudged.length > 0 && `${counted(unjudged.length, "run")} got no verdict. That is no finding, and no pass`,
     ...unjudged.map(textOf),

@@ -11,7 +11,7 @@ export const tries = {
   viewsPerHeight: 3,
   /** That a liar leads the first view of a new run, besides by chance. Only a leader can split the votes at once. */
   liarFirst: 0.3,
-  /** For DAGs and programs: that a varied strategy draws one of its choices anew. Most must stay, or it stops working. */
+  /** For DAGs and programs: that a varied strategy draws one of its choices anew. Most must stay, or it fails. */
   redraw: 0.2,
   /** That a check of recovery waits for all requests. Otherwise, one more is enough, which takes half as long. */
   wholeRecovery: 0.25,

@@ -79,7 +79,7 @@ export class SmallSteps {
     return this.#repertoire;
   }
 
-  /** Makes the moves of one try, and yields the cluster after each of them */
+  /** Makes the moves of one try, and yields the cluster after each of them. */
   *play(): Iterable<Snapshot> {
     const { setting, correct } = this.cluster.roles;
     const leastExecuted = () => Math.min(...correct.map((id) => this.cluster.node(id).executed));
