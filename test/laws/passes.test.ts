@@ -19,14 +19,15 @@ describe("the law that a one-file protocol passes only if some replica has execu
     return obstacles;
   }
 
-  for (const [name, call, work] of [
-    ["tendermint", "replica.execute(", 3],
-    ["mysticeti", "replica.commit(", 6],
+  // Tendermint skips its whole decision. If it went to the next height without executing, its rules would loop.
+  for (const [name, decision, skipped, work] of [
+    ["tendermint", "function decide(decision) {", "$& if (replica.id >= 0) return;", 3],
+    ["mysticeti", "replica.commit(", "if (replica.id < 0) $&", 6],
   ] as const)
     it(`holds for ${name}`, async () => {
       const source = readFileSync(inProject("packages", "cli", "bundle", "protocols", `${name}.js`), "utf8");
       expect(await obstaclesOf(source, 0, work)).to.eql([]);
-      const [obstacle] = await obstaclesOf(source.replace(call, `if (replica.id < 0) ${call}`), 2, work);
+      const [obstacle] = await obstaclesOf(source.replace(decision, skipped), 2, work);
       expect(obstacle).to.contain("no run has put agreement to the test");
     });
 });
