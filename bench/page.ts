@@ -23,6 +23,8 @@ export function page(origin: Origin, sections: readonly Section[]): string {
   ];
   return `# Performance
 
+This page shows the latency, throughput and CPU time of real clusters. The following command measures them, and writes the page:
+
 \`\`\`
 ${command}
 \`\`\`
