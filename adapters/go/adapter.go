@@ -13,14 +13,14 @@ import (
 // Set this to true once the engine writes its votes with node.Append, and reads them from node.Appended.
 const survivesRestarts = false
 
-// The lies that Lie can tell. bft byzantine --list shows these words.
+// bft invents most lies from Fields. This is an example of a lie that the adapter tells itself, in Lie.
 var lies = map[string]string{
 	"other-value": "proposes or votes for another block",
 }
 
 // Set Resets if no global variable of your engine changes in a run. That makes the search several times as fast.
 func init() {
-	searchHints = SearchHints{Phases: []string{"proposal", "vote"}, Timeout: 350 * time.Millisecond, Resets: false}
+	searchHints = SearchHints{Phases: []string{"proposal", "vote"}, Timeout: 350 * time.Millisecond, Fields: true, Resets: false}
 }
 
 // start must return. Let the engine run in goroutines, with the timers of the package time.
@@ -47,6 +47,30 @@ func (a *adapter) CatchUp(block Decision) {
 	a.enter(block.Height+1, 0)
 }
 
+// With Fields, Resign and Pack, bft can change any field of a liar's message.
+func (a *adapter) Fields(message Message) any {
+	in := &signed{}
+	if json.Unmarshal(message.Data, in) != nil {
+		return nil
+	}
+	return in
+}
+
+func (a *adapter) Resign(fields any) {
+	out := fields.(*signed)
+	out.From, out.Signature = a.node.ID, a.node.Sign(JSON(out.Words))
+}
+
+// Pack encodes a message, and tells bft what it is about.
+func (a *adapter) Pack(fields any) Message {
+	w := fields.(*signed).Words
+	message := Message{Type: w.Type, Height: w.Height, Round: w.Round, Data: JSON(fields)}
+	if w.Type != "timeout" {
+		message.Vote = Hash(JSON(w.Block))
+	}
+	return message
+}
+
 func (a *adapter) Lie(name string, honest Message) []Message {
 	var in signed
 	if json.Unmarshal(honest.Data, &in) != nil || in.Words.Type == "timeout" {
@@ -56,14 +80,11 @@ func (a *adapter) Lie(name string, honest Message) []Message {
 	return []Message{a.message(in.Words)}
 }
 
-// message signs what the engine says, and tells bft what it is about.
+// message signs what the engine says.
 func (a *adapter) message(w words) Message {
-	message := Message{Type: w.Type, Height: w.Height, Round: w.Round}
-	if w.Type != "timeout" {
-		message.Vote = Hash(JSON(w.Block))
-	}
-	message.Data = JSON(signed{w, a.node.ID, a.node.Sign(JSON(w))})
-	return message
+	out := &signed{Words: w}
+	a.Resign(out)
+	return a.Pack(out)
 }
 
 // The rest is the stand-in: a leader proposes, all vote, and a quorum of votes decides.

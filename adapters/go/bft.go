@@ -34,6 +34,11 @@ type Engine interface {
 	Receive(from int, message Message)
 	// CatchUp hands over the next block, which others have decided. Pass it to Decide, and move the engine on.
 	CatchUp(block Decision)
+}
+
+// OwnLies is for an adapter that tells lies of its own, and lists them in the variable lies. Most adapters implement
+// only MessageFields, so that bft invents the lies.
+type OwnLies interface {
 	// Lie returns what to send instead of one of the engine's messages, or nil to tell the truth.
 	Lie(name string, honest Message) []Message
 }
@@ -49,6 +54,8 @@ type SearchHints struct {
 	Resets bool
 	// Stakes says that the engine weighs votes by Node.Stake.
 	Stakes bool
+	// Fields says that the adapter implements MessageFields.
+	Fields bool
 	// NotTested lists what the adapter filters, repairs, replaces or never sends. A search that finds nothing prints it.
 	NotTested []string
 }
@@ -63,7 +70,11 @@ type Message struct {
 	// Vote names the block that this message proposes or votes for, if there is one.
 	// A correct replica must not name two blocks in messages of the same type, height and round.
 	Vote string `json:"vote,omitempty"`
-	Data []byte `json:"data"`
+	// In a chain, Parent is the parent of a proposed block, and Certifies is the block whose certificate the message
+	// carries. Write both, and Vote, as the whole hash in hexadecimal digits, so that bft finds them among the fields.
+	Parent    string `json:"parent,omitempty"`
+	Certifies string `json:"certifies,omitempty"`
+	Data      []byte `json:"data"`
 }
 
 // Decision is a decided block.
@@ -223,6 +234,9 @@ type line struct {
 	// lie
 	Name string
 	To   []int
+	// forge
+	Fields json.RawMessage
+	Sign   bool
 	// block
 	Decision
 }
@@ -361,7 +375,7 @@ func heapBytes() uint64 {
 
 func (h SearchHints) declare() action {
 	all := action{"do": "declare", "tolerates": "lies", "uses": []string{"time", "pool", "blocks"},
-		"signs": true, "restarts": survivesRestarts, "lies": lies, "resets": h.Resets, "stakes": h.Stakes}
+		"signs": true, "restarts": survivesRestarts, "lies": lies, "resets": h.Resets, "stakes": h.Stakes, "fields": h.Fields}
 	if len(h.Phases) > 0 {
 		all["phases"] = h.Phases
 	}
@@ -391,7 +405,10 @@ func serve(bft *bftPipe) {
 		in := bft.current
 		node.pool, node.actions = in.Pool, []action{}
 		synctest.Wait()
-		if in.Type != "lie" { // so a lie doesn't change which numbers the engine draws afterwards
+		isAboutLie := in.Type == "lie" || in.Type == "show" || in.Type == "forge"
+		if isAboutLie { // so a lie doesn't change which numbers the engine or another lie draws afterwards
+			seedRuntime(node.Seed)
+		} else {
 			seedRuntime(seeds.Uint64())
 		}
 		// This fires the engine's timers that are due.
@@ -400,12 +417,13 @@ func serve(bft *bftPipe) {
 		if in.Type == "init" {
 			node.do(searchHints.declare())
 			engine = start(node)
+			requireDeclaredMethods(engine)
 		} else {
 			in.handTo(engine, node)
 		}
 		synctest.Wait()
 
-		if wait := min(nextTimer(), time.Hour); in.Type != "lie" && (in.Type == "timer" || time.Now().Add(wait) != alarm) {
+		if wait := min(nextTimer(), time.Hour); !isAboutLie && (in.Type == "timer" || time.Now().Add(wait) != alarm) {
 			alarm = time.Now().Add(wait)
 			node.do(action{"do": "timer", "name": "engine", "ms": max(1, (wait + time.Millisecond - 1).Milliseconds())})
 		}
@@ -414,6 +432,18 @@ func serve(bft *bftPipe) {
 	if old, ok := engine.(interface{ Release() }); ok {
 		go old.Release()
 		synctest.Wait()
+	}
+}
+
+// requireDeclaredMethods stops every replica at once. Otherwise, only liars would fail, which bft ignores.
+func requireDeclaredMethods(engine Engine) {
+	_, hasFields := engine.(MessageFields)
+	_, hasLies := engine.(OwnLies)
+	if searchHints.Fields && !hasFields {
+		panic("searchHints.Fields is set, but the adapter lacks a method of MessageFields in bft_fields.go")
+	}
+	if len(lies) > 0 && !hasLies {
+		panic("the adapter lists lies, but lacks the method Lie")
 	}
 }
 
@@ -427,8 +457,10 @@ func (in line) handTo(engine Engine, node *Node) {
 		if in.Height > node.Last().Height || node.Last().Value == "" {
 			go engine.CatchUp(in.Decision)
 		}
+	case "show", "forge":
+		in.handToFields(engine.(MessageFields), node)
 	case "lie":
-		for _, lie := range engine.Lie(in.Name, in.Body) {
+		for _, lie := range engine.(OwnLies).Lie(in.Name, in.Body) {
 			node.do(action{"do": "send", "to": in.To, "body": lie})
 		}
 	}

@@ -1,7 +1,7 @@
 import { compact, counted } from "@bft/cluster/base/text";
-import { listed, truthy } from "@bft/core";
+import { groupBy, listed, truthy } from "@bft/core";
 import type { SimulationStats } from "@bft/sim";
-import { type ProgramProtocol, TWIN } from "@bft/sim/program";
+import { familyOf, liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";
 import { type Line, span } from "../terminal/line.js";
 
 /** What a search has really tested in a program, so that "no violation" is not taken for more than it is. */
@@ -11,8 +11,8 @@ export class Tested {
   #heights = 0;
 
   add({ tested }: SimulationStats): void {
-    for (const [name, times] of Object.entries(tested?.lies ?? {}))
-      this.#seeds.set(name, (this.#seeds.get(name) ?? 0) + Math.sign(times));
+    for (const [name, lies] of groupBy(Object.entries(tested?.lies ?? {}), ([lie]) => familyOf(lie)))
+      this.#seeds.set(name, (this.#seeds.get(name) ?? 0) + Number(lies.some(([, times]) => times > 0)));
     this.#heights += tested?.heights ?? 0;
   }
 
@@ -22,7 +22,7 @@ export class Tested {
 
   lines({ declared, core }: ProgramProtocol): readonly Line[] {
     if (!core.toleratesLies && this.#seeds.size === 0) return [];
-    const offered = Object.keys(declared?.lies ?? {});
+    const offered = liesOffered(declared);
     const effective = [...this.#seeds].filter(([, seeds]) => seeds > 0).sort(([, a], [, b]) => b - a);
     const inVain = [...new Set([TWIN, ...offered, ...this.#seeds.keys()])].filter((name) => !this.#seeds.get(name));
     const unused = (wasTried: boolean, why: string) => {

@@ -9,6 +9,8 @@ export type Aims = Readonly<Record<(typeof AIMS)[number], number>>;
 const runs = {
   /** To begin with a new cluster, and not to go back to a situation. */
   fresh: 0.5,
+  /** The tries of the attacks that need fields or parents, for each usual try. */
+  attacks: { chain: 2, fields: 1.5, "lasting-lie": 0.5 },
   /** To play the situation's last round again, with a few choices changed. */
   vary: LOW,
   /** The rounds with faults. Two locks and the choice between them take three. */
@@ -188,7 +190,66 @@ const moves = {
   giveUp: { afterRestart: ANY, otherwise: LOW },
 } as const;
 
-/** sight.ts: the factors by which a situation deserves more time. */
+/** inventor.ts: which fields a liar changes. */
+const invention = {
+  /** A change has a weight of 1, plus these if a replica has reacted to it, and for each reaction that was new. */
+  reaction: 3,
+  newReaction: 8,
+  /** The weight is divided by this power of its tries. */
+  fatigue: 2,
+  /** The factor for each finding that has needed the change. */
+  afterFinding: 0.05,
+  /** That a lie has two changes. Another block often needs a false proof too. */
+  pair: { rival: ANY, otherwise: LOW },
+  /** That the old signature stays. Few engines forget that check. */
+  unsigned: RARE,
+};
+
+/** field-fuzzer.ts */
+const fuzzer = {
+  /** The rounds with lies. In five rounds, each of four replicas leads once. */
+  rounds: [2, 3, 5, 7],
+  /** The lies about one message. Many cost little, but a replica might accept only the first. */
+  liesAtOnce: [1, 2, 4, 8],
+  /** The lies about one type of message that go on after the faults. */
+  lastingLies: [0, 1, 2],
+  /** That a round loses its proposal. */
+  failedRound: LOW,
+  /** That only one replica hears the lies of a round, and that the deceived replicas never get the true message. */
+  oneVictim: ANY,
+  noTruth: ANY,
+  /** That the liars vote for their false proposals. */
+  support: HIGH,
+  /** That the liars' links are faster. Otherwise, a false vote often comes after the quorum, and is ignored. */
+  fastLiars: HIGH,
+};
+
+/** chains/chain-adversary.ts */
+const chains = {
+  /** The rounds with faults. Each of two branches needs up to four, and a liar leads only every fourth. */
+  rounds: { fresh: [5, 8, 11], further: [4, 7], max: 24 },
+  /**
+   * Who gets a proposal while there is no rival branch: everybody; nobody; nobody, and its certificate stays secret
+   * too; a single replica; or each replica that of one copy of a twin.
+   */
+  aims: { grow: 2, gap: LOW, secret: LOW, single: RARE, split: LOW },
+  /** That a decision is hidden although its block has no rival. */
+  hideAnyDecision: LOW,
+  /** That one correct replica and one copy of each twin are cut off until a decision. */
+  dark: LOW,
+  /** That a liar shows another certificate, by the adversary's goal. */
+  lie: { diverge: ANY, decide: HIGH, overturn: HIGH },
+  /** How many certified blocks a liar passes over to begin a branch. Locks forbid more. */
+  stepsBack: [1, 1, 2],
+  /** That it invents ancestors for its proposal, how many, and that it dates them up to its next turn. */
+  invent: ANY,
+  inventedBlocks: [1, 3, 3],
+  nextTurn: ANY,
+  /** That it changes one more field instead, such as the view of the old certificate. */
+  changedField: LOW,
+};
+
+/** sight.ts and chains/: the factors by which a situation deserves more time. */
 const weights = {
   loneDecision: 1.3,
   /** Two values have had a quorum, or are locked at correct replicas. */
@@ -196,8 +257,10 @@ const weights = {
   rivalLocks: 1.5,
   /** After a lone decision, another value was proposed, or a correct replica voted for one. */
   challenge: 1.5,
+  /** A decided block has a certified rival that is no older. */
+  rivalBranch: 8,
   /** A correct replica has voted twice in one phase. */
   doubleVote: 4,
 };
 
-export const programs = { runs, setting, aims, round, moves, weights };
+export const programs = { runs, setting, aims, round, moves, invention, fuzzer, chains, weights };

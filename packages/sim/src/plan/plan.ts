@@ -159,6 +159,8 @@ export interface NetworkPlan {
    * Only repeated requests still arrive.
    */
   readonly once?: true;
+  /** If true, the liars' links are faster than the others, so that their votes are in every first quorum. */
+  readonly fastLiars?: true;
 }
 
 export type Action = { readonly at: number } & UntimedAction;
@@ -210,7 +212,7 @@ export type UntimedAction = Readonly<
   | ({ kind: "toss" } & Toss)
   | { kind: "fire"; replica: number; timer: string }
   /** The liar `replica`, which must behave `on-cue`, asks its program for this lie about its messages of one round. */
-  | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number }
+  | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number; onward?: true }
   /** The replica restarts with this release. Until then, it announces no upgrade. */
   | { kind: "upgrade"; replica: number }
   | Strike

@@ -18,7 +18,9 @@ export {
   type UntimedActions,
 } from "../plan/actions.js";
 export type { Plan, UntimedAction } from "../plan/plan.js";
-export { Journal } from "../program/journal.js";
+export { liesOffered } from "../program/declaration.js";
+export { type BlockNames, blocksIn, familyOf, INVENTED, isInvented, type LieDraft } from "../program/invention.js";
+export { isCueFor, Journal, type LieCue } from "../program/journal.js";
 export { partsOf } from "../program/json.js";
 export { ON_CUE, TWIN } from "../program/lie-effects.js";
 export type { Line } from "../program/lines.js";
@@ -36,6 +38,8 @@ export {
 } from "../program/program.js";
 export type { Topic } from "../program/topic.js";
 export { UNFIT } from "../program-lies/index.js";
+export { FALSE_PROOFS } from "../program-lies/invented/chain.js";
+export { SUPPORT, UNSIGNED } from "../program-lies/invented/forger.js";
 export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
 export { addSimProtocol } from "../protocols/registry.js";
 export { drawPlan } from "../random-plans/draw.js";

@@ -17,6 +17,7 @@ import { FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Declaration } from "../program/declaration.js";
+import { isAboutFields } from "../program/field-adapter.js";
 import { Journal } from "../program/journal.js";
 import { TWIN } from "../program/lie-effects.js";
 import { codec, type Line, type ProgramMessage, type Said, telling } from "../program/lines.js";
@@ -108,7 +109,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     const { answers } = journal;
     return (line: string) => {
       const answer = ask(line);
-      answers.push({ line, answer });
+      if (!isAboutFields(line)) answers.push({ line, answer });
       return answer;
     };
   };
@@ -149,6 +150,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     ...(toleratesLies && { planByRounds }),
     placeOf: (signed) => (signed.kind === "message" ? journal.placeOf(signed as Signed<Said>) : undefined),
     topicOf: (signed) => journal.topicOf(signed),
+    gateOf: (signed) => journal.gateOf(signed),
     ownMessagesAfter: (effects) => journal.ownMessages.filter(({ after }) => after === effects).map(({ signed }) => signed),
     valueIn: (signed) => journal.voteIn(signed) ?? (declared === null ? journal.requestIn(signed) : undefined),
     phases: () => declared?.phases ?? habits().phases,

@@ -1,4 +1,5 @@
 import { isObject } from "@bft/core";
+import { INVENTED } from "./invention.js";
 import { TWIN, VERSATILE } from "./lie-effects.js";
 import type { JsonObject } from "./lines.js";
 
@@ -23,8 +24,15 @@ export interface Declaration {
   readonly timeoutMs?: number;
   /** True if a further `init` line makes its process as good as new. */
   readonly resets?: true;
+  /** True if it answers `show` and `forge`, so that bft can invent lies. */
+  readonly fields?: true;
   /** What an adapter filters, repairs, replaces or never sends, unlike a real node of its engine. */
   readonly notTested?: readonly string[];
+}
+
+/** The names of the lies that need the program's help. */
+export function liesOffered(declared: Declaration | null): readonly string[] {
+  return [...Object.keys(declared?.lies ?? {}), ...(declared?.fields ? [INVENTED] : [])];
 }
 
 const LIES_MAX = 50;
@@ -68,7 +76,7 @@ function readNotTested({ notTested = null }: JsonObject): Pick<Declaration, "not
   return `"notTested" must list up to ${texts} texts of 1 to ${characters} characters, such as ["the mempool"]`;
 }
 
-function readHints(action: JsonObject): Pick<Declaration, "phases" | "timeoutMs" | "resets"> | string {
+function readHints(action: JsonObject): Pick<Declaration, "phases" | "timeoutMs" | "resets" | "fields"> | string {
   const [phases, timeoutMs, resets] = [action["phases"] ?? [], action["timeoutMs"] ?? 0, action["resets"] ?? false];
   const isType = (each: unknown) => typeof each === "string" && /^\S{1,100}$/.test(each);
   if (!Array.isArray(phases) || phases.length > PHASES_MAX || !phases.every(isType) || new Set(phases).size < phases.length)
@@ -76,5 +84,8 @@ function readHints(action: JsonObject): Pick<Declaration, "phases" | "timeoutMs"
   if (typeof timeoutMs !== "number" || timeoutMs < 0 || timeoutMs > TIMEOUT_MS_MAX)
     return `"timeoutMs" must be a number of milliseconds, up to ${TIMEOUT_MS_MAX}`;
   if (typeof resets !== "boolean") return '"resets" must be true or false';
-  return { ...(phases.length > 0 && { phases }), ...(timeoutMs >= 1 && { timeoutMs }), ...(resets && { resets }) };
+  const fields = action["fields"] ?? false;
+  if (typeof fields !== "boolean") return '"fields" must be true or false';
+  const abilities = { ...(resets && { resets }), ...(fields && { fields }) };
+  return { ...(phases.length > 0 && { phases }), ...(timeoutMs >= 1 && { timeoutMs }), ...abilities };
 }

@@ -1,9 +1,10 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate, isObject, type Protocol, type Signed } from "@bft/core";
 import { EVERY_TYPE, type Place } from "../plan/holds.js";
-import type { Plan } from "../plan/plan.js";
+import { lyingReplicas, type Plan, type UntimedAction } from "../plan/plan.js";
 import { Blocks } from "./blocks.js";
 import type { Declaration } from "./declaration.js";
+import { type FieldAdapter, LiarMemory, type LieDraft } from "./invention.js";
 import { found, isEvidence } from "./json.js";
 import { LieEffects } from "./lie-effects.js";
 import { digestOf, idIn, type Json, kindOf, type MessageLine, type RequestLine, type Said, sayingOf } from "./lines.js";
@@ -24,6 +25,7 @@ export interface JournaledRun {
 interface Origin {
   readonly place: Place;
   readonly topic: Topic;
+  readonly fields: FieldAdapter;
   /** Asks the program that wrote the message what it would send instead, to tell these replicas the lie `name`. */
   readonly lie: (name: string, to: readonly number[]) => readonly Extract<Action, { readonly do: "send" }>[];
 }
@@ -50,7 +52,12 @@ export class Journal {
   /** True if a liar has withheld something from a correct replica, or if a correct replica has heard a lie. */
   isDeceived = false;
   /** The lies that a liar tells about its message, if it behaves `on-cue`. A search replaces this. */
-  cuesFor: (replica: number, topic: Topic) => readonly string[];
+  cuesFor: (replica: number, topic: Topic, draft?: LieDraft) => readonly string[];
+  readonly liarMemory = new LiarMemory();
+  /** For each invented message, by its id: its lie, and the topic of the true message. */
+  readonly inventions = new Map<string, Readonly<{ lie: string; topic: Topic }>>();
+  readonly #inventors: readonly number[];
+  readonly #poolEntries = new Set<Json>();
   readonly #votes = new Map<string, string>();
   /** The id of the latest message of each type, for each author. */
   readonly #latest = new Map<object, Map<string, string>>();
@@ -68,11 +75,35 @@ export class Journal {
     this.blocks = blocks;
     this.effects = new LieEffects(run.plan);
     const cues = run.plan.actions.filter((action) => action.kind === "cue");
-    this.cuesFor = (liar, topic) =>
-      cues
-        .filter(({ replica, height, round }) => replica === liar && height === topic.height && round === topic.round)
-        .filter(({ message }) => message === EVERY_TYPE || message === topic.type)
-        .map(({ behaviour }) => behaviour);
+    this.cuesFor = (liar, topic) => cues.filter((cue) => isCueFor(cue, liar, topic)).map(({ behaviour }) => behaviour);
+    this.#inventors = run.declared?.fields ? lyingReplicas(run.plan) : [];
+  }
+
+  canInvent(replica: number): boolean {
+    return this.#inventors.includes(replica);
+  }
+
+  /**
+   * The requests that clients have sent, once an invented lie might have changed one. Entries of the pool have no
+   * signatures, so bft skips the others, as an application skips a transaction with a wrong signature.
+   */
+  get genuineRequests(): ReadonlySet<Json> | undefined {
+    return this.inventions.size > 0 ? this.#poolEntries : undefined;
+  }
+
+  /**
+   * The name of a message in `arrive` and `miss` lines. An invented message is named after its lie, so that the lines
+   * about other messages still fit if shrinking removes that lie.
+   */
+  gateOf(signed: Signed): Place {
+    const invention = this.inventionIn(signed);
+    return invention === undefined
+      ? this.topicOf(signed)
+      : { ...invention.topic, type: `${invention.topic.type}:${invention.lie}` };
+  }
+
+  inventionIn(signed: Signed) {
+    return this.originOf(signed) === undefined ? this.inventions.get(idIn(signed)) : undefined;
   }
 
   /** A program can choose random timeouts from this seed. Null if it doesn't declare what it tolerates. */
@@ -91,6 +122,12 @@ export class Journal {
     getOrCreate(this.#latest, author, () => new Map()).set(origin.topic.type, id);
     this.places.push(origin.place);
     this.effects.say(signed.message.from, author, id, origin.place);
+    this.#showTo(signed.message.from, signed);
+  }
+
+  #showTo(replica: number, signed: Signed<Said>): void {
+    const { from, body } = signed.message;
+    if (this.canInvent(replica)) this.liarMemory.note(idIn(signed), from, this.topicOf(signed), body);
   }
 
   /** Undefined for a message that a liar has made up. */
@@ -128,6 +165,7 @@ export class Journal {
 
   hear(listener: number, signed: Signed<Said>): void {
     this.effects.read(listener, signed.message.from, idIn(signed), this.placeOf(signed));
+    this.#showTo(listener, signed);
     // Only lies that edit messages look these up.
     if (this.run.declared?.signs !== true)
       getOrCreate(this.#first, hearingKeyOf(listener, signed.message), () => sayingOf(signed));
@@ -141,6 +179,7 @@ export class Journal {
   hearRequest(request: RequestLine): void {
     if (this.#requests.has(request.id)) return;
     this.#unmentioned.push(request);
+    this.#poolEntries.add(`${request.id} ${request.op}`);
     const digest = digestOf(request.id, request.op);
     this.#requests.set(request.id, digest).set(request.sig, digest);
   }
@@ -172,6 +211,14 @@ export class Journal {
     const isMissing = (one: Set<string>, other: Set<string>) => [...one].some((id) => !other.has(id));
     return this.isDeceived || heard.some((a) => heard.some((b) => isMissing(a, b) && isMissing(b, a)));
   }
+}
+
+export type LieCue = Extract<UntimedAction, { readonly kind: "cue" }>;
+
+export function isCueFor(cue: LieCue, liar: number, { type, height, round }: Place): boolean {
+  const distance = height - cue.height || round - cue.round;
+  const isDue = cue.onward ? distance >= 0 : distance === 0;
+  return isDue && cue.replica === liar && (cue.message === EVERY_TYPE || cue.message === type);
 }
 
 function hearingKeyOf(listener: number, { from, body }: Said): string {

@@ -46,6 +46,11 @@ export class LieEffects {
     this.#names.set(id, lie);
   }
 
+  /** A message that is sent twice is no false one, so `watch` can't see this lie. */
+  repeat(lie: string): void {
+    this.#count(lie, 1);
+  }
+
   lieIn(id: string): string | undefined {
     return this.#falsehoods.get(id);
   }

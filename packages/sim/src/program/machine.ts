@@ -20,6 +20,7 @@ import {
 import { signAs } from "@bft/lies";
 import { countWork } from "../base/work.js";
 import type { Decision } from "./blocks.js";
+import { fieldAdapter } from "./field-adapter.js";
 import type { Journal } from "./journal.js";
 import { codec, digestOf, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";
 import { type Action, type Asked, askedIn, type Program, ProgramError, readActions, shown } from "./program.js";
@@ -69,6 +70,7 @@ export function programMachine(
   let effects: Effect<ProgramMessage>[] = [];
   /** The program's messages to itself arrive at once. */
   let unread: SignedOf<Said>[] = [];
+  const fields = fieldAdapter((line) => attempt(() => answerTo(line)) ?? []);
 
   for (const record of disk.records) {
     const read = JSON.parse(decoder.decode(record)) as SavedRecord;
@@ -92,7 +94,9 @@ export function programMachine(
       if (uses.includes("blocks")) catchUp();
     });
     // An engine may stop if it sees that its key has signed something else. A twin then just falls silent.
-    if (failure !== null && (declared === null || !plan.twins.includes(self))) throw failure;
+    // So does a liar whose adapter has failed to encode an invented lie.
+    const mayStop = (declared !== null && plan.twins.includes(self)) || journal.canInvent(self);
+    if (failure !== null && !mayStop) throw failure;
     return effects;
   }
 
@@ -123,7 +127,7 @@ export function programMachine(
     const waiting = uses.includes("pool") ? `,"pool":${JSON.stringify([...pool.values()])}` : "";
     const line = time === "" && waiting === "" ? text : `${text.slice(0, -1)}${time}${waiting}}`;
     countWork("line for a program");
-    return readActions(ask(line), line, replicas);
+    return readActions(ask(line), line, replicas, journal.genuineRequests);
   }
 
   function catchUp(): void {
@@ -191,6 +195,7 @@ export function programMachine(
       case "lock":
         return void effects.push(...reports.eventsFor(action));
       case "declare":
+      case "fields":
     }
   }
 
@@ -219,6 +224,7 @@ export function programMachine(
     journal.wrote(signed, reports, {
       place,
       topic,
+      fields,
       lie: (name, deceived) => lieAbout(body, name, deceived),
     });
     const others = to.filter((id) => id !== self);

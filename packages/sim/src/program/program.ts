@@ -1,6 +1,7 @@
 import { type ClientId, distinct, isObject, range, type Timestamp } from "@bft/core";
 import type { Decision } from "./blocks.js";
 import { type Declaration, readDeclaration } from "./declaration.js";
+import { partsOf } from "./json.js";
 import type { Json, JsonObject } from "./lines.js";
 
 /** A running copy of a user's program. */
@@ -64,6 +65,7 @@ export type Action = Readonly<
   | { do: "round"; height: number; round: number }
   | { do: "lock"; height: number; round: number; value: string | null }
   | { do: "vote"; height: number; round: number; type: string; value: string }
+  | { do: "fields"; fields: Json }
 >;
 
 const EXAMPLES: Readonly<Record<Action["do"], string>> = {
@@ -77,6 +79,7 @@ const EXAMPLES: Readonly<Record<Action["do"], string>> = {
   round: '{"do":"round","height":7,"round":1}',
   lock: '{"do":"lock","height":7,"round":1,"value":"the hash of the block"}, or "value":null to unlock',
   vote: '{"do":"vote","height":7,"round":1,"type":"prepare","value":"the hash of the block"}',
+  fields: '{"do":"fields","fields":{"view":7,"hash":"0x8b7b9e"}}',
 };
 
 /** Reads an entry of the pool, such as `c0.1 set x 1`. */
@@ -92,8 +95,17 @@ const isName = (value: Json | undefined): value is string =>
 
 const ONE_DAY_MS = 86_400_000;
 
-/** @throws ProgramError that says what is wrong, and how to write it */
-export function readActions(answer: string, line: string, replicas: number): readonly Action[] {
+const TREE_DEPTH_MAX = 64;
+
+function isShallow(tree: Json, depth = TREE_DEPTH_MAX): boolean {
+  return depth > 0 && partsOf(tree).every((part) => isShallow(part, depth - 1));
+}
+
+/**
+ * @param genuine if given, a decided block loses all requests but these
+ * @throws ProgramError that says what is wrong, and how to write it
+ */
+export function readActions(answer: string, line: string, replicas: number, genuine?: ReadonlySet<Json>): readonly Action[] {
   if (answer === "[]") return [];
   const wrong = (what: string) => new ProgramError(`answered ${shown(line)} with ${what}`);
   let actions: Json;
@@ -109,10 +121,16 @@ export function readActions(answer: string, line: string, replicas: number): rea
     throw wrong(`${shown(answer)}; the answer must be a list of actions, such as []${hint}`);
   }
   return actions.map((action: Json) => {
-    const read = isObject(action) ? readAction(action, replicas) : "an action must be an object";
+    const read = isObject(action) ? readAction(withOnly(genuine, action), replicas) : "an action must be an object";
     if (typeof read !== "string") return read;
     throw wrong(`the action ${shown(JSON.stringify(action))}: ${read}`);
   });
+}
+
+function withOnly(genuine: ReadonlySet<Json> | undefined, action: JsonObject): JsonObject {
+  const { requests } = action;
+  if (genuine === undefined || !Array.isArray(requests)) return action;
+  return { ...action, requests: requests.filter((entry) => genuine.has(entry)) };
 }
 
 function readAction(action: JsonObject, replicas: number): Action | string {
@@ -143,6 +161,11 @@ function readAction(action: JsonObject, replicas: number): Action | string {
       return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync };
     case "append":
       return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync };
+    case "fields": {
+      const { fields } = action;
+      const isTree = fields !== undefined && isShallow(fields);
+      return isTree ? { do: "fields", fields } : invalid(`"fields" must be a tree of at most ${TREE_DEPTH_MAX} levels`);
+    }
     case "declare": {
       const declared = readDeclaration(action);
       return typeof declared === "string" ? invalid(declared) : { do: "declare", ...declared };

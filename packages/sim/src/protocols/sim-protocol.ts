@@ -39,6 +39,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly placeOf?: (signed: Signed) => Place | undefined;
   /** The same for `arrive` and `miss` actions, which understand the fields of more programs. */
   readonly topicOf?: (signed: Signed) => Place;
+  /** The name that these actions use. It is the topic, except for an invented lie. */
+  readonly gateOf?: (signed: Signed) => Place;
   /** The messages to itself that a replica has read within its latest step, after exactly so many effects. */
   readonly ownMessagesAfter?: (effects: number) => readonly Signed[];
   /** The value that a program's message proposes or votes for, as its decisions or executions name it. */

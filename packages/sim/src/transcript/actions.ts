@@ -31,7 +31,7 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   hold: "at height {height}, attempt {attempt}{onward}, hold back {message} from {from} to {to}{late}",
   arrive: "the {message}{version} of height {height}, round {round} from {from} to {to} arrives only now",
   miss: "the {message}{version} of height {height}, round {round} from {from} to {to} is lost",
-  cue: "liar {replica} tells {behaviour} about {message} of height {height}, round {round}",
+  cue: "liar {replica} tells {behaviour} about {message} of height {height}, round {round}{onward}",
   isolate: "isolate for {ms} ms whoever first executes {seq}",
   "cut-client": "cut client {client} off from {replicas}",
   mend: "heal",
@@ -99,7 +99,8 @@ function field<T>(pattern: RegExp, read: (text: string) => T, write: (value: T) 
 }
 
 const whole = field(/\d+/, Number);
-const word = field(/\S{1,100}/, String);
+/** The name of an invented lie has the paths of the fields that it changes. */
+const word = field(/\S{1,2000}/, String);
 const time = field(/\S+/, (text) => readNumber(text, "the time"));
 const ids = field(/none|\d[\d, ]*/, readIds, idList);
 const oneOf = (words: readonly string[]) => field(new RegExp(words.join("|")), String);

@@ -173,6 +173,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofNetwork("echo", "echo", share, "0"),
   ofNetwork("reorder", "reorder", yesNo),
   ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
+  ofNetwork("links of liars", "fastLiars", choice({ usual: undefined, fast: true }), "usual"),
 ];
 
 const NEEDED_BY_CLASSICS = ["protocol", "f", "replicas", "inputs", "liars"];

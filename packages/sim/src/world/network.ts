@@ -32,6 +32,8 @@ type Schedule = (due: number) => void;
 
 interface Link {
   readonly random: Random;
+  /** The share of the usual delay that a message takes. */
+  readonly pace: number;
   cut: boolean;
   parted: boolean;
   lost: readonly Lost[];
@@ -48,6 +50,8 @@ interface Link {
 const WORKING = { cut: false, parted: false, lost: [], clogged: null, impairment: SOUND };
 const ECHO_MS_MAX = 10_000;
 const OVERTAKEN_MS = 20;
+/** A message to a fast process and its answer take less time than one other message. */
+const FAST_PACE = 1 / 4;
 
 const happens = ({ random }: Link, probability: number) => probability > 0 && random.chance(probability);
 
@@ -75,8 +79,11 @@ export interface Network {
   heal(): void;
 }
 
-/** Each link has its own random sequence. So if the shrinker removes a fault of one link, no other link changes. */
-export function networkOf(seed: number, processes: number, planned: NetworkPlan, scheduler: Scheduler): Network {
+/**
+ * Each link has its own random sequence. So if the shrinker removes a fault of one link, no other link changes.
+ * @param fast the processes whose links are faster than the others, even after the faults
+ */
+export function networkOf(seed: number, processes: number, planned: NetworkPlan, scheduler: Scheduler, fast: Ids = []): Network {
   const links: (Link | undefined)[] = [];
   const isolated = new Map<number, number>();
   const holds = new Holds();
@@ -85,7 +92,14 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
 
   function linkOf(from: number, to: number): Link {
     const index = from * processes + to;
-    links[index] ??= { ...WORKING, lastDue: 0, queued: 0, seen: new Set(), random: new Random(seed, `link ${from} ${to}`) };
+    links[index] ??= {
+      ...WORKING,
+      pace: fast.includes(from) || fast.includes(to) ? FAST_PACE : 1,
+      lastDue: 0,
+      queued: 0,
+      seen: new Set(),
+      random: new Random(seed, `link ${from} ${to}`),
+    };
     return links[index];
   }
 
@@ -104,7 +118,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     const delay = happens(link, late) ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
     const { delayMs, jitterMs, reorder: overtaken } = link.impairment;
     const extraMs = delayMs + (jitterMs > 0 ? random.next() * jitterMs : 0);
-    const due = scheduler.now + delay + extraMs;
+    const due = scheduler.now + link.pace * delay + extraMs;
     if (happens(link, overtaken)) {
       schedule(due + OVERTAKEN_MS);
       return due + OVERTAKEN_MS;

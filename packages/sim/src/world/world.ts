@@ -148,7 +148,8 @@ export class World implements Environment {
     this.#onFlight = onFlight;
     const sizes = plan.actions.flatMap((each) => (each.kind === "grow" ? this.protocol.core.replicasFor(each.faults) : []));
     const firstClient = Math.max(plan.replicas, ...sizes) + plan.twins.length;
-    this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler);
+    const fast = plan.network.fastLiars ? plan.liars.map(({ replica }) => replica) : [];
+    this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler, fast);
     for (const { replica, behaviour } of plan.liars) this.tell({ kind: "behaves", replica, behaviour });
     const members: SimMember[] = [];
     this.clusters = new Clusters(plan, this.protocol.core, members);
@@ -482,7 +483,7 @@ export class World implements Environment {
     const program = client?.program;
     const sentAt = this.scheduler.now;
     const place = this.protocol.placeOf?.(sent);
-    const topic = place && client === null && this.gates.areInUse ? this.protocol.topicOf?.(sent) : undefined;
+    const topic = place && client === null && this.gates.areInUse ? this.protocol.gateOf?.(sent) : undefined;
     for (const target of client === null ? [to.id, ...copies] : [client.process]) {
       const arrive = () => {
         const replica = to.role === "replica" && from.role === "replica" ? cluster.members[target] : undefined;

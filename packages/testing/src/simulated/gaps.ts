@@ -3,7 +3,7 @@ import { quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { FREEDOMS, type Freedom, type ProgramSurvey, type Survey } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import { type ProgramProtocol, TWIN } from "@bft/sim/program";
+import { liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";
 
 // What a search in the simulator has left out. `bft test`, `bft sim explore` and `bft sim run` use the same words.
 
@@ -19,12 +19,12 @@ export function hasUnknownPaths(plan: Plan): boolean {
 }
 
 export function unusedLiesIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): readonly string[] {
-  return [TWIN, ...Object.keys(declared?.lies ?? {})].filter((name) => !Object.hasOwn(lies, name));
+  return [TWIN, ...liesOffered(declared)].filter((name) => !Object.hasOwn(lies, name));
 }
 
 /** What no search can test in a program. */
 export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
-  const offered = Object.keys(declared?.lies ?? {});
+  const offered = liesOffered(declared);
   return truthy([
     declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
     declared?.restarts === false && "restarts of correct replicas",

@@ -1,28 +1,11 @@
 import { getOrCreate } from "@bft/core";
 import { type Crossing, EVERY_TYPE, kill, lie, powerCut, restart } from "@bft/sim";
-import { idIn, type Topic } from "@bft/sim/program";
-import type { Strategy } from "../../driver/strategy.js";
-import type { Clocks } from "./clocks.js";
+import { idIn, type LieDraft, SUPPORT, type Topic } from "@bft/sim/program";
 import { REASONS, Round } from "./round.js";
-import { lineFor, type Script, TORN_RECORDS } from "./script.js";
-import { HOP_MS, powerOf, type Setting } from "./setting.js";
-import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
-
-/** What the adversary needs from its run. */
-export interface Stage {
-  readonly setting: Setting;
-  readonly sight: Sight;
-  readonly script: Script;
-  readonly clocks: Clocks;
-  strategyFor(round: string): Strategy;
-  /** A correct replica has taken a step in its round. */
-  onProgress(): void;
-  /** More correct replicas have entered a round than a quorum can do without. */
-  onRound(round: string): void;
-}
-
-/** What a run needs from its adversary. */
-export type Opponent = Pick<Adversary, "stopped" | "stops" | "cuesFor" | "end">;
+import { lineFor, TORN_RECORDS } from "./script.js";
+import { HOP_MS, powerOf } from "./setting.js";
+import { type Message, NIL, UNKNOWN } from "./sight.js";
+import type { ReactiveOpponent, Stage } from "./stage.js";
 
 /** A replica that dies just after its step is back by then. */
 const RESTARTED_MS = 3;
@@ -35,7 +18,7 @@ type Stopped = Sent & { readonly crossing: Crossing; reason: (typeof REASONS)[nu
 /**
  * Sees each message as it is sent. `Round` says which ones to stop; this class delivers them later, lies and restarts.
  */
-export class Adversary {
+export class Adversary implements ReactiveOpponent {
   readonly #stage: Stage;
   readonly #rounds = new Map<string, Round>();
   /** The rounds that the cluster has entered, in their order. */
@@ -49,6 +32,8 @@ export class Adversary {
   readonly #lastWords = new Set<Message>();
   /** The rounds in which liars try all their lies, each with the first false proposal that rivals the decision. */
   readonly #challenges = new Map<Round, Message | null>();
+  /** The rounds with an invented proposal. */
+  readonly #falselyLed = new Set<Round>();
   readonly #lost: Crossing[] = [];
   readonly #done = new Set<string>();
   #isOver = false;
@@ -275,8 +260,35 @@ export class Adversary {
     this.#later(1, () => this.#stage.script.carryOut(restart(replica)));
   }
 
+  cuesFor(replica: number, topic: Topic, draft?: LieDraft): readonly string[] {
+    const { setting, script } = this.#stage;
+    const { height, round, type: message } = topic;
+    const offered = this.#offeredLiesFor(replica, topic);
+    if (draft === undefined || !setting.lies.areInvented) return offered;
+    const invented = getOrCreate(this.#cues, `invented ${replica} ${height} ${round} ${message}`, () => {
+      const names = this.#isCalm ? [] : this.#invent(topic, draft);
+      for (const behaviour of names) script.note({ kind: "cue", replica, behaviour, message, height, round });
+      return { message, names };
+    });
+    return [...offered, ...invented.names];
+  }
+
+  /** After a false proposal, the liars vote for it. */
+  #invent(topic: Topic, draft: LieDraft): readonly string[] {
+    const { setting, inventor } = this.#stage;
+    const { type } = topic;
+    const round = this.#roundAt(topic);
+    const phase = setting.habits.phases.indexOf(type);
+    if (phase > 0 && this.#falselyLed.has(round)) return [SUPPORT];
+    const wantsRival = phase === 0 && this.#challenges.has(round);
+    if (!wantsRival && !round.happens(`invented ${type}`, setting.rates.lies)) return [];
+    if (phase === 0) this.#falselyLed.add(round);
+    const count = round.strategy.choice("lies").pick(this.#tuning.liesAtOnce);
+    return inventor.liesFor(round.strategy, { type, draft, count, wantsRival });
+  }
+
   /** The lies that a liar's program is asked for, about one of its messages. */
-  cuesFor(replica: number, topic: Topic): readonly string[] {
+  #offeredLiesFor(replica: number, topic: Topic): readonly string[] {
     const { setting, script } = this.#stage;
     const { height, round: number, type } = topic;
     // A cue holds for the whole run, so the first answer for a round must stay.

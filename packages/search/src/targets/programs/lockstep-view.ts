@@ -2,10 +2,10 @@ import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { ask, cutClient, type Ids, kill, restart } from "@bft/sim";
 import { LOCKSTEP } from "../../tuning/course.js";
-import type { Stage } from "./adversary.js";
 import { type Held, isVote, type Mail, type Sent } from "./mail.js";
 import { TORN_RECORDS } from "./script.js";
 import { powerOf, replicaOf, type Setting } from "./setting.js";
+import type { Stage } from "./stage.js";
 
 /** Moves of the adversary, with the milliseconds that pass between them. */
 export type Pauses<Result = void> = Generator<number, Result>;

@@ -3,12 +3,12 @@ import { getOrCreate, range } from "@bft/core";
 import type { Crossing } from "@bft/sim";
 import { SAME_VOTE, type Topic } from "@bft/sim/program";
 import { LOCKSTEP } from "../../tuning/course.js";
-import type { Opponent, Stage } from "./adversary.js";
 import { type Contest, LockstepView, type Pauses } from "./lockstep-view.js";
 import { isVote, Mail } from "./mail.js";
 import type { Temptation } from "./promises.js";
 import { HOP_MS } from "./setting.js";
 import { SplitView } from "./split-view.js";
+import type { Opponent, Stage } from "./stage.js";
 
 /**
  * The adversary for programs of the course, whose leaders take turns and whose timers may fire at any time.

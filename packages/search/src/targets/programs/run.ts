@@ -2,16 +2,20 @@ import type { Random } from "@bft/basics/random";
 import type { TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
 import { factsOf, lie, type Plan, recover, World } from "@bft/sim";
-import { FILIBUSTER, type ProgramProtocol, recoveryMs } from "@bft/sim/program";
+import { FILIBUSTER, type Journal, type ProgramProtocol, recoveryMs } from "@bft/sim/program";
 import type { Score } from "../../driver/archive.js";
 import { Strategy } from "../../driver/strategy.js";
-import { Adversary, type Stage } from "./adversary.js";
+import { Adversary } from "./adversary.js";
+import { ChainAdversary } from "./chains/chain-adversary.js";
 import { Clocks } from "./clocks.js";
 import { CrashWatch } from "./crashes.js";
+import { FieldFuzzer } from "./field-fuzzer.js";
+import type { Inventor } from "./inventor.js";
 import { Lockstep } from "./lockstep.js";
 import { Script } from "./script.js";
 import { HOP_MS, type Setting } from "./setting.js";
 import { Sight } from "./sight.js";
+import type { ReactiveOpponent, Stage } from "./stage.js";
 
 /** A cluster at the beginning of a round. A deterministic program gets there again with the same strategies. */
 export interface Situation {
@@ -28,6 +32,7 @@ export interface RunOrder extends Situation {
   readonly without: readonly string[];
   readonly checksRecovery: boolean;
   readonly needsReliableLinks: boolean;
+  readonly inventor: Inventor;
   readonly onSituation: (situation: Situation, score: Score) => void;
 }
 
@@ -37,12 +42,16 @@ const DECISIONS_OF_RECOVERY = 2;
 /** Time for a few more steps. The faults of a finding last so long beyond its harm, in case the program changes. */
 const MARGIN_MS = 10 * HOP_MS;
 
+const ADVERSARIES = { rounds: Adversary, chain: ChainAdversary, fields: FieldFuzzer, "lasting-lie": FieldFuzzer };
+
 /** One run against the adversary. It only suspects: the ordinary simulator must repeat its `plan`. */
 export class Run implements Stage {
   readonly setting: Setting;
   readonly sight: Sight;
   readonly script: Script;
   readonly clocks: Clocks;
+  readonly journal: Journal;
+  readonly inventor: Inventor;
   readonly crashes: CrashWatch;
   /** The checker that seems to be violated. */
   suspicion: string | null = null;
@@ -52,7 +61,7 @@ export class Run implements Stage {
   readonly #random: Random;
   readonly #world: World;
   readonly #checks: Checks;
-  readonly #adversary: Adversary | Lockstep;
+  readonly #adversary: ReactiveOpponent | Lockstep;
   readonly #strategies: Map<string, Strategy>;
   readonly #entered: string[] = [];
   /** The world reads this object when the faults end. Only then is their end known. */
@@ -73,18 +82,21 @@ export class Run implements Stage {
     this.crashes = new CrashWatch(program);
     this.#checks = new Checks(factsOf(setting.plan), [], order.without);
     this.#world = new World({ ...setting.plan, heal: this.#heal }, (event) => this.#observe(event), false);
-    this.sight = new Sight(setting, program.journal());
+    this.journal = program.journal();
+    this.inventor = order.inventor;
+    this.sight = new Sight(setting, this.journal);
     this.script = new Script(this.#world, (action) => this.crashes.noteAction(action));
     this.clocks = new Clocks(this.#world, this.script, setting.habits.timeoutMs);
-    this.#adversary = setting.isLockstep ? new Lockstep(this, random) : new Adversary(this);
+    this.#adversary = setting.isLockstep ? new Lockstep(this, random) : new ADVERSARIES[setting.attack](this);
     this.#world.gates.stops = (crossing) => this.#adversary.stops(crossing);
     this.#world.onStep = (step) => {
       this.inputs[this.#period] += 1;
       this.crashes.noteStep(step);
       this.sight.noteDecisions(step);
+      if (setting.lies.areInvented && setting.correct.includes(step.process)) this.inventor.noteStep(step, this.journal);
       if (setting.kind === "course") this.clocks.note(step);
     };
-    program.journal().cuesFor = (replica, topic) => this.#adversary.cuesFor(replica, topic);
+    this.journal.cuesFor = (replica, topic, draft) => this.#adversary.cuesFor(replica, topic, draft);
   }
 
   get #tuning() {
@@ -170,14 +182,17 @@ export class Run implements Stage {
 
   onRound(round: string): void {
     const { rounds, setting } = this;
-    const score = rounds < this.#tuning.rounds.max ? this.sight.score(rounds) : null;
+    const chain = this.#adversary instanceof ChainAdversary ? this.#adversary : null;
+    const assessor = chain ?? this.sight;
+    const lengths = chain === null ? this.#tuning : setting.tuning.programs.chains;
+    const score = rounds < lengths.rounds.max ? assessor.score(rounds) : null;
     if (score !== null && rounds >= Math.max(1, this.#order.strategies.size)) {
       const strategies = new Map(this.#entered.map((name) => [name, this.strategyFor(name)]));
       this.#order.onSituation({ setting, strategies }, score);
     }
     this.#entered.push(round);
     if (this.#triesDeadlock()) return this.script.after(4 * HOP_MS, () => this.#endFaults(true));
-    const overtime = this.sight.isPromising ? this.#tuning.overtime[setting.kind] : 0;
+    const overtime = assessor.isPromising ? this.#tuning.overtime[setting.kind] : 0;
     const isSettled = this.sight.decisions > setting.calmDecisions && overtime === 0;
     const isDone = setting.kind === "course" && isSettled && this.#random.chance(this.#tuning.endWhenSettled);
     if (!isDone && this.#hasTime && rounds < this.#order.rounds + overtime) return;
@@ -204,7 +219,7 @@ export class Run implements Stage {
   }
 
   /** Helps the cluster whenever it is stuck. */
-  #watch(adversary: Adversary): void {
+  #watch(adversary: ReactiveOpponent): void {
     if (this.#hasHealed) return;
     const { patience, giveUp } = this.setting.tuning.programs.moves;
     const { now } = this.#world.scheduler;
@@ -234,7 +249,7 @@ export class Run implements Stage {
     const isFilibuster = this.setting.isLockstep && this.#random.chance(this.#tuning.filibuster);
     if (isFilibuster) for (const copy of twins.flat()) this.script.carryOut(lie(copy, FILIBUSTER));
     this.#adversary.end(needsReliableLinks || !this.#random.chance(this.#tuning.loss));
-    const isDesertion = !isFilibuster && this.#random.chance(this.#tuning.desertion);
+    const isDesertion = !isFilibuster && this.setting.attack !== "lasting-lie" && this.#random.chance(this.#tuning.desertion);
     if (isDesertion) for (const copy of twins.flat()) this.script.carryOut(lie(copy, "silent"));
     // A program that sends nothing again can't make up for the last messages of a replica that stops.
     const stopping = isDesertion && !needsReliableLinks ? this.setting.dispensable : [];

@@ -15,14 +15,18 @@ import {
   sampleWithin,
   unevenStakes,
 } from "@bft/sim";
-import { type Habits, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
+import { type Habits, INVENTED, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
 import type { SampleOptions } from "../../driver/options.js";
 import { LOCKSTEP } from "../../tuning/course.js";
 import type { Tuning } from "../../tuning/table.js";
 import { drawTemptation, type Temptation } from "./promises.js";
 
+/** Which adversary plays against an engine: that of adversary.ts, of chains/, or in two ways that of field-fuzzer.ts. */
+export type ProgramAttack = "rounds" | "chain" | "fields" | "lasting-lie";
+
 /** What the search for programs is told. */
 export interface ProgramOptions extends SampleOptions {
+  readonly attack?: ProgramAttack;
   /** The probabilities of a restart and of a lie in each round. By default, each run draws them. */
   readonly lies?: number;
   readonly restarts?: number;
@@ -46,6 +50,7 @@ export interface Setting {
   readonly habits: Habits;
   /** A program of the course declares nothing. */
   readonly kind: "engine" | "course";
+  readonly attack: ProgramAttack;
   /** True if the adversary is that of lockstep.ts. */
   readonly isLockstep: boolean;
   /** Set if its plot is that of split-view.ts. */
@@ -55,14 +60,16 @@ export interface Setting {
   readonly correct: Ids;
   /** The correct replicas that can stop for good when the faults end. */
   readonly dispensable: Ids;
-  /** The two processes of each liar. */
+  /** The processes of each liar. There are two, unless the attack is on fields. */
   readonly twins: readonly Ids[];
+  /** The processes that an attack on a chain keeps in the dark. */
+  readonly dark: Ids;
   readonly quorum: number;
   /** How strongly each round prefers its likeliest choices. */
   readonly focus: number;
   readonly calmDecisions: number;
   /** The lies that the program tells on request, and those for which bft edits its messages. */
-  readonly lies: Readonly<Record<"offered" | "edited", readonly string[]>>;
+  readonly lies: Readonly<Record<"offered" | "edited", readonly string[]> & { areInvented: boolean }>;
   /** Probabilities for each round. */
   readonly rates: Readonly<Record<"lies" | "restarts" | "noise" | "late" | "discretion", number>>;
 }
@@ -100,14 +107,16 @@ export function drawSetting(
   const canSplit = isLockstep && rates.restarts > 0 && stakes === undefined && faults > 0 && anyLiars.length === faults;
   const temptation = canSplit && random.chance(options.splits ?? tuning.splits) ? drawTemptation(replicas, faults, random) : null;
   const liars = temptation?.liars ?? anyLiars;
-  const twins = liars.map((id, index) => [id, replicas + index]);
+  const { attack = "rounds" } = options;
+  const doubled = attack === "rounds" || attack === "chain" ? liars : [];
+  const twins = liars.map((id, index) => (doubled.includes(id) ? [id, replicas + index] : [id]));
   const audience = random.pick<Audience>(isLockstep ? audiencesInLockstep(temptation, rates.restarts) : tuning.clients[kind]);
-  const deaf = deafToClients(audience, range(replicas + liars.length), twins, random);
+  const deaf = deafToClients(audience, range(replicas + doubled.length), twins, random);
   const isOnce = kind === "course" && !isLockstep && random.chance(tuning.once);
-  const hasCues = isLockstep ? rates.lies > 0 : options.lies !== 0 && lies.offered.length > 0;
+  const hasCues = isLockstep ? rates.lies > 0 : options.lies !== 0 && (lies.offered.length > 0 || lies.areInvented);
   const plan = worldOf(core.name, random.below(2 ** 31), {
     replicas,
-    twins: liars,
+    twins: doubled,
     liars: hasCues ? liars.map((replica) => ({ replica, behaviour: ON_CUE })) : [],
     clients: isLockstep && rates.restarts > 0 ? LOCKSTEP.clientsMax : deaf.length,
     happens: [
@@ -120,16 +129,21 @@ export function drawSetting(
       delayMsMin: HOP_MS,
       delayMsMax: HOP_MS,
       duplicate: Number(random.chance(tuning.duplicates)),
+      ...(doubled.length < liars.length && random.chance(numbers.programs.fuzzer.fastLiars) && { fastLiars: true }),
       ...(isOnce && { once: true }),
     },
     ...(isLockstep && rates.restarts > 0 && { retryMs: LOCKSTEP.retry.firstMs }),
     ...(declared !== null && { retryMs: 2 * habits.timeoutMs }),
   });
-  const blockTimeouts = aimsRestarts ? Math.max(...tuning.blockTimeouts) : random.pick(tuning.blockTimeouts);
+  const blockTimeouts =
+    aimsRestarts || attack === "chain" ? Math.max(...tuning.blockTimeouts) : random.pick(tuning.blockTimeouts);
   const settings = { ...plan.settings, statusIntervalMs: blockTimeouts * habits.timeoutMs };
   const cluster = { ...plan, faults, settings, ...(stakes && { stakes }) };
   const correct = without(range(replicas), ...liars);
+  const hasDark = attack === "chain" && random.chance(numbers.programs.chains.dark);
   return {
+    attack,
+    dark: hasDark ? [...sampleWithin(random, cluster, correct, faults, replicas), ...twins.flatMap((ids) => ids.slice(1))] : [],
     plan: { ...cluster, ...(pins.without && { without: pins.without }) },
     tuning: numbers,
     habits,
@@ -148,7 +162,7 @@ export function drawSetting(
     twins,
     quorum: core.quorums(replicas, faults, stakes).quorum,
     focus,
-    calmDecisions: audience === "all" ? random.pick(tuning.calmDecisions) : 0,
+    calmDecisions: audience === "all" && attack !== "chain" ? random.pick(tuning.calmDecisions) : 0,
     lies,
     rates,
   };
@@ -173,12 +187,14 @@ function drawCluster({ core, declared }: ProgramProtocol, pins: Pins, options: P
 
 export function liesOf({ declared, lies }: ProgramProtocol, { behaviour = ANY }: Pins): Setting["lies"] {
   const offered = Object.keys(declared?.lies ?? {});
-  if (behaviour === TWIN) return { offered: [], edited: [] };
-  if (behaviour !== ANY)
-    return offered.includes(behaviour) ? { offered: [behaviour], edited: [] } : { offered: [], edited: [behaviour] };
+  const none = { offered: [], edited: [], areInvented: false };
+  const areInvented = declared?.fields === true;
+  if (behaviour === TWIN) return none;
+  if (behaviour === INVENTED && areInvented) return { ...none, areInvented };
+  if (behaviour !== ANY) return { ...none, [offered.includes(behaviour) ? "offered" : "edited"]: [behaviour] };
   const fitting = lies.filter(({ name, group }) => group !== UNFIT && name !== TWIN).map(({ name }) => name);
   // What remains for a program that signs only drops and delays messages, as the adversary does anyway.
-  return { offered, edited: declared?.signs === true || offered.length > 0 ? [] : fitting };
+  return { offered, edited: declared?.signs === true || offered.length > 0 || areInvented ? [] : fitting, areInvented };
 }
 
 type Audience = "all" | "own" | "some" | "leaders" | "single";

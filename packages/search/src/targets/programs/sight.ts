@@ -36,6 +36,7 @@ export class Sight {
   readonly #journal: Journal;
   /** The values that correct replicas have decided, by height. */
   readonly #decided = new Map<number, string>();
+  readonly #deciders = new Map<string, number[]>();
   readonly #heights = new Map<number, number>();
   readonly #voters = new Map<string, Set<number>>();
   readonly #votes = new Map<string, string>();
@@ -50,6 +51,15 @@ export class Sight {
   /** The number of heights that some correct replica has decided. */
   get decisions(): number {
     return this.#decided.size;
+  }
+
+  /** In the order of their first decisions. */
+  get decidedValues(): readonly string[] {
+    return [...this.#deciders.keys()];
+  }
+
+  decidersOf(value: string): Ids {
+    return this.#deciders.get(value) ?? [];
   }
 
   /** The lowest height that only the replicas `ahead` have decided, or else the next one. */
@@ -99,6 +109,7 @@ export class Sight {
   #decide(replica: number, height: number, value: string): void {
     const { correct, plan } = this.#setting;
     this.#decided.set(height, value);
+    getOrCreate(this.#deciders, value, () => []).push(replica);
     this.#heights.set(replica, Math.max(height, this.#heights.get(replica) ?? 0));
     const top = Math.max(...this.#heights.values());
     const first = correct.filter((id) => this.#heights.get(id) === top);

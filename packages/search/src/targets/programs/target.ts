@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
-import { distinct } from "@bft/core";
+import { distinct, truthy } from "@bft/core";
 import { isLead } from "@bft/observe";
-import { type Action, type Pins, type Plan, unlessCut, withBriefLimit } from "@bft/sim";
-import { type ProgramProtocol, RECYCLE } from "@bft/sim/program";
+import { type Pins, type Plan, unlessCut } from "@bft/sim";
+import { familyOf, type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
@@ -10,15 +10,17 @@ import { workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
 import type { ProgramSurvey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
+import { Inventor } from "./inventor.js";
+import { isLiarsCrash, plainer, withoutRecovery } from "./plainer.js";
 import { Run, type Situation } from "./run.js";
-import { drawSetting, liesOf, type ProgramOptions } from "./setting.js";
+import { drawSetting, liesOf, type ProgramOptions, type Setting } from "./setting.js";
 
 /** This checker needs the detailed events, which take time. It shows no harm, either. */
 const TOO_EARLY = "too-early";
 
 function freedomsOf(program: ProgramProtocol, pins: Pins): Freedoms {
   const { declared } = program;
-  const canEdit = [{}, pins].some((each) => liesOf(program, each).edited.includes(RECYCLE));
+  const canEdit = declared?.fields === true || [{}, pins].some((each) => liesOf(program, each).edited.includes(RECYCLE));
   const restarts = declared?.restarts === false ? { never: "the program declares that it can't restart" } : "drawn";
   return {
     liars: "drawn",
@@ -57,6 +59,7 @@ export class ProgramTarget implements Target<Situation> {
   readonly #program: ProgramProtocol;
   readonly #pins: Pins;
   readonly #options: ProgramOptions;
+  readonly #inventor = new Inventor();
   /** The inner rules that a finding has broken. Later runs go on past them. */
   readonly #leads: string[] = [];
   /** The inputs that checks of the recovery may still use. */
@@ -72,9 +75,21 @@ export class ProgramTarget implements Target<Situation> {
       strategies: new Map(),
     });
     const briefShare = () => Number(program.declared !== null && this.#checksRecovery);
+    const canInvent = liesOf(program, pins).areInvented && options.liars !== 0;
+    const attacks = truthy<keyof typeof runs.attacks>([
+      program.declared !== null && "chain",
+      canInvent && "fields",
+      canInvent && pins.without?.includes("liveness") !== true && "lasting-lie",
+    ]);
     this.variants = [
       { name: "usual", share: () => 1, newRun: runs.fresh, livelocks: 0, begin: beginningWith([{}]) },
       { name: "brief", share: briefShare, newRun: 1, livelocks: 0, begin: beginningWith(runs.brief.faults) },
+      ...attacks.map((attack) => ({
+        name: attack,
+        share: () => (attack === "chain" && !program.habits().isChained ? 0 : runs.attacks[attack]),
+        newRun: attack === "chain" ? runs.fresh : 1,
+        begin: beginningWith([{ attack, lies: 1, restarts: 0 }]),
+      })),
     ];
   }
 
@@ -96,7 +111,8 @@ export class ProgramTarget implements Target<Situation> {
   play(from: Situation, attempt: Try<Situation>): Finding | null {
     const without = [...(this.#pins.without ?? []), ...this.#leads, TOO_EARLY];
     const { needsReliableLinks = false } = this.#options;
-    const order = { without, checksRecovery: this.#checksRecovery, needsReliableLinks, onSituation: attempt.reached };
+    const checksRecovery = isFuzzing(from.setting) ? !without.includes("liveness") : this.#checksRecovery;
+    const order = { without, checksRecovery, needsReliableLinks, inventor: this.#inventor, onSituation: attempt.reached };
     const run = new Run(this.#program, { ...continued(from, attempt), ...order }, attempt.random);
     workingOn({ script: () => run.plan, isStall: false }, () => run.play());
     this.#count(run, attempt);
@@ -108,23 +124,30 @@ export class ProgramTarget implements Target<Situation> {
     const suspected = { script: () => run.plan, isStall: run.suspicion === "liveness" };
     const found = judge(run.suspicion, () => workingOn(suspected, () => this.#confirm(run.plan, without)), suspected);
     if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
-    return found && (unlessCut(() => plainer(found, this.#pins.without ?? [])) ?? found);
+    const plain = found && (unlessCut(() => plainer(found, this.#pins.without ?? [])) ?? found);
+    for (const action of plain?.plan.actions ?? [])
+      if (action.kind === "cue") this.#inventor.noteFinding(action.message, action.behaviour);
+    return plain;
   }
 
   #count(run: Run, attempt: Try<Situation>): void {
     const { twins, plan, tuning } = run.setting;
     this.#latest = run;
     this.#heights += run.sight.decisions;
-    const lies = Object.entries(this.#program.journal().effects.counts).flatMap(([name, times]) => (times > 0 ? [name] : []));
+    const lies = distinct(
+      Object.entries(run.journal.effects.counts).flatMap(([name, times]) => (times > 0 ? familyOf(name) : [])),
+    );
     for (const name of lies) this.#lies.set(name, (this.#lies.get(name) ?? 0) + 1);
     this.runs += 1;
-    this.#recoveryCredit += tuning.programs.runs.recovery[run.setting.kind] * run.inputs.faults - run.inputs.recovery;
+    if (!isFuzzing(run.setting))
+      this.#recoveryCredit += tuning.programs.runs.recovery[run.setting.kind] * run.inputs.faults - run.inputs.recovery;
     attempt.played(run.rounds, { depth: run.rounds, replicas: plan.replicas });
+    const hasCopied = Object.keys(run.journal.effects.counts).some((name) => name.includes("copy("));
     attempt.used([
       ...run.crashes.used,
       lies.length > 0 && "liars",
       lies.length > 0 && twins.length > 1 && "liars-together",
-      lies.includes(RECYCLE) && this.freedoms["reused-values"] === "drawn" && "reused-values",
+      (lies.includes(RECYCLE) || hasCopied) && this.freedoms["reused-values"] === "drawn" && "reused-values",
       new Set(plan.stakes).size > 1 && "uneven-stakes",
       plan.actions.filter(({ kind }) => kind === "submit").length > 2 && "more-requests",
     ]);
@@ -146,47 +169,18 @@ function continued(
   { setting, strategies }: Situation,
   { random, variant }: Try<Situation>,
 ): Situation & { readonly rounds: number } {
-  const { vary, rounds, brief } = setting.tuning.programs.runs;
+  const { runs, chains, fuzzer } = setting.tuning.programs;
+  const { vary, brief } = runs;
+  const usual = { ...runs.rounds, fresh: variant === "brief" ? brief.rounds : runs.rounds.fresh[setting.kind] };
+  const rounds = setting.attack === "chain" ? chains.rounds : usual;
   const last = [...strategies].at(-1);
-  if (last === undefined)
-    return { setting, strategies, rounds: random.pick(variant === "brief" ? brief.rounds : rounds.fresh[setting.kind]) };
+  if (last === undefined) return { setting, strategies, rounds: random.pick(isFuzzing(setting) ? fuzzer.rounds : rounds.fresh) };
   const varied = new Map(strategies);
   if (random.chance(vary)) varied.set(last[0], new Strategy(random, last[1], setting.tuning));
   return { setting, strategies: varied, rounds: strategies.size + random.pick(rounds.further) };
 }
 
-function isLiarsCrash({ plan, violation }: Finding): boolean {
-  return violation.checker === "broke" && violation.replicas.some((id) => plan.twins.includes(id));
-}
-
-function withoutRecovery(plan: Plan): Plan {
-  return { ...plan, heal: { ...plan.heal, core: [] } };
-}
-
-/** Leaves out each kind of fault that the finding doesn't need, so that its story blames no bystander. */
-function plainer(whole: Finding, leftOut: readonly string[]): Finding {
-  let best = whole;
-  const isEarly = whole.violation.at < whole.plan.heal.at;
-  const isStall = whole.violation.checker === "liveness";
-  const shortened = (plan: Plan) => {
-    if (isStall) return withBriefLimit(plan);
-    return isEarly ? withoutRecovery(plan) : plan;
-  };
-  const attempt = (change: (plan: Plan) => Plan) => {
-    const plan = change(best.plan);
-    const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(shortened(plan));
-    if (found?.violation.checker === whole.violation.checker && !isLiarsCrash(found)) best = { ...found, plan };
-  };
-  const omitting = (isOmitted: (action: Action) => boolean) => (plan: Plan) => ({
-    ...plan,
-    actions: plan.actions.filter((action) => !isOmitted(action)),
-  });
-  attempt((plan) => ({ ...plan, network: { ...plan.network, duplicate: 0 } }));
-  attempt(omitting(({ kind }) => kind === "crash" || kind === "power-cut" || kind === "restart"));
-  attempt(omitting(({ kind }) => kind === "behave"));
-  attempt((plan) => omitting(({ kind }) => kind === "cue")({ ...plan, liars: [] }));
-  attempt(({ without: _, ...plan }) => (leftOut.length === 0 ? plan : { ...plan, without: leftOut }));
-  if (!isStall || best === whole) return best;
-  const lasting = failing(best.plan);
-  return lasting?.violation.checker === "liveness" ? lasting : whole;
+/** These runs are short, and look mostly for stalls. So each of them checks the recovery. */
+function isFuzzing({ attack }: Setting): boolean {
+  return attack === "fields" || attack === "lasting-lie";
 }

@@ -1,6 +1,8 @@
 import { distinct, groupBy, messageIdOf, range } from "@bft/core";
 import { ask, at } from "../../plan/actions.js";
+import { blocksIn } from "../../program/invention.js";
 import type { Journal } from "../../program/journal.js";
+import type { Said as ProgramSaid } from "../../program/lines.js";
 import type { Topic } from "../../program/topic.js";
 import { simulate } from "../../run/simulate.js";
 import type { Step } from "../../world/environment.js";
@@ -26,6 +28,8 @@ export interface Habits {
   /** True if each height has its own rounds. In PBFT and Simplex, views go on across heights. */
   readonly hasRoundsPerHeight: boolean;
   readonly firstHeight: number;
+  /** True if proposals name their parents. */
+  readonly isChained: boolean;
 }
 
 const REQUESTS = 6;
@@ -41,6 +45,7 @@ interface Said extends Topic {
   readonly at: number;
   readonly from: number;
   readonly vote: string | undefined;
+  readonly hasParent: boolean;
   /** The message that its sender had just read, or else the one that it had sent just before. */
   readonly cause: Said | undefined;
 }
@@ -85,6 +90,7 @@ export function habitsOf(protocol: string, journal: () => Journal): Habits {
     votesNil: nil !== undefined,
     namesValues: lastVotes.some(({ vote }) => vote !== undefined),
     hasRoundsPerHeight: blocks.count > 0 && distinct(lastVotes.map(({ round }) => round)).length < REQUESTS / 2,
+    isChained: run.declared !== null && calm.said.some(({ hasParent, vote }) => hasParent && vote !== undefined),
     firstHeight: places.length === 0 ? 1 : Math.min(...places.map(({ height }) => height)),
   };
 }
@@ -117,7 +123,8 @@ function trial(protocol: string, journal: () => Journal, trouble: Trouble, isLas
       if (effect.kind !== "send" && effect.kind !== "broadcast") continue;
       const { signed } = effect;
       const vote = journal().voteIn(signed);
-      previous = { ...journal().topicOf(signed), at: world.scheduler.now, from, vote, cause: read ?? previous };
+      const hasParent = blocksIn((signed.message as ProgramSaid).body).parent !== undefined;
+      previous = { ...journal().topicOf(signed), at: world.scheduler.now, from, vote, hasParent, cause: read ?? previous };
       byId.set(messageIdOf(signed), previous);
       if (said.push(previous) >= MESSAGES_MAX || isLast(previous)) world.end();
     }

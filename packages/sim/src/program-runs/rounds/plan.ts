@@ -3,7 +3,7 @@ import { clamp, mostFaulty, mostVoters, quorumSize, range, totalStake, without }
 import { at, cutClient, kill, lie, restart } from "../../plan/actions.js";
 import type { Pins } from "../../plan/option-list.js";
 import type { Action, Plan } from "../../plan/plan.js";
-import type { Declaration } from "../../program/declaration.js";
+import { type Declaration, liesOffered } from "../../program/declaration.js";
 import { TWIN, VERSATILE } from "../../program/lie-effects.js";
 import { ANY, CALM } from "../../random-plans/options.js";
 import { randomPlan } from "../../random-plans/random-plan.js";
@@ -34,7 +34,7 @@ export interface Subject {
 export function roundsPlan(seed: number, { habits, declared, pins }: Subject, hasTwins: boolean, given: Pins): Plan {
   const random = new Random(seed, "rounds");
   const { timeoutMs } = habits;
-  const offered = Object.keys(declared?.lies ?? {});
+  const offered = liesOffered(declared);
   const asked = given.behaviour ?? ANY;
   const isHonest = hasTwins && (asked === TWIN || (asked === ANY && (offered.length === 0 || random.chance(0.75))));
   const usual = offered.length > 0 && (hasTwins || random.chance(0.85)) ? random.pick([VERSATILE, random.pick(offered)]) : ANY;

@@ -1,0 +1,3 @@
+module replica
+
+go 1.26

@@ -1,0 +1,96 @@
+// Chooses which fields a liar changes. A message allows hundreds of changes, and most fail the engine's first check.
+// The engine's code is hidden, so the only feedback is what a correct replica does when it reads a lie. A change
+// loses weight with each try, so that untried ones come first. It gains weight if a replica has reacted to it, and
+// more if no message of that type had caused such a reaction. A lie that a replica only stores looks like a refused
+// one, so no weight falls to zero.
+import { distinct, getOrCreate, groupBy, range } from "@bft/core";
+import type { Step } from "@bft/sim";
+import { type Journal, type LieDraft, UNSIGNED } from "@bft/sim/program";
+import { pickWeighted } from "../../driver/archive.js";
+import type { Strategy } from "../../driver/strategy.js";
+
+interface Experience {
+  tries: number;
+  hasCausedReaction: boolean;
+  newReactions: number;
+  findings: number;
+}
+
+export interface LieOrder {
+  readonly type: string;
+  readonly draft: LieDraft;
+  readonly count: number;
+  /** If true, each lie begins with a change that replicas have accepted. In a proposal, that gives a rival block. */
+  readonly wantsRival?: boolean;
+}
+
+export class Inventor {
+  readonly #experience = new Map<string, Experience>();
+  readonly #reactions = new Set<string>();
+  /** The weights change, but a run that goes back to a situation needs the lies that have led there. */
+  readonly #chosen = new WeakMap<Strategy, Map<string, readonly string[]>>();
+
+  liesFor(strategy: Strategy, order: LieOrder): readonly string[] {
+    const chosen = getOrCreate(this.#chosen, strategy, () => new Map());
+    return getOrCreate(chosen, order.type, () => this.#choose(strategy, order));
+  }
+
+  #choose(strategy: Strategy, { type, draft, count, wantsRival = false }: LieOrder): readonly string[] {
+    const tuning = strategy.tuning.programs.invention;
+    const random = strategy.choice(`changes of ${type}`);
+    const kinds = [...groupBy(draft.changes(), (change) => this.#experienceOf(type, change))];
+    const accepted = kinds.filter(([{ hasCausedReaction }]) => hasCausedReaction);
+    const weightOf = ({ tries, hasCausedReaction, newReactions, findings }: Experience) => {
+      const promise = 1 + tuning.reaction * Number(hasCausedReaction) + tuning.newReaction * newReactions;
+      return (promise * tuning.afterFinding ** findings) / (1 + tries) ** tuning.fatigue;
+    };
+    const draw = (among: typeof kinds) => {
+      const kind = pickWeighted(random, among, ([experience]) => weightOf(experience));
+      if (kind === undefined) return [];
+      const [experience, changes] = kind;
+      experience.tries += 1;
+      return [random.pick(changes)];
+    };
+    const lies = range(count).map(() => {
+      const isPair = random.chance(wantsRival ? tuning.pair.rival : tuning.pair.otherwise);
+      const first = wantsRival || isPair ? draw(accepted) : [];
+      const second = isPair || first.length === 0 ? draw(kinds) : [];
+      return [...first, ...second, ...(random.chance(tuning.unsigned) ? [UNSIGNED] : [])].join("+");
+    });
+    return distinct(lies).filter((lie) => lie !== "");
+  }
+
+  /** Call this for the steps of correct replicas. */
+  noteStep({ input, honest }: Step, journal: Journal): void {
+    if (input.kind !== "message" || input.signed.kind !== "message") return;
+    const deeds = honest.flatMap((effect) => {
+      if (effect.kind === "send" || effect.kind === "broadcast") return journal.topicOf(effect.signed).type;
+      return ["decided", "locked", "round-entered"].includes(effect.kind) ? effect.kind : [];
+    });
+    if (deeds.length === 0) return;
+    const reaction = `${journal.topicOf(input.signed).type}: ${distinct(deeds)}`;
+    const isNew = !this.#reactions.has(reaction);
+    this.#reactions.add(reaction);
+    const invention = journal.inventionIn(input.signed);
+    if (invention === undefined) return;
+    for (const experience of this.#stepsOf(invention.topic.type, invention.lie)) {
+      experience.hasCausedReaction = true;
+      experience.newReactions += Number(isNew);
+    }
+  }
+
+  /** A search that goes on should look for other findings than this lie's. */
+  noteFinding(type: string, lie: string): void {
+    for (const experience of this.#stepsOf(type, lie)) experience.findings += 1;
+  }
+
+  #stepsOf(type: string, lie: string): readonly Experience[] {
+    return lie.split("+").map((change) => this.#experienceOf(type, change));
+  }
+
+  /** Changes are alike if they differ only in the place within a list, or in which message of a type they copy from. */
+  #experienceOf(type: string, change: string): Experience {
+    const kind = `${type} ${change.replace(/\.\d+\b|\/[^,)]*/g, "")}`;
+    return getOrCreate(this.#experience, kind, () => ({ tries: 0, hasCausedReaction: false, newReactions: 0, findings: 0 }));
+  }
+}

@@ -1,0 +1,62 @@
+// Small changes to one field, as in ByzzFuzz (Winter et al., OOPSLA 2023). Random bytes fail an engine's first check,
+// whereas a message that is almost right, and signed, reaches the rules behind that check. Transcripts name the
+// changes, so the meaning of a name must stay.
+import { isObject, mapFields } from "@bft/core";
+import type { Json } from "../../program/lines.js";
+
+/** Returns undefined if the change doesn't fit this kind of value. */
+type FieldChange = (value: Json) => Json | undefined;
+
+const TIME = /^\d{4}-\d\d-\d\dT/;
+const BYTES = /^0x[0-9a-f]*$/;
+/** An integer above 2^53. */
+const LARGE = /^-?\d{16,40}$/;
+const DAY_MS = 86_400_000;
+
+/** A time moves by days. */
+function adding(amount: number): FieldChange {
+  return (value) => {
+    if (typeof value === "number") return value + amount;
+    if (typeof value !== "string") return undefined;
+    if (LARGE.test(value)) return String(BigInt(value) + BigInt(amount));
+    const ms = TIME.test(value) ? Date.parse(value) : Number.NaN;
+    return Number.isNaN(ms) ? undefined : new Date(ms + amount * DAY_MS).toISOString();
+  };
+}
+
+function ofBytes(change: (digits: string) => string): FieldChange {
+  return (value) => (typeof value === "string" && BYTES.test(value) ? `0x${change(value.slice(2))}` : undefined);
+}
+
+function ofList(change: (list: readonly Json[], first: Json) => Json): FieldChange {
+  return (value) => (Array.isArray(value) && value.length > 0 ? change(value, value[0]) : undefined);
+}
+
+function zero(value: Json): Json | undefined {
+  if (typeof value === "number") return 0;
+  if (Array.isArray(value)) return [];
+  if (isObject(value)) return mapFields(value, (part, name) => (name.startsWith("$") ? part : null));
+  return ofBytes((digits) => "0".repeat(digits.length))(value);
+}
+
+function flip(value: Json): Json | undefined {
+  if (typeof value === "boolean") return !value;
+  if (typeof value !== "string" || TIME.test(value)) return undefined;
+  return value === "0x" ? "0x01" : `${value.slice(0, -1)}${value.endsWith("0") ? "1" : "0"}`;
+}
+
+export const FIELD_CHANGES: ReadonlyMap<string, FieldChange> = new Map<string, FieldChange>([
+  ["drop", (value) => (typeof value === "number" || typeof value === "boolean" ? undefined : null)],
+  ["zero", zero],
+  ["flip", flip],
+  ["plus-1", adding(1)],
+  ["minus-1", adding(-1)],
+  ["plus-1000", adding(1_000)],
+  ["negative", (value) => (typeof value === "number" ? -1 : undefined)],
+  ["truncate", ofBytes((digits) => digits.slice(0, -2))],
+  ["remove-last", ofList((list) => list.slice(0, -1))],
+  ["keep-first", ofList((_, first) => [first])],
+  ["repeat-first", ofList((list, first) => list.map(() => first))],
+  ["append-first", ofList((list, first) => [...list, first])],
+  ["reverse", ofList((list) => list.toReversed())],
+]);

@@ -1,0 +1,196 @@
+// Turns the name of an invented lie into messages. A name is a list of steps, such as
+// `branch(proposal/1/3/from-0)+plus-1(Block.QC.View)`, which docs/engines/lies.md explains. The steps change the tree of
+// a true message, and the liar's adapter signs the result. A name says everything, so a replay needs no random numbers.
+import { getOrCreate, groupBy } from "@bft/core";
+import { blocksIn, type FieldAdapter, type LiarMemory, type LieDraft } from "../../program/invention.js";
+import { changedAt } from "../../program/json.js";
+import { canonical, type Json } from "../../program/lines.js";
+import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
+import { FIELD_CHANGES } from "./changes.js";
+import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField } from "./tree.js";
+
+/** Sends the true message once more. */
+export const TWICE = "twice()";
+/** Votes for the false versions of the block that the true vote is for. */
+export const SUPPORT = "support()";
+/** A last step, which leaves hashes and signatures as they were. */
+export const UNSIGNED = "unsigned()";
+
+const STEP = /^([\w-]+)\((.*)\)$/;
+/** A transcript has room for a lie with a few steps of this length. */
+const STEP_LENGTH_MAX = 400;
+const INVENTED_BLOCKS_MAX = 8;
+/** Of each type, the liar copies from the first message and from so many recent ones. */
+const RECENT_DONORS = 3;
+const COPIES_PER_FIELD = 3;
+/** The elements of a list are alike, so changes reach only the first three. */
+const LATER_ELEMENT = /(?:^|\.)(?:[3-9]|\d{2,})(?:\.|$)/;
+
+/** A lie after some of its steps. */
+interface Forgery extends ShownMessage {
+  /** The names of the fields that the steps have set. */
+  readonly changed: readonly string[];
+  /** The messages that are sent before it. */
+  readonly ancestors: readonly Json[];
+}
+
+/** Lies about one message. */
+export class Forger implements LieDraft {
+  readonly #body: Json;
+  readonly #adapter: FieldAdapter;
+  readonly #memory: LiarMemory;
+
+  constructor(body: Json, adapter: FieldAdapter, memory: LiarMemory) {
+    this.#body = body;
+    this.#adapter = adapter;
+    this.#memory = memory;
+  }
+
+  get blocks() {
+    return blocksIn(this.#body);
+  }
+
+  changes(): readonly string[] {
+    const tree = this.#adapter.show(this.#body);
+    if (tree === null) return [TWICE];
+    const fields = changeableIn(tree);
+    const byType = groupBy([...this.#memory.messages], ([, { type }]) => type);
+    const donors = [...byType.values()].flatMap(([first, ...rest]) => [first, ...rest.slice(-RECENT_DONORS)]).reverse();
+    const others = donors.filter(([, { body }]) => body !== this.#body);
+    const parts = others.flatMap(([donor, { body }]) =>
+      changeableIn(this.#adapter.show(body)).map((field) => ({ ...field, donor })),
+    );
+    const partsByKey = groupBy(parts, ({ key }) => key);
+    const copiesInto = ({ name, key, value }: TreeField) => {
+      const versions = groupBy(partsByKey.get(key) ?? [], (part) => canonical(part.value));
+      for (const useless of [value, null]) versions.delete(canonical(useless));
+      return [...versions.values()].slice(0, COPIES_PER_FIELD).map(([part]) => `copy(${name},${part.donor},${part.name})`);
+    };
+    const whole = [TWICE, "shift(1)", "shift(-1)", ...others.map(([donor]) => `echo(${donor})`)];
+    const all = [...whole, ...fields.flatMap(changesOf), ...fields.flatMap(copiesInto), ...swapsAmong(fields)];
+    return all.filter(({ length }) => length <= STEP_LENGTH_MAX);
+  }
+
+  /** The bodies to send. There are none if a step doesn't fit the message, or changes nothing. */
+  tell(lie: string): readonly Json[] {
+    if (lie === TWICE) return [this.#body];
+    const truth = this.#shown(this.#body);
+    if (truth === null) return [];
+    if (lie === SUPPORT) return this.#support(truth);
+    let forgery: Forgery | null = { ...truth, changed: [], ancestors: [] };
+    for (const step of lie.split("+")) forgery = forgery && this.#after(step, forgery);
+    if (forgery === null || canonical(forgery.tree) === canonical(truth.tree)) return [];
+    const forged = lie.endsWith(UNSIGNED) ? this.#forged(forgery, false) : this.#signed(forgery);
+    if (forged === null || canonical(forged.body) === canonical(this.#body)) return [];
+    this.#noteRival(truth, forged);
+    return [...forgery.ancestors, forged.body];
+  }
+
+  #after(step: string, forgery: Forgery): Forgery | null {
+    const [, verb = "", list = ""] = STEP.exec(step) ?? [];
+    const [first, second, third] = list.split(",");
+    const { tree } = forgery;
+    const valueOf = (name: string | undefined, from = tree) => fieldNamed(from, name)?.value;
+    switch (verb) {
+      case "unsigned":
+        return forgery;
+      case "shift":
+        return Number.isSafeInteger(Number(first)) ? { ...forgery, tree: shifted(tree, Number(first)) } : null;
+      case "copy":
+        return withField(forgery, first, valueOf(third, this.#donor(second)?.tree ?? null));
+      case "swap":
+        return withField(withField(forgery, first, valueOf(second)), second, valueOf(first));
+      case "echo":
+      case "branch": {
+        const donor = this.#donor(first);
+        const message = donor !== null && verb === "branch" ? branched(forgery, donor) : donor;
+        return message && { ...forgery, ...message };
+      }
+      case "invent":
+        return this.#invent(forgery, Number(first), second);
+      default:
+        return withField(forgery, first, FIELD_CHANGES.get(verb)?.(valueOf(first) ?? null));
+    }
+  }
+
+  #invent(forgery: Forgery, count: number, proofName: string | undefined): Forgery | null {
+    const proof = FALSE_PROOFS.find((name) => name === proofName);
+    if (proof === undefined || !Number.isInteger(count) || count > INVENTED_BLOCKS_MAX) return null;
+    const isVote = (body: Json) => blocksIn(body).vote !== undefined && blocksIn(body).parent === undefined;
+    const vote = this.#shown([...this.#memory.messages.values()].find(({ body }) => isVote(body))?.body ?? null);
+    const chain = withInventedAncestors(this.#adapter, forgery, { count, proof, vote });
+    return chain && { ...forgery, ...chain.proposal, ancestors: chain.ancestors };
+  }
+
+  /** Signing overwrites signatures, hashes and senders. If the lie is about such a field, it is set again afterwards. */
+  #signed(forgery: Forgery): ShownMessage | null {
+    const signed = this.#forged(forgery, true);
+    if (signed === null) return null;
+    let restored = { ...forgery, tree: signed.tree };
+    for (const name of forgery.changed) restored = withField(restored, name, fieldNamed(forgery.tree, name)?.value) ?? restored;
+    return canonical(restored.tree) === canonical(signed.tree) ? signed : this.#forged(restored, false);
+  }
+
+  /** A message that the liar's adapter can't decode again is not sent, because it would test only the adapter. */
+  #forged({ body, tree }: ShownMessage, sign: boolean): ShownMessage | null {
+    return this.#shown(this.#adapter.forge(body, tree, sign));
+  }
+
+  #shown(body: Json): ShownMessage | null {
+    const tree = body === null ? null : this.#adapter.show(body);
+    return tree === null ? null : { body, tree, blocks: blocksIn(body) };
+  }
+
+  #donor(name = ""): ShownMessage | null {
+    return this.#shown(this.#memory.messages.get(name)?.body ?? null);
+  }
+
+  #noteRival(truth: ShownMessage, forged: ShownMessage): void {
+    const [block, rival] = [truth.blocks.vote, forged.blocks.vote];
+    if (block === undefined || rival === undefined || block === rival) return;
+    const before = new Map(fieldsOf(truth.tree).map(({ name, value }) => [name, value]));
+    const hashes = new Map(renaming(block, rival));
+    for (const { name, value } of fieldsOf(forged.tree)) {
+      const old = before.get(name);
+      if (typeof old === "string" && typeof value === "string" && old !== value && digitsOf(old) !== "")
+        hashes.set(digitsOf(old), digitsOf(value));
+    }
+    getOrCreate(this.#memory.rivals, block, () => new Map()).set(rival, hashes);
+  }
+
+  #support(vote: ShownMessage): readonly Json[] {
+    const rivals = [...(this.#memory.rivals.get(vote.blocks.vote ?? "")?.values() ?? [])];
+    const votes = rivals.flatMap((hashes) => this.#forged({ ...vote, tree: renamed(vote.tree, hashes) }, true) ?? []);
+    return votes.filter(({ blocks }) => blocks.vote !== vote.blocks.vote).map(({ body }) => body);
+  }
+}
+
+function withField(forgery: Forgery | null, name: string | undefined, value: Json | undefined): Forgery | null {
+  const field = fieldNamed(forgery?.tree ?? null, name);
+  if (forgery === null || field === undefined || value === undefined) return null;
+  return { ...forgery, tree: changedAt(forgery.tree, field.path, value), changed: [...forgery.changed, field.name] };
+}
+
+function changeableIn(tree: Json): readonly TreeField[] {
+  return fieldsOf(tree).filter(({ name }) => !LATER_ELEMENT.test(name));
+}
+
+/** One name for each different result. */
+function changesOf({ name, value }: TreeField): readonly string[] {
+  const results = new Set([JSON.stringify(value)]);
+  return [...FIELD_CHANGES].flatMap(([verb, change]) => {
+    const result = change(value);
+    if (result === undefined || results.has(JSON.stringify(result))) return [];
+    results.add(JSON.stringify(result));
+    return `${verb}(${name})`;
+  });
+}
+
+/** Two elements of a list exchange one field, such as their signers. */
+function swapsAmong(fields: readonly TreeField[]): readonly string[] {
+  const leaves = fields.filter(({ value }) => typeof value !== "object");
+  const alike = groupBy(leaves, ({ name }) => name.replace(/\b\d+\b/g, ""));
+  return [...alike.values()].flatMap(([one, other]) =>
+    other === undefined || one.value === other.value ? [] : `swap(${one.name},${other.name})`,
+  );
+}

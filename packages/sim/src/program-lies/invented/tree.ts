@@ -1,0 +1,66 @@
+import { isObject, mapFields } from "@bft/core";
+import { escaped } from "../../program/invention.js";
+import { changedAt } from "../../program/json.js";
+import type { Json } from "../../program/lines.js";
+
+/** One part of a message's tree. `name` is its path as a lie writes it, such as `Block.QC.Signatures.0`. */
+export type TreeField = Readonly<{ name: string; path: readonly string[]; key: string; value: Json }>;
+
+/** Lies don't reach further into a tree. The fields near its root come first. */
+const FIELDS_MAX = 2_000;
+
+/** Leaves out the fields that begin with `$`, in which an adapter keeps its own notes. */
+export function fieldsOf(tree: Json): readonly TreeField[] {
+  const fields: TreeField[] = [{ name: "", path: [], key: "", value: tree }];
+  for (const { name, path, key, value } of fields) {
+    if (!isObject(value) && !Array.isArray(value)) continue;
+    for (const [step, part] of Object.entries(value)) {
+      if (step.startsWith("$") || fields.length > FIELDS_MAX) continue;
+      const inner = name === "" ? escaped(step) : `${name}.${escaped(step)}`;
+      fields.push({ name: inner, path: [...path, step], key: Array.isArray(value) ? `${key}[]` : step, value: part });
+    }
+  }
+  return fields.slice(1);
+}
+
+export function fieldNamed(tree: Json, name: string | undefined): TreeField | undefined {
+  return fieldsOf(tree).find((field) => field.name === name);
+}
+
+export function isWithin(field: TreeField, outer: TreeField): boolean {
+  return `${field.name}.`.startsWith(`${outer.name}.`);
+}
+
+/** Gives each of these fields a new value. No field may be within another. */
+export function withValues(tree: Json, fields: readonly TreeField[], valueFor: (field: TreeField) => Json): Json {
+  return fields.reduce((changed, field) => changedAt(changed, field.path, valueFor(field)), tree);
+}
+
+/** A tree shows bytes as `0x` and hexadecimal digits. The name of a block can be written with or without that. */
+export function digitsOf(hash: string): string {
+  return hash.replace(/^0x/, "");
+}
+
+/** Replaces hashes everywhere. The map has only their digits. */
+export function renamed(tree: Json, hashes: ReadonlyMap<string, string>): Json {
+  if (Array.isArray(tree)) return tree.map((part) => renamed(part, hashes));
+  if (isObject(tree)) return mapFields(tree, (part) => renamed(part, hashes));
+  if (typeof tree !== "string") return tree;
+  const other = hashes.get(digitsOf(tree));
+  return other === undefined ? tree : `${tree.startsWith("0x") ? "0x" : ""}${other}`;
+}
+
+export function renaming(from: string, to: string): ReadonlyMap<string, string> {
+  return new Map([[digitsOf(from), digitsOf(to)]]);
+}
+
+/** The fields that say which round the tree is about. Lower rounds belong to the proofs in it. */
+export function roundFieldsOf(tree: Json): readonly TreeField[] {
+  const rounds = fieldsOf(tree).filter(({ key, value }) => typeof value === "number" && /view|round|slot/i.test(key));
+  const highest = Math.max(...rounds.map(({ value }) => Number(value)));
+  return rounds.filter(({ value }) => value === highest);
+}
+
+export function shifted(tree: Json, rounds: number): Json {
+  return withValues(tree, roundFieldsOf(tree), ({ value }) => Number(value) + rounds);
+}

@@ -1,0 +1,68 @@
+import { getOrCreate, isObject } from "@bft/core";
+import type { Json } from "./lines.js";
+import type { Topic } from "./topic.js";
+
+/** The behaviour of a liar that tells invented lies, and their common name in statistics. */
+export const INVENTED = "invented";
+
+/** An invented lie is named by its steps, such as `drop(Block.QC)`. The name of an adapter's lie has no brackets. */
+export function isInvented(lie: string): boolean {
+  return lie.includes("(");
+}
+
+export function familyOf(lie: string): string {
+  return isInvented(lie) ? INVENTED : lie;
+}
+
+/** The process of a liar, which has the liar's key and no other. Both calls return null if the adapter fails. */
+export interface FieldAdapter {
+  /** The message as a tree of fields. */
+  show(body: Json): Json;
+  /** The message with these fields. */
+  forge(body: Json, fields: Json, sign: boolean): Json;
+}
+
+/** The blocks that a message names (docs/engines/chains.md). */
+export type BlockNames = Readonly<Record<"vote" | "parent" | "certifies", string | undefined>>;
+
+export function blocksIn(body: Json): BlockNames {
+  const named = (field: string) => {
+    const value = isObject(body) ? body[field] : undefined;
+    return typeof value === "string" && value !== "" ? value : undefined;
+  };
+  return { vote: named("vote"), parent: named("parent"), certifies: named("certifies") };
+}
+
+/** A message that a liar is about to send, for whoever chooses its lies. */
+export interface LieDraft {
+  readonly blocks: BlockNames;
+  /** The names of the small changes that fit this message. */
+  changes(): readonly string[];
+}
+
+/** Makes a type or a field fit into the name of a lie, where punctuation has a meaning. */
+export function escaped(name: string): string {
+  return name.replace(/[^\w-]/g, (letter) => `%${letter.charCodeAt(0).toString(16)};`);
+}
+
+/** What the liars of one run know together. A lie can use nothing else, so it can't forge a correct replica's vote. */
+export class LiarMemory {
+  /** The messages that liars have sent or received, oldest first, by names such as `vote/1/4/from-2`. */
+  readonly messages = new Map<string, Readonly<{ type: string; body: Json }>>();
+  /** For each true block, how the hashes differ in each false version of it. */
+  readonly rivals = new Map<string, Map<string, ReadonlyMap<string, string>>>();
+  /** For each block, the name of a message with its certificate. A proposal is preferred, because it has more. */
+  readonly certificates = new Map<string, string>();
+  readonly #ids = new Map<string, Set<string>>();
+
+  note(id: string, from: number, { type, height, round }: Topic, body: Json): void {
+    const first = `${escaped(type)}/${height}/${round}/from-${from}`;
+    const ids = getOrCreate(this.#ids, first, () => new Set());
+    if (ids.has(id)) return;
+    const name = ids.add(id).size === 1 ? first : `${first}/${ids.size}`;
+    this.messages.set(name, { type, body });
+    const { certifies, parent } = blocksIn(body);
+    if (certifies !== undefined && (parent === certifies || !this.certificates.has(certifies)))
+      this.certificates.set(certifies, name);
+  }
+}
