@@ -1,13 +1,13 @@
 // @ts-check
 // `npm run reference` writes the pages of docs/reference that come from the code. A test fails if one is outdated.
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 import { buildProgram } from "./build.mjs";
 import { manualPages } from "./lib/compiled.mjs";
 import { inRoot, isMain } from "./lib/paths.mjs";
 import { runMain } from "./lib/say.mjs";
 import { commandsPage } from "./reference/commands.mjs";
-import { liesPage, reasonsPage } from "./reference/lists.mjs";
+import { liesPage, reasonsPage, withCheckersTable } from "./reference/lists.mjs";
 import { typesPage } from "./reference/types.mjs";
 
 const NOTICE = "<!-- `npm run reference` writes this page from the code. Don't edit it. -->";
@@ -41,7 +41,11 @@ export async function referencePages() {
     "client-types": typesPage("client", "clients", link("the page on the client", pages.client)),
     addresses: addressesPage(pages),
   };
-  return new Map(Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]));
+  const generated = new Map(
+    Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]),
+  );
+  const checkers = `docs/${pages.checkers}`;
+  return generated.set(checkers, await withCheckersTable(readFileSync(inRoot(checkers), "utf8")));
 }
 
 if (isMain(import.meta.url)) {

@@ -49,3 +49,19 @@ export async function reasonsPage() {
   const sections = [first, ...others].map((each) => section(each?.title ?? "", each, each?.explanations.reasons ?? {}));
   return ["# Refused messages", about, section("The network", first, NET_REASONS), ...sections].join("\n\n");
 }
+
+const CHECKERS_TABLE = /^\| checker \|.*(?:\n\|.*)*/m;
+
+/**
+ * Returns the page on checkers with a current table. The prose around the table is edited in the page itself.
+ * @param {string} page
+ */
+export async function withCheckersTable(page) {
+  if (!CHECKERS_TABLE.test(page)) throw new Error('the page on checkers needs a table whose first column is "checker"');
+  const { CHECKER_GROUPS } = await load("observe", "dist", "checkers", "catalogue.js");
+  const rows = Object.entries(CHECKER_GROUPS).flatMap(([heading, checkers]) => [
+    [`**${heading}**`, "", ""],
+    ...Object.entries(checkers).map(([name, { summary, rule = summary, protocols = "all" }]) => [`\`${name}\``, rule, protocols]),
+  ]);
+  return page.replace(CHECKERS_TABLE, () => table(["checker", "rule", "for"], rows));
+}

@@ -1,3 +1,4 @@
+export { CHECKER_GROUPS, GUARANTEES } from "./checkers/catalogue.js";
 export {
   type Checker,
   type ClusterFacts,

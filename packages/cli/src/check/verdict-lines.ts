@@ -1,7 +1,8 @@
 import { counted, fit } from "@bft/cluster/base/text";
 import { type CheckLine, type CheckReport, NOT_TESTED, wordFor } from "@bft/cluster/check/report";
-import { meaningOf, PROMISES, titleOf } from "@bft/cluster/check/rules";
+import { meaningOf, titleOf } from "@bft/cluster/check/rules";
 import { listed, truthy, without } from "@bft/core";
+import { GUARANTEES } from "@bft/observe";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { limitLines, TONES, whyLines } from "./lines.js";
 
@@ -23,7 +24,7 @@ export function verdictLines(report: CheckReport, width: number, more: string | 
 }
 
 const isViolated = ({ verdict }: CheckLine) => verdict === "violated";
-const isPromise = ({ name }: CheckLine) => name in PROMISES;
+const isPromise = ({ name }: CheckLine) => name in GUARANTEES;
 const namesOf = (checks: readonly CheckLine[]) => checks.map(({ name }) => titleOf(name)).join(", ");
 
 /** A broken promise breaks several rules too, and a fork breaks other promises. They would tell the same harm again. */
