@@ -141,7 +141,8 @@ export interface Cluster {
   submit(operation: string, options?: CallOptions): Promise<string | null>;
 
   /**
-   * Submits several operations, and returns one result for each. They are executed in order, with no others in between.
+   * Submits several operations, and returns one result for each. They are executed in order and atomically: no other
+   * operation runs between them.
    */
   submitAll(operations: readonly string[], options?: CallOptions): Promise<readonly Result[]>;
 

@@ -1,4 +1,4 @@
-/** An input or an output of a classic: one of its `values`. */
+/** An input or an output of a single-shot protocol: one of its `values`. */
 export type Value = number | string;
 
 /** What a signature covers besides its value, such as the origin of a broadcast. */
@@ -40,7 +40,7 @@ export interface ClassicSize {
   readonly faults: number;
 }
 
-/** The replica that runs one instance of a classic. */
+/** The replica that runs one instance of a single-shot protocol. */
 export interface ClassicReplica<Messages extends ClassicTable = ClassicTable> extends ClassicSize {
   /** This replica's number, from 0. The sender of a broadcast is replica 0. */
   readonly id: number;
@@ -74,7 +74,7 @@ export interface ClassicReplica<Messages extends ClassicTable = ClassicTable> ex
   stop(): void;
 }
 
-/** The rules of a classic with `rounds`. The first round is 1. */
+/** The rules of a single-shot protocol with `rounds`. The first round is 1. */
 export interface RoundRules {
   /** Begins a round. Only this rule can `tell`. */
   send(round: number): void;
@@ -82,13 +82,13 @@ export interface RoundRules {
   receive(round: number): void;
 }
 
-/** The rules of a classic without `rounds`. */
+/** The rules of a single-shot protocol without `rounds`. */
 export interface UponRules {
   /** Runs at the start and after each message, until it changes nothing. "Upon p, do q" becomes `if (p) q()`. */
   advance(): void;
 }
 
-/** What a classic solves. That decides who has an input, and which promises `bft` checks. */
+/** What a single-shot protocol solves. That decides who has an input, and which properties `bft` checks. */
 export type Problem = "agreement" | "broadcast" | "reliable broadcast" | "consistent broadcast";
 
 /** A protocol that solves a problem once, without a log: the default export of its module. */

@@ -92,7 +92,7 @@ interface ChainDecision<T extends Table, N extends Name<T>> {
   readonly when?: (certificate: TypeOf<T, N>, ...blocks: HeaderOf<T>[]) => boolean;
 }
 
-/** The type that a text in the table stands for: `TypeOf<typeof table, "qc | null">`. */
+/** The type that a string in the table stands for: `TypeOf<typeof table, "qc | null">`. */
 export type TypeOf<T extends Table, Text> = Text extends `${infer Inner} | null`
   ? TypeOf<T, Inner> | null
   : Text extends `${infer Item}[${number | "replicas" | "window"}]`
@@ -224,6 +224,8 @@ export interface RulesOf<T extends Table> {
   readonly accepts?: (message: SignedOf<T>, from: number) => boolean;
   /**
    * Returns false unless the `attached` fields prove the signed ones. They are null if the sender has left them out.
+   * Also called for a vote in a certificate, with any evidence that this replica has, unless more than f of its voters
+   * have signed the same fields, or the certificate is about something already decided.
    */
   readonly justifies?: (message: MessageOf<T, WithEvidence<T>>, from: number) => boolean;
   /** Called for each message, including those that this replica tells itself. */

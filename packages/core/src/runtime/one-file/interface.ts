@@ -9,7 +9,7 @@ export interface Batch {
 
 /**
  * A message between replicas.
- * Its fields can contain whole numbers, texts, booleans, null, lists and objects, up to 256 levels deep.
+ * Its fields can contain whole numbers, strings, booleans, null, lists and objects, up to 256 levels deep.
  */
 export interface Message {
   readonly kind: string;
@@ -226,7 +226,9 @@ export interface Rules {
   accepts?(message: Message, from: number): boolean;
   /**
    * Only for messages with `attached` fields, which `accepts` doesn't see: returns false unless they prove the signed
-   * ones. A message that arrives without them has null in each. It is not called for the votes in a certificate.
+   * ones. A message that arrives without them has null in each.
+   * Also called for a vote in a certificate, with any evidence that this replica has, unless more than f of its voters
+   * have signed the same fields, or the certificate is about something already decided.
    */
   justifies?(message: Message, from: number): boolean;
   /**
