@@ -61,7 +61,7 @@ describe("bft check after many concurrent calls @long", () => {
 
   it("gives up when its time is over, and says so", async () => {
     expect(await linearizability("--history", hardHistory(40), "--budget", "200ms")).to.match(
-      /^unknown: the search for a valid order of key x gave up after 200 ms of processor time/,
+      /^unknown: the search for a valid order of key x gave up after 200 ms of CPU time/,
     );
   });
 
@@ -78,6 +78,6 @@ describe("bft check after many concurrent calls @long", () => {
     const writes = (type: string) => range(40).map((id) => entry(id, type, `[:w ${id} 1] [:w :x ${id % 2}]`));
     const reads = [0, 1].flatMap((x) => [entry(0, "invoke", "[:r :x nil]"), entry(0, "ok", `[:r :x ${x}]`)]);
     writeFileSync(join(lab.dir, "history.edn"), [...writes("invoke"), ...writes("ok"), ...reads].join("\n"));
-    expect(await linearizability("--history", "history.edn", "--budget", "200ms")).to.match(/^unknown: .* of processor time/);
+    expect(await linearizability("--history", "history.edn", "--budget", "200ms")).to.match(/^unknown: .* of CPU time/);
   });
 });

@@ -58,7 +58,7 @@ describe("the commands that search a classic @long", () => {
     expect(await lab.ok("test", "./mine.js")).to.include("passed: 0 new findings, 1 known");
     expect(await json("test", "./mine.js", "--replicas", "4", "--f", "1")).to.include({ code: 1 });
     write("mine.js", right);
-    expect(await lab.ok("test", "./mine.js")).to.match(/gone +agreement-.*2 passed.*complete for 3 replicas/s);
+    expect(await lab.ok("test", "./mine.js")).to.match(/gone +agreement-.*2 passed.*exhaustive for 3 replicas/s);
   });
 
   it("don't hold an attack on three generals against four, and merge shards", async () => {
@@ -105,13 +105,13 @@ describe("the commands that search a classic @long", () => {
     const REFUSALS = {
       "./typo.ts": /typo.ts: replica.tell: messages has no kind "vot"; did you mean "vote"\? \(.*typo.ts:13/,
       "./lost.ts": /a variable that is lost after each step/,
-      "./typo.ts --mutants": /is a classic; omit --mutants/,
+      "./typo.ts --mutants": /is a single-shot protocol; omit --mutants/,
       "bracha --replicas 3 --f 3": /f must be less than the number of replicas/,
       "bracha --f 1 --liars 2": /use --f 2/,
-      "bracha --without liveness": /promises agreement, validity and totality/,
+      "bracha --without liveness": /guarantees agreement, validity and totality/,
       "bracha --crashes 1": /takes no --crashes/,
       "ben-or --f 3": /needs 16 replicas, but the search takes at most 11/,
-      "pbft --phases 2": /only for a classic/,
+      "pbft --phases 2": /only for a single-shot protocol/,
       "pbft --replicas 4 --f 1": /omit one of the two flags/,
       "pbft --replicas 8": /at most 7 replicas/,
     };

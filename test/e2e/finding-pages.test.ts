@@ -69,7 +69,7 @@ describe("the pages about findings @long", () => {
       for (const { stdout, stderr } of runs)
         expect(stdout + stderr)
           .to.include("1 not judged")
-          .and.not.match(/stale|no longer|a repair/);
+          .and.not.match(/stale|no longer|a fix/);
       expect(runs.map(({ status }) => status)).to.deep.equal([2, 1]);
     });
   });

@@ -129,7 +129,7 @@ describe("bft gateway @long", () => {
   it("explains what is wrong with invalid options", async () => {
     for (const [flags, message] of [
       [[], /^error: say what to serve: bft gateway --http 8080, --redis 6380, or both\n$/],
-      [["--redis", "0", "--host", "0.0.0.0"], /^error: other machines can reach 0\.0\.0\.0, so a token is needed/],
+      [["--redis", "0", "--host", "0.0.0.0"], /^error: other hosts can reach 0\.0\.0\.0, so a token is needed/],
       [["--redis", `${gateway.redis}`], /^error: port \d+ is in use by another program; choose another one/],
     ] as const) {
       const { code, stderr } = await lab.run("gateway", ...flags);

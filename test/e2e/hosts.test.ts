@@ -120,7 +120,7 @@ describe("a cluster on several machines @long", () => {
     expect((await thief("kill", "1")).stderr).to.include("use this command in the operator's folder");
     // While the real replica runs, the others do not even let its copy in.
     const copy = hosts.start("laptop", stolen, ["bft", "run", "--dir", "/var/lib/bft"]);
-    await said(copy, /cannot reach replica 1 at b:7000: it refuses this replica, because another machine runs the same one/);
+    await said(copy, /cannot reach replica 1 at b:7000: it refuses this replica, because another host runs the same one/);
     copy.kill();
     expect(await ok("submit", "get x")).to.match(/^result +whole/);
   });

@@ -208,7 +208,7 @@ describe("bft play @long", () => {
     await page.mouse.down();
     await page.mouse.move(x + width / 2, y + height + 40);
     await page.mouse.up();
-    await page.waitForFunction("document.querySelector('.controls')?.textContent.includes('Mend the network')");
+    await page.waitForFunction("document.querySelector('.controls')?.textContent.includes('Heal the network')");
     await page.close();
   });
 

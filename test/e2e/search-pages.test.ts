@@ -22,8 +22,8 @@ view 0  proposes a to 1
                                      EXECUTES b`;
 
 const PBFT_PASS = `no violation found in …
-  tried      283 states of the complete search, and liveness from 22 of them
-  depth      complete only for the safety of the first sequence number within 1 view, …
+  tried      283 states of the exhaustive search, and liveness from 22 of them
+  depth      exhaustive only for the safety of the first sequence number within 1 view, …
   next       --views 2 tries everything within 2 views; not tried here: later views, …`;
 
 /** The example of a page, with short budgets, and without the lines that depend on them. */

@@ -21,7 +21,7 @@ describe("a protocol from bft new @long", () => {
   for (const file of files.filter(isClassic))
     it(`passes bft test without liars, and loads without a warning (${file})`, async () => {
       await lab.ok("new", "protocol", file, "--like", file.slice(0, -".ts".length));
-      expect(await lab.ok("test", `./${file}`, "--liars", "0", "--budget", "10m")).to.contain("complete for");
+      expect(await lab.ok("test", `./${file}`, "--liars", "0", "--budget", "10m")).to.contain("exhaustive for");
       expect(await lab.run("byzantine", "--list", "--protocol", `./${file}`)).to.include({ code: 0, stderr: "" });
     });
 

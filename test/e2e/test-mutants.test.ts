@@ -85,7 +85,7 @@ describe("bft test --mutants @long", function () {
     expect(verdict.mutants[0]?.reason).to.include(`mine.ts:${verdict.mutants[0]?.location.start.line}:`);
     expect(textOf("report.xml")).to.include('tests="7" failures="0" errors="0" skipped="6"');
     expect((await run(1, "merge", "mine.ts", "--min-caught", "1")).stdout).to.include(
-      "failed: caught 0 of 2 weakened copies, in a short search",
+      "failed: caught 0 of 2 mutants, in a short search",
     );
 
     const schema = require("mutation-testing-report-schema/mutation-testing-report-schema.json");

@@ -76,7 +76,7 @@ describe("the law that a classic in a textbook's words passes, or is told what t
       expect((await lab.run("sim", "replay", file)).stdout).to.match(hint);
 
       write("mine.ts", right);
-      expect(await lab.ok(...test)).to.match(/holds .*validity.*complete for/s);
+      expect(await lab.ok(...test)).to.match(/holds .*validity.*exhaustive for/s);
       write("other.js", 'export default () => [{ kind: "other" }];');
       await lab.ok("up", "--detach", "--protocol", "./mine.ts", "--round", "10m");
       await lab.ok("byzantine", "1", lie);

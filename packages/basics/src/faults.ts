@@ -146,7 +146,7 @@ function parsePartition<R>(words: readonly string[], replicas: ReplicaWords<R>):
 
 function parseHeal(words: readonly string[]): Parsed<{ kind: "heal" }> {
   if (words.length === 0) return accept({ kind: "heal" });
-  return unknownOption("heal", words) ?? refuse("heal takes no arguments; it repairs all links");
+  return unknownOption("heal", words) ?? refuse("heal takes no arguments; it heals all links");
 }
 
 const LINK_DELAY_MS_MAX = 60_000;

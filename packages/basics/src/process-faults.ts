@@ -92,7 +92,7 @@ function killPointOf(flags: Given<typeof KILL_FLAGS>): Parsed<KillPoint | null> 
     return /^\+?\d{1,15}$/.test(text)
       ? accept({ kind, height: Number(text), isRelative: text.startsWith("+") })
       : refuse(`--at-height must be a height such as 20, or +2 for two more; got ${shown(text)}`);
-  if (!/^[^\r\n]{1,200}$/.test(text)) return refuse(`--at-${kind} needs a text of 1 to 200 characters, in one line`);
+  if (!/^[^\r\n]{1,200}$/.test(text)) return refuse(`--at-${kind} needs a string of 1 to 200 characters, in one line`);
   if (!/^\d{1,6}$/.test(skip)) return refuse(`--skip must be a whole number such as 2; got ${shown(skip)}`);
   return accept({ kind, text, skip: Number(skip) });
 }
@@ -152,7 +152,7 @@ function flagsIn<Table extends FlagTable>(verb: string, text: string, table: Tab
   const flags: Record<string, string | boolean> = {};
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const [, name, attached] = /^--([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (name === undefined) return refuse(`${shown(word)} is not an option; put a text with spaces in quotes`);
+    if (name === undefined) return refuse(`${shown(word)} is not an option; put a string with spaces in quotes`);
     if (!Object.hasOwn(table, name))
       return refuse(`${verb} has no option ${shown(word)}; it has ${listed(Object.keys(table).map((each) => `--${each}`))}`);
     if (name in flags) return refuse(`--${name} is given twice`);

@@ -26,7 +26,7 @@ describe("the options of kill and restart", () => {
   });
 
   const mistakes = {
-    "kill 2 --at-log two words": "put a text with spaces in quotes",
+    "kill 2 --at-log two words": "put a string with spaces in quotes",
     'kill 2 --at-log "two': "a quote is not closed",
     "kill 2 --at-log --anyway": "--at-log needs a value",
     "kill 2 --at-log x --at-height 3": "a kill has one moment",

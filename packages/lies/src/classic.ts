@@ -22,7 +22,7 @@ import { type Behaviour, inGroup, type Liar, type Lie, type Lies } from "./lie.j
 /** Where a message goes, and the signatures that the liar can show there. */
 type Occasion = Readonly<{ to: ReplicaId; round: number; proofs: ValueProofs }>;
 
-const holds = "the promises of the problem, if the cluster is as large as the protocol needs";
+const holds = "the properties of the problem, if the cluster is as large as the protocol needs";
 
 /** The first lie is the default. */
 export function classicLies(classic: Classic): readonly Lie[] {

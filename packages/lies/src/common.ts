@@ -156,7 +156,7 @@ export const COMMON_LIES = {
     create: falseEnd,
   },
   "earlier-cluster": {
-    summary: "repeats messages from before a change of the members, unchanged or signed again",
+    summary: "repeats messages from before a reconfiguration, unchanged or signed again",
     occasion: NEW_MEMBERS,
     create(liar) {
       const { random, others, context } = liar;
@@ -180,7 +180,7 @@ export function commonLies(holds: Partial<Record<keyof typeof COMMON_LIES, strin
 
 export const LIES_OF_ANY: readonly Lie[] = inGroup(
   "edges and fuzz",
-  commonLies(mapFields(COMMON_LIES, () => "what the protocol promises, if it tolerates lies")),
+  commonLies(mapFields(COMMON_LIES, () => "what the protocol guarantees, if it tolerates lies")),
 );
 
 function toSome(liar: Liar, what: "proposals" | "votes", count: () => number): Behaviour {

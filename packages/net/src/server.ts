@@ -186,7 +186,7 @@ function listenError(host: string | null, port: number, error: NodeJS.ErrnoExcep
   const reasons: Readonly<Record<string, string>> = {
     EADDRINUSE: "another process already uses this port; stop it first",
     EACCES: "permission denied; choose a port above 1023",
-    EADDRNOTAVAIL: "this machine does not have that address",
+    EADDRNOTAVAIL: "this host does not have that address",
     ENOTFOUND: "this name has no address",
   };
   const where = host === null ? `port ${port}` : `${host}:${port}`;

@@ -216,7 +216,7 @@ describe("classics in the simulator", () => {
       RangeError,
       "replica 2 is correct, so it needs an input",
     );
-    expect(() => verdictOf(transcript("pbft", "1 0 1 0", "none"))).to.throw(RangeError, "pbft is no classic");
+    expect(() => verdictOf(transcript("pbft", "1 0 1 0", "none"))).to.throw(RangeError, "pbft is not a single-shot protocol");
     expect(() => simulate(quietPlan({ protocol: "bracha", faults: 1, service: "kv", seed: 1 }))).to.throw(
       RangeError,
       "needs a log",

@@ -52,7 +52,7 @@ export function limitOf(facts: LimitFacts): Bottleneck {
     const own = (facts.replicaCores ?? Number.POSITIVE_INFINITY) + clientCores;
     const next = own < (cores * coreCount) / 2 ? " Close other programs, and measure again." : "";
     const shares = `Of ${counted(coreCount, "core")}, ${coreShares(facts)}.${next}`;
-    return found("cpu", `Limited by the processor, which was ${percent(cores)} busy. ${shares}`);
+    return found("cpu", `Limited by the CPU, which was ${percent(cores)} busy. ${shares}`);
   }
   if (disk >= MOSTLY)
     return found("disk", `Limited by the disk: a replica spent ${percent(disk)} of its time waiting for the disk.`);
@@ -61,7 +61,7 @@ export function limitOf(facts: LimitFacts): Bottleneck {
     return found("window", `Limited by the window: ${full}.`);
   }
   const waiting = clients === 1 ? "the client waits" : `${clients} clients wait`;
-  const idle = `the processor is only ${percent(cores)} busy`;
+  const idle = `the CPU is only ${percent(cores)} busy`;
   return found("latency", `Limited by waiting: ${waiting} for answers, and ${idle}. Try more --clients.`);
 }
 

@@ -74,7 +74,7 @@ function costs({ perOperation, replicas, operationsPerBatch }: BenchReport): Lin
   const inReplicas = `${figure(cpuMs * 1000)} µs per operation and replica   (${replicasNamed(replicas)})`;
   return [
     row("per operation", `${figure(messages)} messages, ${compact(bytes)} bytes, ${signatures}`),
-    row("processor", `${inReplicas}, ${figure(clientCpuMs * 1000)} µs in the clients`),
+    row("CPU time", `${inReplicas}, ${figure(clientCpuMs * 1000)} µs in the clients`),
     ...batches,
   ];
 }

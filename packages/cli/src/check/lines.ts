@@ -34,7 +34,7 @@ export function limitLines({ liars, since, before, spared }: CheckReport, width:
 
 function sinceText({ seq, time }: NonNullable<CheckReport["since"]>): string {
   const from = time === null ? `sequence number ${seq}` : `${clockTime(Date.parse(time))} (sequence number ${seq})`;
-  return `judged from ${from} on, because older traces were deleted or are from before the machine was last started`;
+  return `judged from ${from} on, because older traces were deleted or are from before the host was last started`;
 }
 
 function rows(check: CheckLine, nameWidth: number, wordWidth: number, width: number): readonly Line[] {

@@ -29,5 +29,5 @@ export function addressOf(text: string, port: number | null, what: string): Addr
 /** @param command the command that the error suggests with a token, such as `gateway --host 0.0.0.0` */
 export function requireToken(host: string, token: string | null, command: string): void {
   if (token !== null || isLoopback(host)) return;
-  throw misuse(`other machines can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft ${command} …`);
+  throw misuse(`other hosts can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft ${command} …`);
 }

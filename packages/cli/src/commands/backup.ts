@@ -17,7 +17,7 @@ import { lockCluster } from "../up/lock.js";
 export default clusterCommand({
   summary: "save the data of a cluster to a file",
   description: [
-    "The cluster can be running or stopped. The file contains the data and the code of the service, but no keys, traces or evidence. To start a new cluster from it, use bft restore, or bft init --backup for several machines.",
+    "The cluster can be running or stopped. The file contains the data and the code of the service, but no keys, traces or evidence. To start a new cluster from it, use bft restore, or bft init --backup for several hosts.",
     "If more replicas are lost for good than the cluster tolerates, it never answers again. Then use --from with the replica that has executed most (see bft status). The last answered operations can be missing. Start a new cluster from the file, and never start the old one again.",
     "With --json: {file, bytes}.",
   ],

@@ -38,7 +38,7 @@ export default folderCommand({
   summary: "measure how fast the cluster is, and what limits it",
   description: [
     "By default, each client waits for its answer before it sends the next request (closed loop). With --rate, requests are due at a fixed rate (open loop), and latency is measured from the moment when a request was due.",
-    "The benchmark runs on your cluster, or with --fresh on a temporary one. Clients and replicas share this machine. A partition or a link fault from --fault lasts through a restart from --fault. At the end, the report lists the injected faults that are still in effect. If you interrupt the benchmark, it undoes its faults.",
+    "The benchmark runs on your cluster, or with --fresh on a temporary one. Clients and replicas share this host. A partition or a link fault from --fault lasts through a restart from --fault. At the end, the report lists the injected faults that are still in effect. If you interrupt the benchmark, it undoes its faults.",
     "With --json: {plan, cluster, clients: {operationsPerSecond, latencyMs, timeline, ...}, replicas, perOperation, operationsPerBatch, faults, interrupted, left: [{what, undo}], limit}. With --compare: {commands, rounds, first, second, ratio: {median, min, max}}.",
     "Exit codes: 0 for success; 1 if the cluster stopped answering before the end; 2 for a usage error, or if a fault could not be injected.",
   ],

@@ -16,23 +16,23 @@ export default folderCommand({
   description: [
     "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It does not judge a replica after its first lie.",
     `With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (${manualPage("node-clusters")}).`,
-    `With a classic, such as phase-king, it judges each instance. If one has broken an assumption, the verdict is at best "unknown" (${manualPage("classic-clusters")}).`,
+    `With a single-shot protocol, such as phase-king, it judges each instance. If an instance has broken an assumption, the verdict is at best "unknown" (${manualPage("classic-clusters")}).`,
     "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
-    `A search, such as the one for a valid order of the requests, gets the processor time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
-    `Of the time before a change of the members, it reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("members")}).`,
+    `A search, such as the one for a valid order of the requests, gets the CPU time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
+    `For the time before a reconfiguration, the command reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("members")}).`,
     'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. If power failures have spared files, spared: [{replica, files}] names them. With --history, dir and auth are null, and readAs says how the file was understood.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
   ],
   examples: [
     "bft check",
     "bft check --all # every rule of the protocol, too",
-    "bft check --within 30s # give a slow machine more time",
+    "bft check --within 30s # give a slow host more time",
     `bft check --history history.json # check a client history in a file (${manualPage("history-format")})`,
     "bft check --history store/latest/history.edn # check a history of Jepsen",
   ],
   flags: {
     all: switchFlag("show every check, and what it has examined"),
-    budget: durationFlag("processor time after which a search gives up", `${SEARCH_MS / 1_000}s`),
+    budget: durationFlag("CPU time after which a search gives up", `${SEARCH_MS / 1_000}s`),
     history: fileFlag("check only the client history in this file, without a cluster"),
     initial: textFlag("the value with which the registers of a Jepsen history begin, such as nil or 0", "<value>", {
       dependsOn: ["history"],

@@ -24,10 +24,10 @@ export default folderCommand({
   summary: "watch and control a running cluster",
   description: [
     "The first page says whether the cluster works, replays each request in slow motion, and tells what has happened so far, and why. Space pauses, and the arrows step. The other pages are the grid of sequence numbers, one replica, the links, the message chart, who voted for what, the metrics and all events. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
-    "With the transcript of a finding, it replays that simulated run in the same way, and Tab shows its story.",
+    "With the transcript of a finding, it replays that simulated run in the same way, and Tab shows its report.",
     "For a single-shot protocol, such as phase-king, the first page shows the rounds of an instance. For its transcript, the command prints that picture.",
-    "Without a terminal, the command prints events line by line, or the story.",
-    'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}. With a transcript: {story}, or for a classic {instance}.',
+    "Without a terminal, the command prints events line by line, or the report.",
+    'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}. With a transcript: {story}, or for a single-shot protocol {instance}.',
   ],
   examples: [
     "bft dashboard",

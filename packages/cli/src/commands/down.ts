@@ -23,7 +23,7 @@ export default folderCommand({
     const cluster = opened instanceof Error ? null : opened;
     const ids = cluster?.config.replicas.map(({ id }) => id) ?? [];
     if (cluster !== null && !ids.some((id) => cluster.isHere(id)))
-      throw new CliError("other-machine", "the replicas run on other machines, so stop each of them there");
+      throw new CliError("other-machine", "the replicas run on other hosts, so stop each of them there");
     // Refuse before anything changes: `replicaHere` throws if a replica runs in another container.
     for (const id of ids) if (replicaProcess(dir, id)?.elsewhere) replicaHere(dir, id);
     await requestDown(dir);

@@ -19,22 +19,22 @@ export default folderCommand({
   summary: "let programs in any language use the cluster, over HTTP or the Redis protocol",
   description: [
     `The gateway is a client of the cluster: in PBFT it waits for f+1 equal answers, so a replica's lie never reaches your program. HTTP works with every service, the Redis protocol only with kv. ${manualPage("gateway")} lists Redis commands and limits.`,
-    "Only programs on this machine can connect. With --host others can too, and then they need a token. Ctrl-C ends the gateway; the cluster keeps running.",
+    "Only programs on this host can connect. With --host others can too, and then they need a token. Ctrl-C ends the gateway; the cluster keeps running.",
     'With --json: {event: "up", host, http, redis} with the ports, once the gateway is ready.',
   ],
   examples: [
     "bft gateway --http 8080 # serve JSON over HTTP; /openapi.json describes the API",
     "bft gateway --redis 6380 # the Redis protocol; try: redis-cli -p 6380 set x 1",
     "bft gateway --http 0 --redis 0 # both, on free ports",
-    "bft gateway --client web1.json --http 8080 # on another machine than the cluster; see bft client add --help",
-    "BFT_TOKEN=<secret> bft gateway --redis 6380 --host 0.0.0.0 # accept connections from other machines too; Redis clients send the token as their password",
+    "bft gateway --client web1.json --http 8080 # on a host outside the cluster; see bft client add --help",
+    "BFT_TOKEN=<secret> bft gateway --redis 6380 --host 0.0.0.0 # accept connections from other hosts too; Redis clients send the token as their password",
   ],
   flags: {
     http: portFlag("serve JSON on this port"),
     redis: portFlag("serve the Redis protocol on this port"),
     host: textFlag("address to listen on", "<address>", { default: "127.0.0.1" }),
     token: tokenFlag("token that programs must send"),
-    client: fileFlag("a file from bft client add, if the replicas run on other machines"),
+    client: fileFlag("a file from bft client add, if the replicas run on other hosts"),
     timeout: durationFlag(
       "how long an operation waits for its answer before the program gets an error; by default 10s, but 2.5s for writes of Redis clients, because many repeat them after 3s",
     ),

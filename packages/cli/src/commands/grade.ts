@@ -40,7 +40,7 @@ export default command({
     }),
     svg: fileFlag("with --world: draw this world to a file", { dependsOn: ["world"] }),
     page: fileFlag("with --world: write a page that plays this world, like bft play", { dependsOn: ["world"] }),
-    budget: durationFlag("longest time for each program; on a busy machine, up to four times as long", "40m"),
+    budget: durationFlag("longest time for each program; on a busy host, up to four times as long", "40m"),
     csv: fileFlag("write the points of all programs to a table"),
     gradescope: fileFlag("write the results for Gradescope"),
     classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),

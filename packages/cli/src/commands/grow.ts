@@ -13,7 +13,7 @@ export default clusterCommand({
   ],
   examples: ["bft grow # tolerate one more faulty replica", "bft grow --f 2 # tolerate two"],
   flags: {
-    hosts: textFlag("where the new replicas run, if the cluster runs on several machines", "<host[:port],...>"),
+    hosts: textFlag("where the new replicas run, if the cluster runs on several hosts", "<host[:port],...>"),
     f: faultsFlag("one more than now"),
   },
   async run({ flags, cluster, output }) {

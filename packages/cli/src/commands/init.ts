@@ -22,7 +22,7 @@ import { hostsOf, startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
 
 export default command({
-  summary: "create a cluster whose replicas run on several machines",
+  summary: "create a cluster whose replicas run on several hosts",
   description: [
     "The command writes one folder for each host, with only that replica's key, and the folder operator with the keys of the operator and the clients. It starts nothing and connects to no host.",
     "Each host must be able to reach the others at the addresses that you give. Names are looked up whenever a replica connects, so a host can change its IP address.",
@@ -33,7 +33,7 @@ export default command({
     "bft init --hosts 10.0.0.1,10.0.0.2,[fd00::3]:7001 --protocol raft # addresses instead of names",
     "bft init --hosts node1,node2,node3,node4 --backup monday.backup # continue with the data of another cluster",
     "bft init --hosts bft-0,bft-1,bft-2,bft-3 --kubernetes # also write the manifests",
-    "bft init --hosts localhost:7000,localhost:7001,localhost:7002,localhost:7003 # try it on one machine",
+    "bft init --hosts localhost:7000,localhost:7001,localhost:7002,localhost:7003 # try it on one host",
   ],
   flags: {
     hosts: Flags.string({
@@ -42,7 +42,7 @@ export default command({
       helpValue: "<host[:port],...>",
     }),
     systemd: switchFlag("also write a unit for systemd into each host's folder"),
-    compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one machine"),
+    compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one host"),
     kubernetes: switchFlag("also write manifests for Kubernetes"),
     dir: textFlag("new folder for all the others", "<folder>", { default: "cluster" }),
     port: numberFlag("port of the hosts that you list without one", 1, 65_535, { default: 7000 }),
@@ -100,7 +100,7 @@ export default command({
         ? "start each replica in a terminal of its own, such as:"
         : "on each host, install bft, copy the host's folder there, and start its replica, such as:",
       ...startCommands(host, replicas[0]?.folder ?? "", `bft${suffixOf(clusterId)}`).map(toType),
-      "then, on this machine:",
+      "then, on this host:",
       toType(`bft status --dir ${shellWord(operator)}`),
     ]);
   },

@@ -94,7 +94,7 @@ async function playLive(cluster: Cluster, port: number, isOpened: boolean, outpu
     output.object({ url });
     output.lines([[span(url)]]);
     const how =
-      isOpened && (await openInBrowser(url)) ? "opened in your browser" : "open this address in a browser on this machine";
+      isOpened && (await openInBrowser(url)) ? "opened in your browser" : "open this address in a browser on this computer";
     output.note(span(`${how}; Ctrl-C ends the page, and the cluster goes on`, "dim"));
     await signals.first;
   } finally {

@@ -6,12 +6,12 @@ import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 export default clusterCommand({
   summary: "replace a replica by a new one with a new key",
   description: [
-    "Use this if a machine is gone for good, a replica lies, or others might know its key. After a crash or a lost disk, use bft restart. The old replica can be down. The new one has the same id, but another key, and copies the data from the others.",
+    "Use this if a host is gone for good, a replica lies, or others might know its key. After a crash or a lost disk, use bft restart. The old replica can be down. The new one has the same id, but another key, and copies the data from the others.",
     ...ABOUT_CHANGE,
   ],
   examples: ["bft replace 2 # a new replica 2 takes the place of the old one"],
   args: { replica: replicaArg },
-  flags: { host: textFlag("where the new replica runs, if the cluster runs on several machines", "<host[:port]>") },
+  flags: { host: textFlag("where the new replica runs, if the cluster runs on several hosts", "<host[:port]>") },
   async run({ args, flags, cluster, output }) {
     const replicas = [parseReplicaId(args.replica, cluster.config)];
     await changeMembers(cluster, { kind: "replace", replicas }, output, flags.host);

@@ -7,7 +7,7 @@ export default folderCommand({
   summary: "start a new cluster with the data of a backup",
   description: [
     "The new cluster has the settings of the old one, but new keys. So it can run beside the old one.",
-    "All replicas run on this machine. To start the new cluster on several machines, use bft init --backup.",
+    "All replicas run on this host. To start the new cluster on several hosts, use bft init --backup.",
     "The replicas run the code of the service that the backup contains. So restore only backups that you trust.",
     "With --json, the command prints the same as bft up.",
   ],

@@ -22,26 +22,26 @@ import { liesIn } from "../run/lies.js";
 import { narrator } from "../run/narrator.js";
 
 export default folderCommand({
-  summary: "run one replica of a cluster on several machines",
+  summary: "run one replica of a cluster on several hosts",
   description: [
     "Use this command on each host, in the folder that bft init has written for it. It runs in the foreground until SIGTERM or Ctrl-C, so that systemd, Docker or Kubernetes can start, watch and restart it.",
-    "The replica listens on its port at all addresses of the machine. It looks up the names of the others whenever it connects.",
+    "The replica listens on its port at all addresses of the host. It looks up the names of the others whenever it connects.",
     'With --json, each line is {event: "feed", atMs, replicas: [id], text}.',
   ],
   examples: [
     "bft run --dir /etc/bft",
-    "bft run --listen 10.0.0.1:7000 # use only one address of this machine",
+    "bft run --listen 10.0.0.1:7000 # use only one address of this host",
     "bft run --peer 2=192.168.7.3:7000 # from here, replica 2 has another address",
     "BFT_TOKEN=<secret> bft run --metrics 0.0.0.0:9464 # serve /metrics and /health to programs that send the token",
   ],
   flags: {
     listen: textFlag("address to listen on (default: all addresses, with the port from bft init)", "<address[:port]>"),
     peer: listFlag(
-      "address of another replica, if the one from bft init is wrong on this machine; can be repeated",
+      "address of another replica, if the one from bft init is wrong on this host; can be repeated",
       "<id>=<address[:port]>",
     ),
     metrics: textFlag(
-      "serve metrics for Prometheus, and /health; only for this machine unless you add an address",
+      "serve metrics for Prometheus, and /health; only for this host unless you add an address",
       "<[address:]port>",
     ),
     token: tokenFlag("token that programs must send to read the metrics"),
@@ -107,7 +107,7 @@ function replicaOf(dir: string, config: ClusterConfig): number {
     const removed = `the replica of ${dir} has been removed from the cluster, which does not need this folder now`;
     throw new CliError("no-replica", removed, 2);
   }
-  throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's machine`);
+  throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's host`);
 }
 
 /**

@@ -34,20 +34,20 @@ const TIMEOUT_MS = 10_000;
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
   description: [
-    "Several operations in one command form one request: the cluster executes them in order, with nothing in between. Nodes (bft up --node) get them one by one.",
+    "Several operations in one command form one request: the cluster executes them in order and atomically, so no other operation runs between them. Nodes (bft up --node) get them one by one.",
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
     "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
-    `For a classic, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a promise is broken, and 2 without a verdict. ${manualPage("classic-clusters")} describes the JSON.`,
+    `For a single-shot protocol, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a property is violated, and 2 without a verdict. ${manualPage("classic-clusters")} describes the JSON.`,
   ],
   examples: [
     'bft submit "set x 1"',
     'bft submit "get x" --quiet',
     'bft submit "set x 1" "set y 2"',
     "bft submit - < operations.txt",
-    'bft submit "1 0 1 0" # for a classic: the input of each replica',
+    'bft submit "1 0 1 0" # for a single-shot protocol: the input of each replica',
   ],
   args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {

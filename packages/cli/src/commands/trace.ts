@@ -38,10 +38,10 @@ export default folderCommand({
     "bft trace --view 1 --output view-1.html # the view change that begins view 1, as an interactive page",
     "bft trace --last 6 --output chart.svg # the last 6 sequence numbers, as a picture for a page",
     "bft trace --events --output run.jsonl # save the whole trace",
-    "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another machine",
+    "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another host",
   ],
   flags: {
-    seq: numberFlag("draw this sequence number, or this instance of a classic", 1, NUMBER_MAX),
+    seq: numberFlag("draw this sequence number, or this instance of a single-shot protocol", 1, NUMBER_MAX),
     view: viewFlag("draw the view change that begins this view", { exclusive: ["seq"] }),
     last: numberFlag("how many of the latest sequence numbers to draw", 1, SLOTS_MAX, { exclusive: ["seq", "view"] }),
     format: choiceFlag(CHART_FORMATS, "format of the chart", {

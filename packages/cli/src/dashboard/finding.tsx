@@ -23,7 +23,7 @@ import { whileTerminalLasts } from "./terminal-end.js";
 
 // The dashboard for a simulated run that has gone wrong. Its first page is the replay that a live request gets.
 
-const PAGES = ["replay", "story", "votes"] as const;
+const PAGES = ["replay", "report", "votes"] as const;
 
 /** A finding on the screen. Without an account, there is only the page of the story. */
 export interface FindingState {
@@ -34,7 +34,7 @@ export interface FindingState {
 
 export function findingState(plan: Plan, story: Counterexample, atMs: number): FindingState {
   const account = accountFor(plan, story);
-  return { story, replay: { ...noReplay, account, sinceMs: atMs }, page: account === null ? "story" : "replay" };
+  return { story, replay: { ...noReplay, account, sinceMs: atMs }, page: account === null ? "report" : "replay" };
 }
 
 export function afterPress(state: FindingState, press: Press, atMs: number): FindingState {
@@ -42,14 +42,14 @@ export function afterPress(state: FindingState, press: Press, atMs: number): Fin
   if (replay.account === null) return state;
   const turned = PAGES.at((PAGES.indexOf(page) + (press.shift ? -1 : 1)) % PAGES.length) ?? page;
   if (press.tab) return { ...state, page: turned, replay: { ...replay, sinceMs: atMs } };
-  if (page === "story") return state;
+  if (page === "report") return state;
   if (press.home || press.end) return { ...state, replay: stepped(replay, (press.home ? -1 : 1) * Number.POSITIVE_INFINITY) };
   return { ...state, replay: afterKey(replay, press, atMs) ?? replay };
 }
 
 export function afterTick(state: FindingState, atMs: number): FindingState {
   const { account } = state.replay;
-  if (account === null || state.page === "story") return state;
+  if (account === null || state.page === "report") return state;
   const replay = played(state.replay, [account], account.seq, atMs);
   return replay.step === state.replay.step ? state : { ...state, replay };
 }
@@ -59,7 +59,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
   const { columns } = size;
   const height = size.rows;
   const headline = indented(headlineLines(story, columns - 2));
-  const pages = replay.account === null ? ["story"] : PAGES;
+  const pages = replay.account === null ? ["report"] : PAGES;
   const tabs = pages.flatMap((each) => [span(glyphs.rule, "dim"), span(` ${each} `, each === page ? "chosen" : "dim")]);
   const playing = { space: replay.isPaused ? "play" : "pause", "←→": "step", "+-": "speed", End: "the cause" };
   return (
@@ -68,7 +68,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
       <Rows of={headline} />
       <Heading left={[span(glyphs.rule, "dim"), ...tabs]} right={pages.length > 1 ? " Tab: next page ──" : ""} />
       <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
-        {page !== "story" && replay.account !== null ? (
+        {page !== "report" && replay.account !== null ? (
           <Rows of={replayPage(state, replay.account, height - headline.length - 3, columns)} />
         ) : (
           <Scrolled arrows>
@@ -76,7 +76,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
           </Scrolled>
         )}
       </Box>
-      <Keys hints={{ ...(page === "story" ? { "↑↓": "scroll" } : playing), q: "quit" }} />
+      <Keys hints={{ ...(page === "report" ? { "↑↓": "scroll" } : playing), q: "quit" }} />
     </Box>
   );
 }

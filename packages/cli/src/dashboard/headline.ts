@@ -140,7 +140,7 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   // A command comes last, so that people can copy it.
   if (!why?.includes("bft ")) return words(bar, what, why, ...more);
   // The sentence about the faults stands between the links and this advice.
-  return words(bar, what, ...more, why.replace(/^repair them/, "repair the links"));
+  return words(bar, what, ...more, why.replace(/^heal them/, "heal the links"));
 }
 
 function divergenceText({ facts, replicas }: ClusterModel): string | null {

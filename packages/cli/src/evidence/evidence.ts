@@ -104,7 +104,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
     [],
     ...unproven,
     ...dim("To check a proof: bft evidence verify <file>"),
-    ...dim("On another machine, also copy cluster.json from the cluster's folder, and add: --cluster cluster.json"),
+    ...dim("On another host, also copy cluster.json from the cluster's folder, and add: --cluster cluster.json"),
   ];
 }
 

@@ -94,7 +94,7 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
   output.lines([
     ...linesOf(table),
     [],
-    ...(measured === null ? [] : [[span("with real processes on this machine", "strong")], ...linesOf(measured), []]),
+    ...(measured === null ? [] : [[span("with real processes on this host", "strong")], ...linesOf(measured), []]),
     ...warnings.map((warning) => [span(warning, "warn" as const)]),
     ...files.map((file, index) => [span(index === 0 ? "wrote  " : "       ", "dim"), span(file)]),
   ]);
@@ -169,7 +169,7 @@ function summaryText({ experiment, rows, live }: Results): string {
   const reads = `${percentText(operations.reads)} reads`;
   const setup = `${counted(seeds, "seed")}, runs of at least ${plainNumber(Math.round(durationMs) / 1000)} s, costs "${costsFrom}", ${network}, ${reads}, ${regions}.`;
   const margins = seeds > 1 ? " ± is the 95% confidence interval." : "";
-  const real = "Measured with real processes on one machine, whose messages wait as long as between the regions:";
+  const real = "Measured with real processes on one host, whose messages wait as long as between the regions:";
   const paragraphs = [
     `# ${name}`,
     ...(about === null ? [] : [about]),

@@ -41,10 +41,10 @@ export function nothingFoundLines(order: SingleShotOptions, searched: SingleShot
 
 function headline(order: SingleShotOptions, { coverage, unconfirmed }: SingleShotResult): Line {
   if (unconfirmed.length > 0) return [span("unknown", "warn"), span(`: ${UNCONFIRMED_ATTACK}`)];
-  if (untestedText(order, coverage) !== null) return [span("unknown", "warn"), span(": not each promise was tested")];
+  if (untestedText(order, coverage) !== null) return [span("unknown", "warn"), span(": not every property was tested")];
   const effort = singleShotEffort(coverage);
   const holds = checkedProperties(order, coverage);
-  if (effort === undefined && holds.length === 0) return [span("nothing found", "warn"), span(", but no promise was tested")];
+  if (effort === undefined && holds.length === 0) return [span("nothing found", "warn"), span(", but no property was tested")];
   if (effort === undefined) return [span("holds", "good"), span(`: ${listed(holds)}`)];
   return [
     span("nothing found", "warn"),

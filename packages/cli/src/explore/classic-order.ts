@@ -24,7 +24,7 @@ export async function classicOrderOf(flags: Flags): Promise<SingleShotOptions | 
   const classic = protocol === undefined ? null : asMisuse(() => classicNamed(protocol));
   const { phases, liars, replicas } = flags;
   if (phases !== undefined && (classic === null || timingOf(classic) !== "asynchronous rounds"))
-    throw misuse("--phases is only for a classic with asynchronous rounds, such as ben-or");
+    throw misuse("--phases is only for a single-shot protocol with asynchronous rounds, such as ben-or");
   if (protocol === undefined || classic === null) return null;
   for (const [name, why] of Object.entries(UNSUITED)) {
     if (flags[name as keyof Flags] !== undefined) throw misuse(`${protocol} takes no --${name}, because ${why}; omit it`);
@@ -32,7 +32,7 @@ export async function classicOrderOf(flags: Flags): Promise<SingleShotOptions | 
   const promises: readonly string[] = promisesOf(classic.problem);
   const without = checkersLeftOut(flags.without);
   const unknown = without.find((name) => !promises.includes(name));
-  if (unknown !== undefined) throw misuse(`--without can't leave out "${unknown}"; ${protocol} promises ${listed(promises)}`);
+  if (unknown !== undefined) throw misuse(`--without can't leave out "${unknown}"; ${protocol} guarantees ${listed(promises)}`);
   const size = asMisuse(() => sizeOf(protocol, replicas, f, liars));
   const isSizeChosen = (replicas ?? f ?? liars) !== undefined;
   return { protocol, classic, ...size, mostLiars: liars ?? size.faults, phases, without, isSizeChosen };
@@ -44,7 +44,7 @@ function sizeOf(name: string, givenReplicas: number | undefined, givenFaults: nu
   const tolerated = range(givenReplicas ?? 0, 1).filter((faults) => protocol.replicasFor(faults) <= (givenReplicas ?? 0));
   const faults = givenFaults ?? Math.max(1, liars, ...tolerated);
   const replicas = givenReplicas ?? protocol.replicasFor(faults);
-  if (liars > faults) throw misuse(`${name} promises nothing if more than f replicas lie; use --f ${liars}, or fewer --liars`);
+  if (liars > faults) throw misuse(`${name} guarantees nothing if more than f replicas lie; use --f ${liars}, or fewer --liars`);
   if (replicas > CLASSIC_REPLICAS_MAX)
     throw misuse(`f = ${faults} needs ${replicas} replicas, but the search takes at most ${CLASSIC_REPLICAS_MAX}; lower --f`);
   // This throws if the protocol cannot run with this size.

@@ -22,12 +22,16 @@ export const clusterFlags = {
     3,
   ),
   replicas: numberFlag(
-    `number of replicas, instead of as many as the protocol needs; only a classic takes --f as well, or more than ${REPLICAS_MAX}`,
+    `number of replicas, instead of as many as the protocol needs; only a single-shot protocol takes --f as well, or more than ${REPLICAS_MAX}`,
     1,
     CLASSIC_REPLICAS_MAX,
     { exclusive: ["stakes"] },
   ),
-  phases: numberFlag(`for a classic with asynchronous rounds: search this many phases (default: ${USUAL_PHASES})`, 1, 100),
+  phases: numberFlag(
+    `for a single-shot protocol with asynchronous rounds: search this many phases (default: ${USUAL_PHASES})`,
+    1,
+    100,
+  ),
   without: withoutFlag,
   behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
   f: pinFlags.f,
@@ -45,7 +49,7 @@ export type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "
 export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly texts: PinTexts; readonly mayGrow: boolean }> {
   const { f, replicas, stakes, behaviour, without } = flags;
   if (replicas !== undefined && f !== undefined)
-    throw misuse("--replicas decides f, except for a classic; omit one of the two flags");
+    throw misuse("--replicas decides f, except for a single-shot protocol; omit one of the two flags");
   if (replicas !== undefined && replicas > REPLICAS_MAX)
     throw misuse(`the search takes at most ${REPLICAS_MAX} replicas; for more, use: bft sim run`);
   const texts = pinTextsOf({ protocol: flags.protocol, f, stakes, behaviour, without });

@@ -22,7 +22,7 @@ export function progressText(
   lead: Finding | null,
 ): string {
   if (lead !== null)
-    return `a run breaks the inner rule "${lead.violation.checker}"; looking for its harm (Ctrl+C shows that run)`;
+    return `a run breaks the invariant "${lead.violation.checker}"; looking for a user-visible violation (Ctrl+C shows that run)`;
   const states = latest && `${compact(latest.replicaStates)} states of single replicas, ${compact(latest.states)} of the cluster`;
   return truthy([
     viewByView !== null && viewByView.views > 0 && `${compact(viewByView.views)} ${viewByView.word ?? "view"}s played`,
@@ -37,7 +37,7 @@ export function cycleOf({ violation: { witness } }: Finding): Readonly<{ from: n
 }
 
 function timeText({ elapsedMs, processorMs }: Pick<Exploration, "elapsedMs" | "processorMs">): string {
-  return `${timeSpan(elapsedMs)} on the clock, ${timeSpan(processorMs)} of processor time`;
+  return `${timeSpan(elapsedMs)} on the clock, ${timeSpan(processorMs)} of CPU time`;
 }
 
 /** What JSON says about the harm. `harm` is null if the run ends at an inner rule, or at a limit. */
@@ -50,7 +50,7 @@ export function foundText(searched: Exploration, { violation, lead }: Harmful): 
   if (lead?.checker !== violation.checker) return `found after ${timeText(searched)}`;
   const next =
     searched.options.aloneMs === undefined ? `raise ${flagOf(searched.unit)}` : "search without --views and --timeouts";
-  return `no harm found in ${timeText(searched)}${searched.isInterrupted ? "" : `; to look further, ${next}`}`;
+  return `no user-visible violation found in ${timeText(searched)}${searched.isInterrupted ? "" : `; to look further, ${next}`}`;
 }
 
 /** How a command names a saved finding. */
@@ -87,7 +87,7 @@ export function closingLines(searched: Exploration, width = outputWidth(120)): r
     ...(tried.length === 0 ? [] : [...row("tried", tried.join("; ")), ...row("depth", depthText(searched))]),
     ...(invariants.length === 0 || tried.length === 0
       ? []
-      : row("invariants", `${listed(invariants)}: checked in samples, but not in each state of the complete search`)),
+      : row("invariants", `${listed(invariants)}: checked in samples, but not in each state of the exhaustive search`)),
     ...(statistics.program === undefined ? [] : row("lies", liesText(statistics.program))),
     ...(neverRan === null || tried.length === 0
       ? []
@@ -123,7 +123,7 @@ function triedTexts({
     crashRuns > 0 && `${counted(crashRuns, "run")} with chosen crashes`,
     slowRuns > 0 && `${counted(slowRuns, "run")} with slow links`,
     complete.states > 0 &&
-      `${counted(complete.states, "state")} of the complete search${from > 0 ? `, and liveness from ${from} of them` : ""}`,
+      `${counted(complete.states, "state")} of the exhaustive search${from > 0 ? `, and liveness from ${from} of them` : ""}`,
   ]);
 }
 
@@ -142,7 +142,7 @@ function depthText({ statistics: { complete, viewByView, whyNotComplete }, optio
     viewByView !== null && viewByView.views > 0 && `samples of up to ${counted(viewByView.deepest, viewByView.word ?? "view")}`,
     states === 0 || views === 0
       ? `no proof${complete.hiddenState === undefined ? "" : `, because ${whyNotComplete}`}`
-      : `complete only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
+      : `exhaustive only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
   ]).join("; ");
 }
 
@@ -164,11 +164,11 @@ function nextTexts(searched: Exploration, hasTried: boolean): readonly string[] 
   const { views = 0 } = options.bound ?? {};
   const unseen = hasTried ? unseenTexts(searched) : [];
   const deeper = `--views ${views + 1} tries everything within ${counted(views + 1, "view")}`;
-  const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the complete search of ${counted(views, "view")}`;
+  const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the exhaustive search of ${counted(views, "view")}`;
   const more = options.aloneMs === undefined ? `a larger ${flagOf(searched.unit)}` : "a search without --views and --timeouts";
   const forProof =
     statistics.complete.hiddenState === undefined
-      ? `there is no complete search, because ${statistics.whyNotComplete}`
+      ? `there is no exhaustive search, because ${statistics.whyNotComplete}`
       : "for a proof, assign all that changes to fields of remember()";
   const isEmpty = statistics.complete.views === views && statistics.complete.states === 0;
   return truthy([

@@ -30,7 +30,7 @@ export function listLines(flaws: readonly Flaw[], width: number): readonly Line[
   ]);
   const usual = tableOf(MISTAKES, width, [
     ["name", 4, ({ name }) => name],
-    ["classic", 3, ({ protocol }) => protocol],
+    ["protocol", 3, ({ protocol }) => protocol],
     ["breaks", 2, ({ breaks }) => breaks],
     ["usual mistake", 1, ({ title }) => title],
   ]);

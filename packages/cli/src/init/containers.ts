@@ -63,7 +63,7 @@ export function composeFile(hosts: readonly ReplicaDriver[], clusterId: string):
     volumes: ["./${folder}:${STATE}"]
 `,
   );
-  return `# Starts all replicas on this machine: docker compose up --build --detach
+  return `# Starts all replicas on this host: docker compose up --build --detach
 # First put bft into the folder ${IMAGE_FOLDER}, as ${IMAGE_FOLDER}/Dockerfile says.
 # The operator's commands run in a container, too: docker compose run --rm ${OPERATOR_FOLDER} bft status
 # For a new image, run docker compose build, and then for one replica after the other: docker compose up --detach ${hosts[0]?.host}

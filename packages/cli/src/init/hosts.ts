@@ -14,16 +14,16 @@ export function hostsOf(list: string, port: number): readonly ReplicaDriver[] {
   const seen = new Set<string>();
   for (const address of addresses) {
     const text = addressText(address);
-    if (ANY.includes(address.host)) throw misuse(`--hosts: ${address.host} is not the address of a machine`);
+    if (ANY.includes(address.host)) throw misuse(`--hosts: ${address.host} is not the address of a host`);
     if (seen.has(text)) {
       const ports = [0, 1].map((more) => addressText({ ...address, port: address.port + more })).join(",");
-      throw misuse(`--hosts: ${text} is listed twice; give each replica of a machine its own port, such as ${ports}`);
+      throw misuse(`--hosts: ${text} is listed twice; give each replica on a host its own port, such as ${ports}`);
     }
     seen.add(text);
   }
   const local = addresses.find(({ host }) => isLoopback(host));
   if (local !== undefined && !addresses.every(({ host }) => isLoopback(host)))
-    throw misuse(`--hosts: the other machines cannot reach ${local.host}; use the name by which they know this machine`);
+    throw misuse(`--hosts: the other hosts cannot reach ${local.host}; use the name by which they know this host`);
   return withFolders(addresses);
 }
 

@@ -82,7 +82,7 @@ export async function withOtherMembers(
   refuseIfStopped(cluster);
   const isLocal = !isSpread(config);
   if (isLocal && hosts !== undefined)
-    throw misuse("this cluster runs on one machine, so its new replicas do, too; omit the hosts");
+    throw misuse("this cluster runs on one host, so its new replicas do, too; omit their addresses");
   const named = hosts === undefined ? [] : hostsOf(hosts, config.replicas[0]?.port ?? 0);
   return changeAlone(cluster, async (locked) => {
     const before = isLocal ? locked : { ...locked, config: await presentCluster(locked.dir) };

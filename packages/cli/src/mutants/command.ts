@@ -20,16 +20,18 @@ import { progressText } from "./progress.js";
 
 const dependsOn = ["mutants"];
 
-export const minCaughtFlag = numberFlag("with --mutants: fail if a smaller share of the copies is caught", 0, 100, {
+export const minCaughtFlag = numberFlag("with --mutants: fail if a smaller share of the mutants is caught", 0, 100, {
   helpValue: "<percent>",
   dependsOn,
 });
 
 export const mutantFlags = {
-  mutants: switchFlag("search weakened copies of your file, to see how much a pass is worth", { exclusive: ["replay-only"] }),
-  list: switchFlag("with --mutants: list the copies, and search none", { dependsOn }),
-  only: textFlag("with --mutants: only these copies, such as check-3fa9,120-140,memory", "<id|lines|kind>", { dependsOn }),
-  show: textFlag("with --mutants: print the code of this copy", "<id>", { dependsOn, exclusive: ["list", "only"] }),
+  mutants: switchFlag("search mutants of your file, each with one planted bug, to see how much a pass is worth", {
+    exclusive: ["replay-only"],
+  }),
+  list: switchFlag("with --mutants: list the mutants, and search none", { dependsOn }),
+  only: textFlag("with --mutants: only these mutants, such as check-3fa9,120-140,memory", "<id|lines|kind>", { dependsOn }),
+  show: textFlag("with --mutants: print the code of this mutant", "<id>", { dependsOn, exclusive: ["list", "only"] }),
   "min-caught": minCaughtFlag,
 };
 
@@ -46,7 +48,7 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
   if (flags.list) return list(await originalOf(protocol), flags, output);
   return announceMutants({ subject: protocol, folder, flags, output }, async () => {
     if (shard !== null && flags["min-caught"] !== undefined)
-      throw misuse("a shard has only some of the copies; give --min-caught to bft test merge instead");
+      throw misuse("a shard has only some of the mutants; give --min-caught to bft test merge instead");
     if (shard !== null) forgetReport(resultsIn(folder), shard);
     const original = await originalOf(protocol);
     output.warn(...original.warnings);
@@ -89,7 +91,7 @@ function list(original: OriginalFile, { only, shard }: Flags, output: Output): n
 function show(original: OriginalFile, id: string, output: Output): number {
   const [recipe, ...others] = chosenIn(original, id);
   if (recipe === undefined || others.length > 0)
-    throw misuse(`"${id}" names ${others.length + 1} copies; give --show one id, such as ${recipe?.mutant.id}`);
+    throw misuse(`"${id}" names ${others.length + 1} mutants; give --show one id, such as ${recipe?.mutant.id}`);
   const source = edited(original.source, recipe.edit);
   if (output.json) output.object({ ...recipe.mutant, source });
   else writeRows(source);

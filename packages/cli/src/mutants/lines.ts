@@ -36,7 +36,7 @@ const APART: readonly MutantState[] = ["faultless", "throws", "hangs", "skipped"
 const FEW = 5;
 const MEANING = "either the protocol doesn't need that code, or the search never put it to the test; bft can't tell which";
 
-const copiesText = (count: number) => counted(count, "weakened copy", "weakened copies");
+const copiesText = (count: number) => counted(count, "mutant");
 
 export function openingText(
   protocol: string,
@@ -46,7 +46,7 @@ export function openingText(
   unit: SearchBudget["unit"],
 ): string {
   const roughly = (ms: number) => budgetText({ unit, ms }).replace(/ 0 (s|min)$/, "");
-  if (copies === 0) return `no copy of ${protocol} is left to search`;
+  if (copies === 0) return `no mutant of ${protocol} is left to search`;
   const what = `searching ${copiesText(copies)} of ${protocol} with ${counted(jobs, "job")}`;
   if (expectedMs === budgetMs) return `${what}, for about ${roughly(budgetMs)}`;
   return `${what}; ${flagOf(unit)} is for all of them together and too short, so this takes ${roughly(expectedMs)} or more`;
@@ -110,12 +110,12 @@ function rowsIn(width: number) {
 function flawLines({ protocol, baseline: { findings } }: MutationVerdict, { width }: Surroundings): readonly Line[] {
   const rows = rowsIn(width);
   return [
-    [span("failed", "bad"), span(`: ${protocol} has a finding without any change, so its copies say nothing`)],
+    [span("failed", "bad"), span(`: ${protocol} has a finding without any change, so its mutants say nothing`)],
     ...findings.flatMap(({ id, what, file }) => [
       ...rows("new", [`${id}: ${what}`], "bad"),
       ...rows("replay it", [`bft sim replay ${shellWord(file)}`]),
     ]),
-    ...rows("next", [`repair it, or mark it as known (${manualPage("test")}); then try --mutants again`]),
+    ...rows("next", [`fix it, or mark it as known (${manualPage("test")}); then try --mutants again`]),
   ];
 }
 
@@ -156,6 +156,6 @@ function summaryLines(verdict: MutationVerdict, { flags, page, width }: Surround
 
 function catchesText(mutants: readonly MutantResult[]): string {
   const caught = mutants.filter(({ state }) => state === "caught");
-  const groups = [...groupBy(caught, ({ by }) => (riskOf(by ?? "") === null ? by : "inner rule"))];
+  const groups = [...groupBy(caught, ({ by }) => (riskOf(by ?? "") === null ? by : "built-in invariant"))];
   return groups.map(([by, { length }]) => `${by} (${length})`).join(", ");
 }

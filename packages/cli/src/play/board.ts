@@ -66,7 +66,7 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
   const copied = template && `there is no ${template.named}, so the board uses a new copy of that template: ${template.copy}`;
   const preface = copied === null ? [] : [[span(copied)]];
   if (plan.inputs !== undefined)
-    throw misuse(`a classic has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
+    throw misuse(`a single-shot protocol has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
   const playable = (page: string, notes: readonly Line[] = []) => ({
     page,
     hash: "",
@@ -91,13 +91,13 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
   if (why === null) return playable(findingPage({ name, story, retrial: retrialOf(stale) }, report.plan), notes);
   if (story === null)
     throw new CliError("no-board", `this run has no violation to tell, and the board cannot show it: ${why}`, 2);
-  return { page: storyPage(story), hash: "", about: `it tells the story, but you can't change the run: ${why}`, notes };
+  return { page: storyPage(story), hash: "", about: `it plays the counterexample, but you can't change the run: ${why}`, notes };
 }
 
 /** Null if the page has all the code of this run. */
 function whyNotPlayable({ protocol, service, liars, lyingClients, actions, inputs }: Plan): string | null {
   if (isProgram(protocol)) return "it is a program";
-  if (inputs !== undefined) return "it is a classic";
+  if (inputs !== undefined) return "it is a single-shot protocol";
   if (!SERVICES.has(service)) return "it has a service of your own";
   if (actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink")) return "its members change";
   const behaving = [...liars, ...lyingClients, ...actions.filter((action) => action.kind === "behave")];

@@ -63,7 +63,7 @@ function gamePage(protocol: string, classic: Classic, lie: string | undefined): 
   const level = LEVELS.findIndex((each) => each.classic === classic) + 1;
   if (level === 0)
     throw new RangeError(
-      `of the classics, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`,
+      `of the single-shot protocols, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`,
     );
   if (lie !== undefined) throw new RangeError(`with ${protocol}, you choose the lies on the page; omit --behaviour`);
   return pageAt(addressOfLevel(level));

@@ -77,7 +77,7 @@ export function replayExitCode(report: ReplayReport): 0 | 1 | 2 {
 
 function headText({ lives, protocol, replica, untilMs, nowMs, running }: ReplayReport): string {
   const head = `replica ${replica} (${protocol}), ${counted(lives.length, "recorded run")}`;
-  if (untilMs === null) return `${head}, from before this machine was last started`;
+  if (untilMs === null) return `${head}, from before this host was last started`;
   const age = Math.max(0, nowMs - untilMs);
   const stopped =
     running === true && age > SILENT_MS ? "; it is running, but no longer records its inputs; its log explains why" : "";

@@ -3,7 +3,8 @@ import { type SimulationReport, uncheckedIn } from "@bft/sim";
 import { outcomeOf, type StaleScript, type TranscriptReplay } from "@bft/testing/simulated/replay";
 import { type Line, span } from "../terminal/line.js";
 
-export const STALE_HINT = "a repair can end like this, but so can a change that leaves the bug in; only a new search tells which";
+export const STALE_HINT =
+  "a fix can make a transcript stale, but so can a change that leaves the bug in; only a new search tells which";
 
 /** The fields of a verdict in JSON. */
 export function outcomeFields(replay: TranscriptReplay) {

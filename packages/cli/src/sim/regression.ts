@@ -91,6 +91,6 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   if (first === undefined && flags.strict && stale.length > 0) return 1;
   if (first === undefined) return hasUnconfirmedStall ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
-  output.hint(`to see the story: bft sim replay ${shellWord(first)}${program}`);
+  output.hint(`to see the report: bft sim replay ${shellWord(first)}${program}`);
   return 1;
 }

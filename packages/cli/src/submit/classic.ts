@@ -57,7 +57,7 @@ function wasTooSlow({ verdict, liars, down, faults }: InstanceRun): boolean {
 
 async function remedyFor(cluster: Cluster): Promise<string> {
   const at = dirFlag(cluster.dir);
-  if (hasFaultyLinks(await lookAt(cluster, BRIEFLY_MS))) return `repair the links with: bft heal${at}`;
+  if (hasFaultyLinks(await lookAt(cluster, BRIEFLY_MS))) return `heal the links with: bft heal${at}`;
   const longerMs = 4 * (cluster.config.roundMs ?? DEFAULT_ROUND_MS);
   return `if this computer is busy, allow more time: bft down${at}, then bft up --round ${longerMs}ms${at}`;
 }

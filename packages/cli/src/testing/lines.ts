@@ -28,7 +28,7 @@ export function signatureText({ symptom, title = symptom, needs }: ReportedFindi
 
 export function absentText({ state }: AbsentFinding): string {
   if (state === "gone") return "its transcript passes, and no other run has shown it; remove its line from known.txt";
-  return "no run has shown it, but no transcript shows that it is repaired";
+  return "no run has shown it, but no transcript shows that it is fixed";
 }
 
 /** The counterexample of one finding, and how to see more. */
@@ -74,7 +74,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
   const hasSearched = hasTriedAnything(tried);
   const scope = shards === null ? "" : `, in ${shardsText(shards)}`;
-  const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
+  const mark = `fix each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
   const related = findings.find(
     (entry) =>
       entry.known === null && findings.some((other) => other !== entry && marksOf(other).includes(entry.id + ANY_FAULTS)),
@@ -129,7 +129,7 @@ function coveredTexts({ singleShot, cpuMs, seeds }: TestVerdict, showsAttack: bo
   const seed = seeds.length === 1 && !singleShot.isComplete ? `, with --seed ${seeds.join()}` : "";
   // The details would push the picture of the attack off a screen of 24 rows.
   const isBrief = showsAttack && singleShot.isComplete;
-  return [`${first}, in ${timeSpan(cpuMs)} of processor time${seed}`, ...(isBrief ? [] : details)];
+  return [`${first}, in ${timeSpan(cpuMs)} of CPU time${seed}`, ...(isBrief ? [] : details)];
 }
 
 function entryText(entry: ReportedFinding): string {
@@ -161,5 +161,5 @@ function searchedText({ tried, cpuMs, live, seeds }: TestVerdict): string {
     const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;
     return `${episodes} on ${counted(tried.clusters ?? 0, "cluster")}${seed}; that is a sample, and no proof`;
   }
-  return `${triedText(tried)}, in ${timeSpan(cpuMs)} of processor time${seed}; that is a sample, and no proof`;
+  return `${triedText(tried)}, in ${timeSpan(cpuMs)} of CPU time${seed}; that is a sample, and no proof`;
 }

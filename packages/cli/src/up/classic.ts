@@ -14,7 +14,7 @@ export function refuseUnfitFlags(protocol: string, flags: Flags): void {
 }
 
 export function refuseFlagsOfClassics({ replicas, roundMs }: Flags): void {
-  const only = "works only for a classic, such as --protocol phase-king";
+  const only = "works only for a single-shot protocol, such as --protocol phase-king";
   if (replicas !== undefined) throw misuse(`--replicas ${only}; choose the size of other clusters with --f`);
   if (roundMs !== undefined) throw misuse(`--round ${only}; omit it`);
 }

@@ -126,7 +126,7 @@ function announce({ cluster, created, output }: Start): void {
   const service = `service ${config.service}${config.auth === "macs" ? ", with MACs" : ""}`;
   say(titleOf(config.protocol), `, ${classic?.problem ?? service}`);
   const tooFew = classic && tooFewText(config.protocol, config.replicas.length, config.faults);
-  output.warn(tooFew && `${tooFew}, so its promises can break`);
+  output.warn(tooFew && `${tooFew}, so its guarantees can break`);
   output.warn(classic && sizeWarning(classic, { replicas: config.replicas.length, faults: config.faults }, "run"));
   noteUnauthenticated(output, config);
   // A new cluster has just copied its protocol, so skip the slow comparison.
@@ -290,7 +290,7 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   const next = isOperators
     ? "on each host, use bft run in the host's folder"
     : `start the replica of this host with: bft run${dirFlag(dir)}`;
-  throw new CliError("several-machines", `the cluster in ${dir} runs on several machines; ${next}`);
+  throw new CliError("several-machines", `the cluster in ${dir} runs on several hosts; ${next}`);
 }
 
 /** If the folder has replicas' data but no cluster.json, a new cluster would ignore that data. */

@@ -55,5 +55,5 @@ export const report: BenchReport = {
   faults,
   interrupted: false,
   left: [{ what: "replica 0 is down", undo: "bft restart 0" }],
-  limit: { limit: "cpu", sentence: "Limited by the processor." },
+  limit: { limit: "cpu", sentence: "Limited by the CPU." },
 };

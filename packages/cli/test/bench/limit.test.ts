@@ -46,19 +46,9 @@ describe("the benchmark", () => {
     ],
     ["a replica mostly waited for its disk", { disk: 0.7 }, "disk", "spent 70% of its time"],
     ["the window was mostly full", { window: 0.8 }, "window", "§4.3"],
-    [
-      "the clients waited while the cores were idle",
-      {},
-      "latency",
-      "16 clients wait for answers, and the processor is only 40% busy",
-    ],
+    ["the clients waited while the cores were idle", {}, "latency", "16 clients wait for answers, and the CPU is only 40% busy"],
     ["the only client waited for its answers", { clients: 1 }, "latency", "the client waits"],
-    [
-      "busy cores kept the cluster below the rate",
-      { offered: { wanted: 100, got: 60 }, cores: 1 },
-      "cpu",
-      "Limited by the processor",
-    ],
+    ["busy cores kept the cluster below the rate", { offered: { wanted: 100, got: 60 }, cores: 1 }, "cpu", "Limited by the CPU"],
   ] as const)
     it(`names "${limit}" as the limiting factor if ${title}`, () => {
       const found = limitOf({ ...idle, ...facts });

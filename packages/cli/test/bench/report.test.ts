@@ -24,7 +24,7 @@ describe("the benchmark report", () => {
       "restart <9>: replica 9 does not exist",
       "7 requests, because all clients were busy",
       "still in effect   replica 0 is down; undo it with: bft restart 0",
-      "Limited by the processor.",
+      "Limited by the CPU.",
     ])
       expect(text).to.include(words);
   });

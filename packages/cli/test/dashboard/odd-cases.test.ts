@@ -136,7 +136,7 @@ describe("the dashboard with cut links", () => {
     };
     expect(textOf(dashboard(allUp(1, halved))))
       .to.contain("Links are cut or slow, so no replica can get 3 votes (a quorum). Cut links divide replicas 0 to 3.")
-      .and.contain("Repair the links with")
+      .and.contain("Heal the links with")
       .and.not.contain("cut off");
   });
 });

@@ -110,8 +110,12 @@ describe("a search of a user's own file", () => {
     const result = await searched("hasty.js", hasty, { liars: "0" });
     const { found } = result;
     expect(harmFields(found)).to.deep.include({ harm: null, lead: found?.violation });
-    expect(told(found?.plan)).to.match(/^No harm is shown: the run ends at the inner rule "agreements"\. .* a fork could follow/);
-    expect(found && foundText(result, found)).to.match(/^no harm found in .*; to look further, search without --views/);
+    expect(told(found?.plan)).to.match(
+      /^Users notice nothing yet: the run ends at the broken invariant "agreements"\. .* a fork could follow/,
+    );
+    expect(found && foundText(result, found)).to.match(
+      /^no user-visible violation found in .*; to look further, search without --views/,
+    );
   });
 
   it("counts what any of its threads has run", () => {

@@ -17,10 +17,10 @@ describe("the closing lines of bft sim explore", () => {
       bound: { views: 1, timeouts: 0 },
     };
     const text = textOf(await searchProtocol(order));
-    expect(text).to.match(/^no violation found in .* on the clock, .* of processor time\n/);
-    expect(text).to.match(/\n +tried +\d+ states of the complete search, and liveness from \d+ of them\n/);
+    expect(text).to.match(/^no violation found in .* on the clock, .* of CPU time\n/);
+    expect(text).to.match(/\n +tried +\d+ states of the exhaustive search, and liveness from \d+ of them\n/);
     expect(text).to.match(
-      /\n +depth +complete only for the safety of the first sequence number within 1 view without timers, with 4 replicas, 0 liars and two requests, where nothing is executed yet\n/,
+      /\n +depth +exhaustive only for the safety of the first sequence number within 1 view without timers, with 4 replicas, 0 liars and two requests, where nothing is executed yet\n/,
     );
     expect(text).to.match(
       /\n +next +--views 2 .*; not tried here: later views, liars, replicas that stop for good, an adversary/,

@@ -169,14 +169,14 @@ describe("the verdict on a cluster with faulty links", () => {
       "the cluster is cut in half",
       cutWhere((from, to) => from < 2 !== to < 2),
       "STALLED: links are cut or slow, quorum 3",
-      "repair them with: bft heal",
+      "heal them with: bft heal",
       false,
     ],
     [
       "one backup is cut off and another one is down",
       [...cutWhere(isolated(3)), isDown(2)],
       "STALLED: links are cut or slow, quorum 3",
-      "repair them with: bft heal",
+      "heal them with: bft heal",
       false,
     ],
     [

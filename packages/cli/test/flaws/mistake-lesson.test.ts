@@ -102,7 +102,7 @@ describe("the lesson about a mistake in a classic @long", () => {
         if (/\bf\b/.test(mistake.about)) expect(narrow.join(" ")).to.include("f is the number of liars");
       }
       const texts = linesIn(23).map(lineText);
-      expect(texts.join("\n")).to.not.match(/[·~⊥]|\(sig |breaks a promise/);
+      expect(texts.join("\n")).to.not.match(/[·~⊥]|\(sig |breaks a property/);
       if (layoutsFor(classic, run)[0] !== "grid") return;
       expect([run.replicas, run.faults]).to.deep.equal([REPLICAS[mistake.protocol], 1]);
       expect(texts.some((text) => text.includes("is in the same state as before"))).to.equal(run.loop !== null);

@@ -114,7 +114,7 @@ describe("the output of `bft replay`", () => {
   });
 
   it("says that a running replica has stopped recording", () => {
-    expect(text(report({}), { untilMs: null })).to.contain("1 recorded run, from before this machine was last started");
+    expect(text(report({}), { untilMs: null })).to.contain("1 recorded run, from before this host was last started");
     expect(text(report({}), { running: true, nowMs: 60_000 })).to.contain("50 s ago; it is running, but no longer records");
     expect(text(report({}), { running: true })).to.not.contain("no longer records");
   });

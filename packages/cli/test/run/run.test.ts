@@ -31,7 +31,7 @@ describe("bft run", () => {
     await refused('--peer: "node3" names no replica and address; write something like 2=node3:7000', "--peer", "node3");
     await refused("replica 7 does not exist; this cluster has replicas 0 to 3", "--peer", "7=node3");
     await refused("replica 1 is the one that you start here", "--peer", "1=node3");
-    await refused("other machines can reach 0.0.0.0, so a token is needed", "--metrics", "0.0.0.0:9464");
+    await refused("other hosts can reach 0.0.0.0, so a token is needed", "--metrics", "0.0.0.0:9464");
     await refused('"0.0.0.0" has no port', "--metrics", "0.0.0.0");
   });
 
@@ -99,7 +99,7 @@ describe("bft run", () => {
     expect(busy.message).to.equal(`cannot listen on 127.0.0.1:${port}: another process already uses this port; stop it first`);
     // Nobody has an address of this range (RFC 5737).
     const foreign = await refusal(Run, "--dir", join(home, "cluster", "d"), "--listen", "192.0.2.1");
-    expect(foreign.message).to.equal("cannot listen on 192.0.2.1:7000: this machine does not have that address");
+    expect(foreign.message).to.equal("cannot listen on 192.0.2.1:7000: this host does not have that address");
   });
 
   it("bft up refuses such folders even with --fresh, because they can have the only copy of a key", async () => {
@@ -109,7 +109,7 @@ describe("bft run", () => {
       for (const path of [config, copyOf(config)]) writeFileSync(path, text);
       for (const more of [[], ["--fresh"]]) {
         const { message } = await refusal(Up, "--dir", host, ...more);
-        expect(message).to.include("runs on several machines; start the replica of this host with: bft run --dir ");
+        expect(message).to.include("runs on several hosts; start the replica of this host with: bft run --dir ");
       }
     }
     expect((await refusal(Run, "--dir", host)).message).to.match(

@@ -62,7 +62,7 @@ function stateBefore({ first }: ExecutedOrder, trace: Records, { dir, config }: 
   const kept = seq > 0 ? trace.stateAfter(seq) : null;
   if (kept !== null) return kept;
   if (earlier.size > 0)
-    return `the machine was restarted after ${counted(earlier.size, "request")}, so the order of the requests is not known`;
+    return `the host was restarted after ${counted(earlier.size, "request")}, so the order of the requests is not known`;
   if (seq > start && since !== null) return "older requests were deleted, and the state after them is not known";
   if (start > 0) return `the state after ${start}, with which this cluster began, was not kept`;
   return { seq: 0, root: initialState(dir, config) };

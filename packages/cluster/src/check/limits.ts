@@ -14,7 +14,7 @@ export function searchLimits(searchMs = SEARCH_MS): { readonly budget: number; r
   const bytesMax = Math.min(SEARCH_BYTES, freeBytes / 3);
   function watch(): string | null {
     const { user, system } = process.cpuUsage(began);
-    if ((user + system) / 1_000 > searchMs) return `${timeSpan(searchMs)} of processor time`;
+    if ((user + system) / 1_000 > searchMs) return `${timeSpan(searchMs)} of CPU time`;
     const bytes = getHeapStatistics().used_heap_size - usedBytes;
     return bytes > bytesMax ? `${Math.round(bytesMax / 2 ** 20)} MiB of memory` : null;
   }

@@ -8,7 +8,7 @@ import { coreOf } from "../model/quorum.js";
 import { stateConflict } from "../model/slots.js";
 import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";
 
-const REPAIR = "some links are faulty; repair them with: bft heal";
+const REPAIR = "some links are faulty; heal them with: bft heal";
 
 /** Liveness holds if a quorum of honest, connected replicas is in the same view, and no request is stuck. */
 export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: number): CheckLine {

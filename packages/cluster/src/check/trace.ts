@@ -152,7 +152,7 @@ function unseenLies({ liarsFromTheStart: liars, beginning }: ClusterTrace, confi
   return `${replicasNamed(liars)} lied, which is more than the protocol tolerates, and the records of that time are gone`;
 }
 
-const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
+const CLOCKS_DIFFER = "the clocks of the hosts differ, so the order of these events is not certain";
 
 function factsOf(trace: ClusterTrace, config: ClusterConfig): ClusterFacts {
   const { protocol, replicas, faults, clients, limits } = config;

@@ -115,7 +115,7 @@ function doubtIn({ checks, replicas, isServed }: Look): string | null {
   if (open !== undefined) return open.why ?? open.name;
   const silent = replicas.filter(({ height }) => height === null).map(({ id }) => id);
   if (silent.length > 0) return `${replicasThat(silent, "does", "do")} not answer`;
-  return isServed ? null : "no request of the load has got through since the repair";
+  return isServed ? null : "no request of the load has got through since the faults ended";
 }
 
 /** Whether the cluster is behind, and no fault explains it. */

@@ -113,7 +113,7 @@ function dividedIn(model: ClusterModel, faults: ReadonlyMap<Observation, Fault>)
 }
 
 function lostText(model: ClusterModel, hasTooManyLiars: boolean): string {
-  if (isOfClassic(model)) return "that breaks an assumption, so the protocol promises nothing";
+  if (isOfClassic(model)) return "that breaks an assumption, so the protocol guarantees nothing";
   if (hasTooManyLiars) return "safety can break: correct replicas might disagree, and answers might be wrong";
   return "requests might get no answer; correct replicas still never disagree";
 }

@@ -128,7 +128,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
       if (event.reason === "connection-replaced") return own("dim", `${event.from} has connected again`);
       if (event.reason.endsWith("handshake-cluster"))
         return {
-          ...own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`),
+          ...own("dim", `refused ${event.from}: it has another cluster, or learns of a reconfiguration later`),
           isReconnection: true,
         };
       const text = `refused ${event.from}: ${event.reason}`;

@@ -81,7 +81,7 @@ function readiness(model: ClusterModel, up: number): Judgement {
   if (faulty > faults && isComing) return starting(`STARTING: ${up} ${of} up`, null);
   if (up === 0) return stalled(`STALLED: 0 ${of} up`, why);
   if (faulty > faults) return beyond(`BEYOND f: ${faulty} ${of} are faulty`, why);
-  if (hasFaultyLinks(model)) return unknown("LINKS are cut or slow", `repair them with: bft heal${dirFlag(dir)}`);
+  if (hasFaultyLinks(model)) return unknown("LINKS are cut or slow", `heal them with: bft heal${dirFlag(dir)}`);
   const tooFew = tooFewText(protocol, replicas.length, faults);
   if (tooFew !== null) return unknown(`TOO FEW · ${up}/${replicas.length} up`, tooFew);
   return serves(faulty === 0 ? `READY · ${up}/${replicas.length} up` : `READY with ${correct.length} ${of}`, why);
@@ -151,7 +151,7 @@ function noQuorum(model: ClusterModel, { possible, unreached, isLost }: QuorumOu
   const held = heldBy(model.facts, without(possible, ...unreached));
   const share = shareText(model.facts, held, heldBy(model.facts, replicas));
   if (held >= needed) {
-    const next = isLost ? "check the network between the machines" : `repair them with: bft heal${dirFlag(dir)}`;
+    const next = isLost ? "check the network between the hosts" : `heal them with: bft heal${dirFlag(dir)}`;
     return stalled(`STALLED: links are cut or slow, ${neededText(model.facts)}`, next);
   }
   const only = (state: string) => `STALLED: ${share} ${up > reached ? "vote" : state}, ${neededText(model.facts)}`;
@@ -175,7 +175,7 @@ function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOu
   const waitedMs = waitedFor(model);
   const sure = `${connected.length} of ${replicas.length} are sure to vote${stakeNote(facts, heldBy(facts, connected))}, ${neededText(facts)}`;
   if (waitedMs < PATIENCE_MS) return unknown(`UNKNOWN: depends on ${needs}`, sure);
-  const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${needs}`;
+  const why = doubtful.length === 0 ? `heal the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${needs}`;
   return stalled(`STALLED for ${timeSpan(waitedMs)}`, why);
 }
 

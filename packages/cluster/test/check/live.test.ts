@@ -118,7 +118,7 @@ describe("bft check on running replicas", () => {
     const apart = seen(allUp(1, statusWithCuts(HALVES)));
     expect(livenessOf(idle, apart, 0)).to.deep.include({
       verdict: "unknown",
-      why: "some links are faulty; repair them with: bft heal",
+      why: "some links are faulty; heal them with: bft heal",
     });
   });
 
@@ -146,7 +146,7 @@ describe("bft check on running replicas", () => {
     expect(found.verdict, "so that bft check waits for a while").to.equal("violated");
     expect(unlessLinksFail(found, stuck)).to.deep.include({
       verdict: "unknown",
-      why: "after 10 s, requests are waiting at replicas 0 to 3, but nothing is executed; some links are faulty; repair them with: bft heal",
+      why: "after 10 s, requests are waiting at replicas 0 to 3, but nothing is executed; some links are faulty; heal them with: bft heal",
     });
     expect(unlessLinksFail(found, idle).verdict, "without faulty links").to.equal("violated");
   });

@@ -66,7 +66,7 @@ describe("the connected quorum", () => {
     expect(verdictOf(seen(allUp(1, halves("ETIMEDOUT"))))).to.include({
       serves: false,
       headline: "STALLED: links are cut or slow, quorum 3",
-      why: "check the network between the machines",
+      why: "check the network between the hosts",
     });
     expect(verdictOf(seen(allUp(1, halves("ECONNREFUSED"))))).to.include({ serves: null });
   });
@@ -87,7 +87,7 @@ describe("the connected quorum", () => {
       kind: "stalled",
       serves: false,
       headline: "STALLED for 12 s",
-      why: "repair the links with: bft heal",
+      why: "heal the links with: bft heal",
     });
   });
 });

@@ -38,7 +38,7 @@ function counting(replica: ClassicReplica) {
 
 describe("the interface of classics", () => {
   const MISUSES: readonly (readonly [string, object])[] = [
-    ['a classic has no "round"; did you mean "rounds"?', { round: 1 }],
+    ['a single-shot protocol has no "round"; did you mean "rounds"?', { round: 1 }],
     ['problem can\'t be "consensus"; use one of "agreement"', { problem: "consensus" }],
     ["values must list 2 to 8 different whole numbers or words", { values: [true, false] }],
     ["rounds must be a function", { rounds: 2 }],

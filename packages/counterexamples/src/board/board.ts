@@ -20,7 +20,7 @@ import { verdictOf } from "./verdict.js";
 
 /** Null if the board can show this protocol. */
 export function whyNoBoard({ usesRuntime, hasLinks, plain, classic }: Protocol): string | null {
-  if (classic !== undefined) return "it is a classic";
+  if (classic !== undefined) return "it is a single-shot protocol";
   if (usesRuntime !== true) return "it is no protocol of one file";
   if (hasLinks) return "it is a DAG";
   return plain?.table ? null : "it has no table of messages";

@@ -20,9 +20,9 @@ export function headlineOf(slice: TraceSlice, names: ReportNames, ending: Pick<L
   const [harm, risk] = [harmOf(checker), riskOf(checker)];
   if (harm !== null) return HEADLINES[harm](slice, names, ending);
   if (invariantIn(checker) !== null)
-    return `Your invariant ${invariantIn(checker)} is broken. The run ends there, before any harm.`;
+    return `Your invariant ${invariantIn(checker)} is broken. The run ends there, before users notice.`;
   if (risk === null) return `The run breaks the rule "${checker}".`;
-  return `No harm is shown: the run ends at the inner rule "${checker}". If that is broken, ${risk}, and a fork could follow.`;
+  return `Users notice nothing yet: the run ends at the broken invariant "${checker}". Without it, ${risk}, and a fork could follow.`;
 }
 
 /** The checkers know more about a program than a report does, and about all violations but a plain fork or stall. */

@@ -146,7 +146,7 @@ describe("the story of a violation", () => {
   it("doesn't announce a fork if the run ends at an inner rule", () => {
     const { harm, headline } = told(flawed("ibft-quorum")).report;
     expect(harm).to.equal(null);
-    expect(headline).to.match(/^No harm is shown: .*"agreements".* a fork could follow/);
+    expect(headline).to.match(/^Users notice nothing yet: .*"agreements".* a fork could follow/);
   });
 
   it("has a grid with who heard what, who holds which lock, and where the replicas part", () => {

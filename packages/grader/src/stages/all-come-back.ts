@@ -115,7 +115,7 @@ export const ALL_COME_BACK = [
       world.at(900, kill(0));
       world.at(950, ask(1, "set a 2"));
     }),
-    searched("The search finds no harm, whoever is killed in between.", 1, { runs: 30, liars: 0, restarts: 0.7 }),
+    searched("The search finds no violation, whoever is killed in between.", 1, { runs: 30, liars: 0, restarts: 0.7 }),
   ]),
   test("one after the other", { points: 3 }, [
     rules("Whoever comes back can help the others at once.", range(3), (world) => {

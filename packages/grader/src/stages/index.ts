@@ -14,7 +14,7 @@ const WITHOUT_POINTS = [
     rule("With seven replicas, too.", absence, 2, true),
     rule("Whoever was away can vote again when the others need it.", neededAgain, true),
   ]),
-  test("anything can happen", { points: 0, isRandom: true }, [rules("All promises hold.", range(50), {})]),
+  test("anything can happen", { points: 0, isRandom: true }, [rules("All guarantees hold.", range(50), {})]),
 ];
 
 /**

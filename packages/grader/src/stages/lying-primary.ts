@@ -248,7 +248,7 @@ export const LYING_PRIMARY = [
     rules("A weak proof does not count if it comes last, either.", WEAK_PROOFS, (world, behaviour) =>
       twoVotes(world, behaviour, 0),
     ),
-    searched("The search finds no harm if a replica runs twice.", 4, { runs: 35, liars: 1, lies: 0, restarts: 0 }),
+    searched("The search finds no violation if a replica runs twice.", 4, { runs: 35, liars: 1, lies: 0, restarts: 0 }),
     searched("Nor if others are killed in between.", 2, { runs: 40, liars: 1, lies: 0, restarts: 0.6 }),
     searched("Nor if the liar also changes its messages.", 2, { runs: 40, liars: 1, lies: 0.9, restarts: 0 }),
     searched("Nor if both happen.", 1, { runs: 25, liars: 1, lies: 0.9, restarts: 0.6 }),

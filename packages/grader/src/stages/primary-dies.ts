@@ -188,7 +188,7 @@ export const PRIMARY_DIES = [
       world.at(sent, lag([1], [2, 3], decided - sent));
       world.has({ endsAt: decided + 6_000 });
     }),
-    searched("The search finds no harm, whoever hears whom.", 1, { runs: 30, liars: 0, restarts: 0 }),
+    searched("The search finds no violation, whoever hears whom.", 1, { runs: 30, liars: 0, restarts: 0 }),
   ]),
   test("two die, one after the other, of seven", { points: 3 }, [
     rules("If the next primary is dead, too, it is the turn of the one after it.", range(2), (world) => {

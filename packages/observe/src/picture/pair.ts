@@ -24,7 +24,7 @@ export function pictureOfPair(classic: Classic, first: ClassicRun, { replica: wi
       const harm = harmOf(run, witness, value, names);
       return harm === null ? [] : `${harm} in run ${letter}`;
     });
-    return `If it ${names.acts(value)}, it ${listed(harms) || "breaks no promise in these two runs"}.`;
+    return `If it ${names.acts(value)}, it ${listed(harms) || "breaks no property in these two runs"}.`;
   });
   return {
     runs: runs.map(([letter, run]) => ({

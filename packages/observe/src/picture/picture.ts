@@ -194,7 +194,7 @@ class Drawing {
       words.some(({ isLate }) => isLate) && `${SIGNS.late} not heard in time`,
       words.some(({ text }) => text === SIGNS.noValue) && `${SIGNS.noValue} no value`,
       words.some(({ detail }) => detail?.includes("(sig ")) && "sig: signed by",
-      words.some(({ isWrong }) => isWrong) && `${SIGNS.wrong} breaks a promise`,
+      words.some(({ isWrong }) => isWrong) && `${SIGNS.wrong} breaks a property`,
       loop !== null && `after round ${loop.last}, all is as before round ${loop.first}`,
     ]);
   }

@@ -168,7 +168,7 @@ export const CHAPTERS: readonly Chapter[] = [
         guesses: either(aliceHasSeat, "Yes", "No, she must wait"),
       },
       {
-        label: "Mend the network",
+        label: "Heal the network",
         orders: [{ kind: "heal" }],
         happened: aliceHasSeat,
         why: [

@@ -39,7 +39,7 @@ export function Controls({ state }: { readonly state: PageState }) {
         <Button type="submit" class="primary" text={isOperation ? "Send" : "Book"} />
       </form>
       {state.isCut ? (
-        <Button class="primary" onClick={() => state.order({ kind: "heal" })} text="Mend the network" />
+        <Button class="primary" onClick={() => state.order({ kind: "heal" })} text="Heal the network" />
       ) : (
         <Button class="muted" onClick={() => state.set({ isCutting: true, chosen: null })} text="Cut the network" />
       )}

@@ -72,7 +72,7 @@ export function StoryPage({ story, lesson }: Readonly<{ story: Counterexample; l
         <b>{story.title}</b> <span class="alarm">{story.headline}</span>
         {lesson.length > 0 && (
           <details>
-            <summary>The flaw and its repair</summary>
+            <summary>The flaw and its fix</summary>
             {lesson.map((text) => (
               <p>{text}</p>
             ))}
@@ -100,7 +100,7 @@ export function StoryPage({ story, lesson }: Readonly<{ story: Counterexample; l
           </span>
         </div>
       </section>
-      <section class="story" aria-label="The story">
+      <section class="story" aria-label="The counterexample">
         {beats.map(({ label, text, tone }, at) => (
           <>
             {label !== (beats[at - 1]?.label ?? "") && <h2>{label}</h2>}

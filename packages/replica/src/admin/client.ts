@@ -189,7 +189,7 @@ const REASONS: Readonly<Record<string, string>> = {
     "it runs your code with another version of Unicode or V8, and could get other results; use the same version of Node.js on all hosts",
   "told-handshake-wrong-acceptor": "another replica answers there, so the address is wrong",
   "told-handshake-own-name": "this replica itself answers there, so the address is wrong",
-  "told-replica-in-use": "it refuses this replica, because another machine runs the same one; stop one of them",
+  "told-replica-in-use": "it refuses this replica, because another host runs the same one; stop one of them",
 };
 
 export function whyUnreachable(reason: string): string {
@@ -213,6 +213,6 @@ export class UnreachableError extends ClusterError {
 
 export class NotOperatorError extends ClusterError {
   constructor(id: number) {
-    super("refused", `replica ${id} runs on another machine, so use this command in the operator's folder`);
+    super("refused", `replica ${id} runs on another host, so use this command in the operator's folder`);
   }
 }

@@ -46,7 +46,7 @@ export async function homeInFolder(dir: string, lies: boolean, except: ReadonlyS
   const lease = lies ? leaseLyingClient : leaseClient;
   const { id, release } = lease(paths, config.clients.length, except);
   const keyringIn = (cluster: ClusterConfig) => openKeyring(cluster, clientPrincipal(clientId(id)), paths.clientKey(id));
-  const inUse = `programs on other machines use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
+  const inUse = `programs on other hosts use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
   return { config, id, keyringIn, dir, inUse, release };
 }
 

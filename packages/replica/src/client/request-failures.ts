@@ -68,7 +68,7 @@ export function whyTooFew(
   const what = `${statesOf(dir, unreachable)}; ${share} can be reached, but ${needed} are needed`;
   const thoseIn = (state: State) => unreachable.filter((id) => stateOf(dir, id) === state);
   if (dir === null || thoseIn("remote").length > 0) {
-    const check = "check their machines and the network between you and them";
+    const check = "check their hosts and the network between you and them";
     if (reached > 0) return { what, next: check };
     const newer = dir === null ? "get a new file from bft client add" : "use a newer copy of this folder";
     return { what, next: `${check}; if all of them have been replaced, ${newer}` };

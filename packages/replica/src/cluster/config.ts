@@ -280,7 +280,7 @@ export function whyStakesDontFit(
   hasHosts: boolean,
 ): string | null {
   if (stakes === undefined) return null;
-  if (hasHosts) return "a cluster with stakes cannot run on several machines";
+  if (hasHosts) return "a cluster with stakes cannot run on several hosts";
   try {
     quorumsIn(protocolNamed(protocol), { replicas, faults, stakes });
     return null;

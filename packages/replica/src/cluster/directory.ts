@@ -115,7 +115,7 @@ export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => b
 /** Never suggests `--fresh` on several hosts, where it could delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
-  if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;
+  if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another host of the cluster`;
   if (isOfOneMachine(dir)) return `copy ${basename(file)} again from the folder of another host`;
   return `copy it again from a backup of the folder, or delete all data and start again with: bft up --fresh${dirFlag(dir)}`;
 }

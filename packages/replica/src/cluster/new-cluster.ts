@@ -193,7 +193,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   if (classicNamed(plan.settings.protocol) !== null)
     throw new ClusterError(
       "no-log",
-      `a classic runs only on one machine; try: bft up --protocol ${shellWord(plan.settings.protocol)}`,
+      `a single-shot protocol runs only on one host; try: bft up --protocol ${shellWord(plan.settings.protocol)}`,
     );
   refuseStakes(plan, options.faults ?? 0, hosts.length, true);
   const faults = faultsFor(plan, hosts.length, options.faults);

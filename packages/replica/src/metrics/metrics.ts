@@ -23,7 +23,7 @@ const metricsOf = ({ machine, links, loopLagSeconds: lag, ...status }: Observed)
     "service",
   ],
   bft_epoch: [
-    "Epoch; a new one begins when a replica that lost its disk joins again, and when the members change",
+    "Epoch; a new one begins when a replica that lost its disk joins again, and at each reconfiguration",
     epochOf(machine.view),
   ],
   bft_view: ["Current view, ballot or term of the replica in this epoch", viewInEpoch(machine.view)],
@@ -105,7 +105,7 @@ const metricsOf = ({ machine, links, loopLagSeconds: lag, ...status }: Observed)
   ],
   bft_state_bytes: ["Size of the replicated state when the replica last saved it", status.disk.stateBytes],
   // These names match the default metrics of prom-client.
-  process_cpu_seconds_total: ["Processor time of the process, in user and system mode", status.cpuMs / 1000],
+  process_cpu_seconds_total: ["CPU time of the process, in user and system mode", status.cpuMs / 1000],
   process_resident_memory_bytes: ["Resident memory of the process", status.memory.residentBytes],
   process_start_time_seconds: ["Start time of the process, since 1970", status.processStartedAt],
   nodejs_heap_size_used_bytes: ["Memory used by JavaScript objects, including garbage", status.memory.heapUsedBytes],

@@ -50,7 +50,7 @@ export async function serveMetrics(
   labels: MetricsLabels,
   { status, disk, whyWaiting }: Measured,
 ): Promise<MetricsServer> {
-  if (token === null && !isLoopback(host)) throw new RangeError("metrics that other machines can reach need a token");
+  if (token === null && !isLoopback(host)) throw new RangeError("metrics that other hosts can reach need a token");
   const isToken = token === null ? null : tokenCheck(token);
   const { contentType, noteDuration, render } = metricsPage(labels);
   const arrivals = new Map<string, number>();

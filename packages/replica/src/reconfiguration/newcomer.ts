@@ -74,6 +74,6 @@ function whyNotReady(error: unknown, id: number, { reachable, config: { replicas
   const places = listed(replicas.map(addressText));
   return new ClusterError(
     "start-failed",
-    `replica ${id} is new, and reaches none of the replicas that could let it in; check that they run, and that this machine can reach ${places}; then start it again`,
+    `replica ${id} is new, and reaches none of the replicas that could let it in; check that they run, and that this host can reach ${places}; then start it again`,
   );
 }

@@ -54,7 +54,7 @@ describe("the explanation for a missing answer", () => {
     const { what, message } = noQuorum({ dir: null, config, unreachable, timeoutMs: 9_999.95267, request: null });
     expect(what).to.match(/^no answer within 10 s: replicas 0, 1, 2 and 3 are out of reach/);
     expect(message).to.match(/; if all of them have been replaced, get a new file from bft client add$/);
-    expect(whyTooFew(null, config, [1, 3])?.next).to.equal("check their machines and the network between you and them");
+    expect(whyTooFew(null, config, [1, 3])?.next).to.equal("check their hosts and the network between you and them");
   });
 
   // Only Linux has containers that share a kernel.

@@ -42,7 +42,7 @@ const openingsText = ({ openings }: Coverage) => `${counted(openings, "choice")}
 export function coverageSentences(classic: Classic, size: ClassicSize, coverage: Coverage): readonly string[] {
   if (!coverage.isComplete) return sampleSentences(size, coverage);
   return [
-    `complete for ${scopeText(size, coverage)}`,
+    `exhaustive for ${scopeText(size, coverage)}`,
     `${openingsText(coverage)}, ${counted(coverage.states, "state")}: ${freedomsText(classic, size, coverage)}`,
   ];
 }
@@ -52,7 +52,7 @@ export function sampleSentences(size: ClassicSize, coverage: Coverage): readonly
   const reason = obstacle === null ? "" : `, and can't go on, because ${obstacle}`;
   return [
     `a sample, and no proof: ${counted(samples, "random attack")} on ${scopeText(size, coverage)}`,
-    `the complete search has finished only ${openingsDone} of ${openingsText(coverage)}${reason}`,
+    `the exhaustive search has finished only ${openingsDone} of ${openingsText(coverage)}${reason}`,
   ];
 }
 
@@ -79,6 +79,6 @@ export function gapsOf(classic: Classic, { phases }: Coverage): readonly string[
     phases !== null &&
       "termination: the search finds runs that get stuck or repeat without a coin, but can't show that coins end all others",
     timingOf(classic) === "synchronous rounds" && "messages that miss their round, which the protocol rules out",
-    classic.problem === "consistent broadcast" && "totality, which a consistent broadcast doesn't promise",
+    classic.problem === "consistent broadcast" && "totality, which a consistent broadcast doesn't guarantee",
   ]);
 }

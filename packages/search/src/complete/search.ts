@@ -136,7 +136,7 @@ function* search(
   function noteUnconfirmed(cluster: Cluster): void {
     counts.unconfirmed += 1;
     const script = scripted(plan, replicas, runTo(graph, cluster), true);
-    if (script !== null) onUnconfirmed?.(script, "a fork or a crash in the complete search");
+    if (script !== null) onUnconfirmed?.(script, "a fork or a crash in the exhaustive search");
   }
 
   /** The simulator must confirm each finding, because the search ignores who signed a certificate. */

@@ -30,7 +30,7 @@ export function classicPlan(
 /** The plan in which the simulator repeats an attack. @throws RangeError if the protocol is no classic */
 export function planOfAttack(protocol: string, attack: Attack): Plan {
   const classic = classicNamed(protocol);
-  if (classic === null) throw new RangeError(`${protocol} is no classic`);
+  if (classic === null) throw new RangeError(`${protocol} is not a single-shot protocol`);
   const plan = { ...classicPlan(protocol, attack), liars: attack.liars.map((replica) => ({ replica, behaviour: "silent" })) };
   switch (timingOf(classic)) {
     case "synchronous rounds":

@@ -31,7 +31,7 @@ function reasonFrom(holds: () => unknown): string | null {
   try {
     const result = holds();
     if (typeof result === "boolean") return result ? null : "";
-    return typeof result === "string" ? result : `it must return true, false or a text, but returns ${textOf(result)}`;
+    return typeof result === "string" ? result : `it must return true, false or a string, but returns ${textOf(result)}`;
   } catch (error) {
     return `it throws ${String(error)}`;
   }

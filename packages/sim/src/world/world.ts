@@ -141,7 +141,7 @@ export class World implements Environment {
     });
     const { classic } = this.protocol.core;
     if (classic === undefined && plan.inputs !== undefined)
-      throw new RangeError(`${plan.protocol} is no classic, so it has no inputs`);
+      throw new RangeError(`${plan.protocol} is not a single-shot protocol, so it has no inputs`);
     const portsOf = (id: number) => simPorts(replicaPrincipal(id as ReplicaId));
     this.#classic = classic === undefined ? null : new ClassicScript(plan, classic, portsOf, this.scripted.missed);
     this.#onEvent = onEvent;
@@ -435,7 +435,8 @@ export class World implements Environment {
   }
 
   #deliverPackets(action: Delivery | Telling | Hearing): void {
-    if (this.#classic === null) throw new RangeError(`${this.plan.protocol} is no classic, so a script cannot order its rounds`);
+    if (this.#classic === null)
+      throw new RangeError(`${this.plan.protocol} is not a single-shot protocol, so a script cannot order its rounds`);
     for (const { to, signed } of this.#classic.packetsFor(action)) {
       if (action.kind === "tell") this.scripted.told.set(action, signed);
       this.#deliver(to, { from: signed.signer, to: replicaPrincipal(to as ReplicaId), signed }, this.clusters.first);

@@ -17,6 +17,6 @@ export function whyUnwanted(name: FaultName, system: LiveSystem, requested: read
 function whyPowerStaysOn(system: LiveSystem, isRequested: boolean): string | null {
   if (!("node" in system)) return isRequested || !isCustomModule(system.protocol) ? null : onRequest("power-failures");
   const { survivesPowerFailures } = loadSystem(system.node);
-  if (survivesPowerFailures === false) return "the node's file says that its system doesn't promise to survive one";
+  if (survivesPowerFailures === false) return "the node's file says that its system isn't guaranteed to survive one";
   return isRequested || survivesPowerFailures ? null : onRequest("power-failures");
 }

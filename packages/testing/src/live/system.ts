@@ -53,7 +53,7 @@ export function liesOf(system: LiveSystem): readonly string[] {
 }
 
 export function notTestedIn(system: LiveSystem): readonly string[] {
-  if (!("node" in system)) return ["torn writes, lost renames, full disks, wrong clocks, changes of the members"];
+  if (!("node" in system)) return ["torn writes, lost renames, full disks, wrong clocks, reconfigurations"];
   return [
     "torn writes, lost renames, full disks, wrong clocks, changed messages, outages of more than 30 s",
     "answers to reads, and state that no hash in a block covers",

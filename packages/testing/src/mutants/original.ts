@@ -19,7 +19,9 @@ export async function originalOf(protocol: string): Promise<OriginalFile> {
     );
   loadOwnProtocol(protocol);
   if (protocolNamed(protocol).classic !== undefined)
-    throw misuse(`--mutants measures the search for protocols with a log, but ${protocol} is a classic; omit --mutants`);
+    throw misuse(
+      `--mutants measures the search for protocols with a log, but ${protocol} is a single-shot protocol; omit --mutants`,
+    );
   const source = new TextDecoder().decode(readFileSync(protocol));
   const { recipes, notChanged, warnings } = await recipesIn(protocol, source);
   if (recipes.length === 0)
@@ -60,7 +62,7 @@ export function chosenIn({ protocol, recipes }: OriginalFile, only: string | und
   const unused = words.find((word) => !recipes.some((recipe) => isNamedBy(word, recipe)));
   if (unused === undefined) return recipes.filter((recipe) => words.some((word) => isNamedBy(word, recipe)));
   const list = `bft test ${shellWord(protocol)} --mutants --list`;
-  throw misuse(`"${unused}" is not the id, line or kind (${KINDS.join(", ")}) of any copy; to see them all: ${list}`);
+  throw misuse(`"${unused}" is not the id, line or kind (${KINDS.join(", ")}) of any mutant; to see them all: ${list}`);
 }
 
 function isNamedBy(word: string, { mutant: { id, kind, location }, aliases }: Recipe): boolean {

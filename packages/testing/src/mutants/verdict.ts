@@ -53,9 +53,9 @@ export function mutationVerdictOf(
   const brief = survivors.filter(isBrief).length;
   const obstacles = truthy([
     ...missing.map((each) => `shard ${each.shard} is missing (${each.why}); run it again`),
-    untested > 0 && `${counted(untested, "copy was", "copies were")} not searched`,
+    untested > 0 && `${counted(untested, "mutant was", "mutants were")} not searched`,
     failsIfShort && brief > 0 && "the search was too short, and you have given --fail-if-short",
-    minCaught !== null && of + untested === 0 && "no copy counts, so there is no share for --min-caught",
+    minCaught !== null && of + untested === 0 && "no mutant counts, so there is no share for --min-caught",
   ]);
   const isTooFew = obstacles.length === 0 && !report.isInterrupted && 100 * caught < (minCaught ?? 0) * of;
   const failures = truthy([

@@ -62,7 +62,7 @@ export function gather(folders: readonly [string, ...string[]], warn: (text: str
       `${protocol} is missing or incomplete here, so the shards' hashes of it were only compared with each other`,
     onlyOfStrays.length > 0 && `reports of another test, which stand for no shard, have found ${listed(onlyOfStrays)}`,
     onlyOfOutdated.length > 0 &&
-      `reports on other code have found ${listed(onlyOfOutdated)}; a new bft test shows whether that is repaired`,
+      `reports on other code have found ${listed(onlyOfOutdated)}; a new bft test shows whether that is fixed`,
   ]);
   return { reports: [first, ...others], missing, strays: strays.map(asSeenHere), notes };
 }

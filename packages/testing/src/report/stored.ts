@@ -196,6 +196,6 @@ function coverageIn(stored: StoredReport): TestCoverage {
   const { untested } = classic;
   if (untested !== undefined) return { ...common, tried, singleShot: { ...classic, untested } };
   // Release 0.8.0 said that a property holds even if no run had put it to the test.
-  const doubt = `bft ${stored.test.release} has not checked whether any run tests the promises; to see which hold, run the shards again`;
+  const doubt = `bft ${stored.test.release} has not checked whether any run tests the properties; to see which hold, run the shards again`;
   return { ...common, tried, singleShot: { ...classic, untested: [], holds: [] }, notes: [...notes, doubt] };
 }

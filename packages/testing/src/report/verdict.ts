@@ -202,7 +202,7 @@ function whyReplaysAreTooFew(replays: readonly ReplayResult[]): string | null {
   const stale = replays.filter(({ outcome }) => outcome === "stale");
   if (stale.length === 0) return null;
   const what = stale.every(({ reason }) => uncheckedIn(reason) !== null) ? "was not judged" : "no longer applies";
-  return `nothing was searched, and a kept finding ${what}; give the search some time`;
+  return `nothing was searched, and a saved finding ${what}; give the search some time`;
 }
 
 function absentOf(id: string, reason: string, replays: readonly ReplayResult[]): AbsentFinding {

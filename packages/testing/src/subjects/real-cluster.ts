@@ -222,6 +222,6 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   }
 
   #noteIfDown({ stayedDown, what }: UnjudgedRun): void {
-    if (stayedDown !== undefined) this.#downReason ??= `replica ${stayedDown} stayed down after a repair (${what})`;
+    if (stayedDown !== undefined) this.#downReason ??= `replica ${stayedDown} stayed down after the faults ended (${what})`;
   }
 }

@@ -70,10 +70,10 @@ describe("a skip comment", () => {
     [" A is harmless, unlike C", "A", null],
     [" A and B: harmless", "A B", null],
     [": B is harmless", "B", null],
-    [": harmless, unlike C", "", "skips no C: its code has no such copy"],
+    [": harmless, unlike C", "", "skips no C: its code has no such mutant"],
     [" A: harmless, like B", "A B", "also skips B, which its reason names; put that id before the colon, or remove it"],
-    [" check is repeated below", "A B", "skips all 2 copies of its code; if you mean that, put a colon right after skip"],
-    [" treshold: why", "A B", "skips all 2 copies of its code; if you mean that, put a colon right after skip"],
+    [" check is repeated below", "A B", "skips all 2 mutants of its code; if you mean that, put a colon right after skip"],
+    [" treshold: why", "A B", "skips all 2 mutants of its code; if you mean that, put a colon right after skip"],
   ] as const)
     it(`"skip${text}" skips ${ids || "nothing"} in a line with the copies A and B`, () => {
       const code = "if (a > b && c > d) go();\nif (e > f) stop();";
@@ -86,11 +86,11 @@ describe("a skip comment", () => {
     });
 
   for (const [source, warning] of Object.entries({
-    "go(); // bft-mutants skip\ntell(m);": "skips nothing: its code has no copy",
-    "tell(m); // bft-mutants skip threshold: why": "skips no threshold: its code has no such copy",
-    "tell(m); // bft-mutants skip message-12: why": "skips no message-12: its code has no such copy",
-    "tell(m); // bft-mutants skip mesage-bd92: why": "skips no mesage-bd92: its code has no such copy",
-    "tell(m); // bft-mutants skip mesage-bd92 is resent": "skips no mesage-bd92: its code has no such copy",
+    "go(); // bft-mutants skip\ntell(m);": "skips nothing: its code has no mutant",
+    "tell(m); // bft-mutants skip threshold: why": "skips no threshold: its code has no such mutant",
+    "tell(m); // bft-mutants skip message-12: why": "skips no message-12: its code has no such mutant",
+    "tell(m); // bft-mutants skip mesage-bd92: why": "skips no mesage-bd92: its code has no such mutant",
+    "tell(m); // bft-mutants skip mesage-bd92 is resent": "skips no mesage-bd92: its code has no such mutant",
     "tell(m); // L42. bft-mutants skip: why": "skips nothing; write it as: // bft-mutants skip: the reason",
     "tell(m); // bft-mutants ignore": "skips nothing; write it as: // bft-mutants skip: the reason",
   }))

@@ -6,12 +6,12 @@ import { folderCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";
 
 export default folderCommand({
-  summary: "give a program on another machine an identity of its own",
+  summary: "give a program on another host an identity of its own",
   description: [
     "Prints a file with everything that the program needs: the cluster's addresses and public keys, and the secret key of one client. Whoever has the file can submit operations as this client, so keep it secret. Only one program can use it at a time.",
     "If you add the same name again, you get the same identity, for example because the file was lost.",
   ],
-  examples: ["bft client add web1 > web1.json", "bft gateway --client web1.json --http 8080 # on the other machine"],
+  examples: ["bft client add web1 > web1.json", "bft gateway --client web1.json --http 8080 # on the other host"],
   args: { name: requiredArg("a name for the program, such as web1") },
   async run({ args, flags, output }) {
     const { name } = args;

@@ -5,7 +5,7 @@ import { revokeClient } from "../../members/change.js";
 export default clusterCommand({
   summary: "end the rights of a program, for example because its file was stolen",
   description: [
-    "From then on, the replicas refuse whoever has the file. All agree on the same moment, and it stays like that after restarts, changes of the members and backups. The cluster keeps running, and other programs notice only a short pause.",
+    "From then on, the replicas refuse whoever has the file. All agree on the same moment, and it stays like that after restarts, reconfigurations and backups. The cluster keeps running, and other programs notice only a short pause.",
     "To let the program continue, give it a new file with bft client add. It can have the same name.",
     "With --json: {name, client, after}. `after` is the last sequence number at which the file could be used.",
   ],

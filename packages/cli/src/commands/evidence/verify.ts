@@ -6,7 +6,7 @@ import { verdictLines, verifyEvidence } from "../../evidence/evidence.js";
 export default folderCommand({
   summary: "check a proof, using only the cluster's public keys",
   description: [
-    "The keys are in cluster.json, which contains no secrets. To check a proof on another machine, copy both files.",
+    "The keys are in cluster.json, which contains no secrets. To check a proof on another host, copy both files.",
     "With --json: {ok: true, accused, rule, view, seq, first, second} or {ok: false, reason}.",
     "Exit codes: 0 if the proof convicts the replica; 1 if it does not; 2 if it cannot be checked.",
   ],

@@ -7,7 +7,7 @@ const USUAL_FILE = "./costs.json";
 const OWN_COSTS = /^\{\n {2}"machine": ".*, Node v[\d.]+",\n {2}"costs": \{/;
 
 export default command({
-  summary: "measure what signatures, messages and operations cost on this machine",
+  summary: "measure what signatures, messages and operations cost on this host",
   description: [
     "An experiment with these costs predicts how bft itself would perform here. Without them, experiments use fixed costs, which give everybody the same results.",
     "The command measures a temporary cluster for about 20 seconds. Close other programs first, because they make everything look more expensive.",

@@ -5,7 +5,7 @@ import { mergeExperiment } from "../../experiment/run.js";
 export default command({
   summary: "put the shards of an experiment together",
   description: [
-    "All shards can write to the same folder. If they ran on machines with separate disks, copy their folders to one machine, and name them all; the first one gets the results.",
+    "All shards can write to the same folder. If they ran on hosts with separate disks, copy their folders to one host, and name them all; the first one gets the results.",
     "The files are the same, byte for byte, however the work was divided.",
     "With --json: see bft experiment run.",
     "Exit codes: 0 for success; 1 if runs are missing; 2 for a usage error.",

@@ -28,17 +28,17 @@ import { span } from "../../terminal/line.js";
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
-    "The command tells a violation in 40 lines: the harm, what was odd, and the lines of code behind it. With --all, it adds the whole picture and the story of each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
-    "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A repair can make a transcript stale, but so can a change that leaves the bug in.",
+    "The command reports a violation in 40 lines: what went wrong, what was odd, and the lines of code behind it. With --all, it adds the whole picture and what happened in each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
+    "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and caused no violation; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A fix can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
-    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the replay of a saved stall is unconfirmed, if the run of a classic breaks an assumption, or if a lie or a crash that you asked for never happened.",
+    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the replay of a saved stall is unconfirmed, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
     "bft sim replay --seed 7 --f 1 --liars 2 --behaviour collude # repeat the flags of the search; bft sim run prints the whole command",
     "bft sim replay .bft-sim/latest/seed-7.txt # run a transcript",
-    "bft sim replay .bft-sim/latest/seed-7.txt --page story.html # play its story in a browser",
+    "bft sim replay .bft-sim/latest/seed-7.txt --page run.html # play the counterexample in a browser",
     "bft sim replay findings --protocol ./replica # check that your engine now passes all transcripts in a folder",
     "bft sim replay --seed 7 --out trace.txt # write the events to a file",
     "bft sim replay --seed 7 --trace run.jsonl # save the events for charts, such as: bft trace --file run.jsonl --view 1",
@@ -47,11 +47,11 @@ export default command({
   flags: {
     seed: seedFlag,
     all: allFlag,
-    events: switchFlag("print every event before the whole story"),
+    events: switchFlag("print every event before the full report"),
     strict: switchFlag("also fail if a transcript no longer applies"),
     out: fileFlag("write the events to this file"),
     trace: fileFlag("write the events to this file in the format of bft trace --file"),
-    page: fileFlag("write a page that plays the story, or else the end of the run; no trace here then"),
+    page: fileFlag("write a page that plays the counterexample, or else the end of the run; no trace here then"),
     ...pinFlags,
   },
   async run({ args, flags, output }) {
@@ -117,8 +117,8 @@ export default command({
       statsLine(stats, isProgram(plan.protocol), tellsViews(plan.protocol)),
     ]);
     if (violation !== null && isLead(violation.checker))
-      output.hint(`to see whether harm follows in this run, add: --without ${violation.checker}`);
-    const playing = story === null ? "" : ", or --page story.html to play the story";
+      output.hint(`to see whether this run leads to a user-visible violation, add: --without ${violation.checker}`);
+    const playing = story === null ? "" : ", or --page run.html to play the run";
     if (isBrief) output.lines([[span(`add --events to see all ${counted(events, "event")}${playing}`, "dim")]]);
     // Without a checker, the run need not end as the transcript expects.
     const isComparable = transcript !== null && stale === null && report.unconfirmed === undefined && flags.without === undefined;

@@ -21,7 +21,7 @@ const RUNS = { usual: 2_000, slow: 100 };
 export default command({
   summary: "reduce a violation to the smallest case that still fails",
   description: [
-    "The command removes faults, operations, liars, replicas and clients, as long as the same check still fails. It writes random delays and losses into the script, and removes those that the violation does not need. It tells the story of the result, and saves it as a transcript, a text file that you can read, replay, or keep as a test.",
+    "The command removes faults, operations, liars, replicas and clients, as long as the same check still fails. It writes random delays and losses into the script, and removes those that the violation does not need. It reports the resulting counterexample, and saves it as a transcript, a text file that you can read, replay, or keep as a test.",
     "With --json: {name, violated, runs, minimal, interrupted, plan, file, story}.",
     "Exit codes: 0 for success; 1 if there is no violation; 2 for a usage error; 130 if you interrupted it, and the smallest case so far was saved.",
   ],
@@ -45,7 +45,7 @@ export default command({
     const { name, plan: whole } = await subjectOf(args.transcript, flags);
     if (whole.inputs !== undefined)
       throw misuse(
-        `${name} is an attack on a classic, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`,
+        `${name} is an attack on a single-shot protocol, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`,
       );
     const { violation, unconfirmed } = explaining(name, () => simulate(whole));
     if (unconfirmed !== undefined)

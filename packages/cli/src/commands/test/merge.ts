@@ -18,7 +18,7 @@ import { systemFlags, systemIn } from "../../testing/live-flags.js";
 export default command({
   summary: "give one verdict for the shards of bft test",
   description: [
-    "All shards can write to the same folder. If they ran on machines with separate disks, copy their folders to one machine, and name them all. The first one has known.txt, and gets the findings. The merge changes no file that is there. It runs no protocol, so an engine need not be built.",
+    "All shards can write to the same folder. If they ran on hosts with separate disks, copy their folders to one host, and name them all. The first one has known.txt, and gets the findings. The merge changes no file that is there. It runs no protocol, so an engine need not be built.",
     "A shard is missing if it has not finished, or if it had other code, flags, another --budget or another --seed than the one that has finished last. What it has found is still saved and named.",
     "With --json: see bft test.",
     "Exit codes: 0 if all shards have found nothing new; 1 for a finding that is not marked as known; otherwise 2 if a shard is missing or could not test.",

@@ -151,7 +151,7 @@ function otherLines(protocol: string, replica: Observation, status: ReplicaStatu
     ...field("behaviour", told, width, behaviour === null ? "good" : "lying"),
     ...field("traffic", `${received}, ${sent}${rateText(replica, "messages")}`, width),
     ...field("clients", `${status.clientsConnected} connected`, width),
-    ...field("work", `${timeSpan(cpuMs)} of processor time${share}, ${timeSpan(status.diskMs)} for the disk, ${signed}`, width),
+    ...field("work", `${timeSpan(cpuMs)} of CPU time${share}, ${timeSpan(status.diskMs)} for the disk, ${signed}`, width),
     ...field("memory", `${used}; keeps ${countsText(status.machine.retained) || "nothing"}`, width),
     ...field("metrics", metrics ?? "off; to serve them: bft up --metrics auto", width, "dim"),
   ];

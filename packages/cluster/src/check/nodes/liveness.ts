@@ -80,7 +80,7 @@ function excuseIn(
   if (areTooMany([...faults.keys(), ...stranded]))
     return `the others have pruned the next block of ${replicasNamed(stranded)}, which makes more than f faults`;
   if (haveFaultsChanged) return "the faults have changed during the check; try again";
-  if (wasOverloaded) return "this machine is too busy for the relays of bft; try again";
+  if (wasOverloaded) return "this host is too busy for the relays of bft; try again";
   if (denied[0] !== undefined) return `--track-writes denies ${denied[0].call} to ${replicasNamed(denied)}`;
   if (view.isArranging) return "bft byzantine holds back messages";
   const slow = view.nodes.filter(({ replica, slowDiskMs }) => slowDiskMs !== undefined && together.includes(replica));

@@ -55,6 +55,6 @@ function startedByRun({ config }: Cluster, [id]: readonly number[]): CliError | 
 function elsewhere(cluster: Cluster, replicas: readonly number[], command: string): CliError | null {
   const id = replicas.find((each) => !isHere(cluster, each));
   if (id === undefined) return null;
-  const what = `replica ${id} runs on another machine, and bft ${command} works only there`;
+  const what = `replica ${id} runs on another host, and bft ${command} works only there`;
   return new CliError("other-machine", `${what}: use it on ${cluster.config.replicas[id]?.host}, in the replica's folder`);
 }

@@ -52,10 +52,10 @@ export function checkedClassic(exported: unknown): Classic {
 function mistakeIn(classic: Readonly<Record<string, unknown>>): string | null {
   const { title = "", problem, values, messages, rounds, waitsFor, waitsForKind, start } = classic;
   for (const name in classic) {
-    if (!PARTS.some((part) => part === name)) return `a classic has no ${shown(name)}; ${choicesFor(name, PARTS)}`;
+    if (!PARTS.some((part) => part === name)) return `a single-shot protocol has no ${shown(name)}; ${choicesFor(name, PARTS)}`;
   }
   if (!PROBLEMS.some((each) => each === problem)) return `problem can't be ${shown(problem)}; ${choicesFor(problem, PROBLEMS)}`;
-  if (typeof title !== "string") return `title must be a text, not ${shown(title)}`;
+  if (typeof title !== "string") return `title must be a string, not ${shown(title)}`;
   if (!areValues(values))
     return `values must list 2 to ${VALUES_MAX} different whole numbers or words, such as [0, 1], not ${shown(values)}`;
   for (const [name, example] of Object.entries(EXAMPLES)) {

@@ -4,7 +4,7 @@ import { isReconfiguration } from "../replication/reconfiguration.js";
 
 /** Replaces bft's internal operations by a description, because people cannot read their encoding. */
 export function operationText(operation: string): string {
-  if (isReconfiguration([operation])) return "change of the members";
+  if (isReconfiguration([operation])) return "reconfiguration";
   if (isCodeOperation(operation)) return "change of the service's code";
   if (!isIdempotencyOperation(operation)) return operation;
   const [key = ""] = operation.slice(NO_OPERATION.length).split(" ");

@@ -38,7 +38,7 @@ export function findInCommonJs(file: ParsedFile, main: string, warn: Warn): void
     if (/^(module\.(?!exports$|require$).|require\.cache$)/.test(used))
       warn(place, `${used} is not as in Node.js, because bft bundles all files into one`);
     else if ((isComputed || used === "require.resolve") && dirname(file.path) !== dirname(main))
-      warn(place, `unlike in Node.js, this can look for files next to ${main}; give require a fixed text`);
+      warn(place, `unlike in Node.js, this can look for files next to ${main}; give require a string literal`);
   }
 }
 

@@ -265,7 +265,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
   const faultWith = (verb: string) =>
     reads((value) => {
       if (value !== null && typeof value !== "string")
-        return expected(`a text as on the command line, such as "${EXAMPLES[verb] ?? `${verb}: 0,1`}"`, value);
+        return expected(`a string as on the command line, such as "${EXAMPLES[verb] ?? `${verb}: 0,1`}"`, value);
       if (verb === "byzantine" && /^client\b/.test(value ?? ""))
         return refuse(
           'a client lies for a whole simulated run; instead of this step, write "sim: { lying client: split-request }"',

@@ -92,7 +92,7 @@ export class ClassicScript {
   }
 
   #delivered({ message: wording, receiver }: Delivery): Addressed {
-    if (typeof wording === "string") throw new Inapplicable("a message of a classic must be named by what it says");
+    if (typeof wording === "string") throw new Inapplicable("a message of a single-shot protocol must be named by what it says");
     const pattern = this.#read(wording, readPattern);
     const fits = ({ signed }: Addressed) => signed.message.messages.some((each) => matches(each as ClassicMessage, pattern));
     const found = this.#sentIn(this.#roundIn(wording), wording.signer.id, receiver).filter(fits)[wording.nth - 1];
@@ -103,7 +103,7 @@ export class ClassicScript {
   /** All that a liar tells one replica in one round is one packet. It leaves with the last of these lines. */
   #told(action: Telling): readonly Addressed[] {
     const { replica, receiver } = action;
-    if (!("wording" in action)) throw new Inapplicable("a lie in a classic must be written in words");
+    if (!("wording" in action)) throw new Inapplicable("a lie in a single-shot protocol must be written in words");
     if (!this.#liars.includes(replica)) throw new Inapplicable(`replica ${replica} is not listed under "liars"`);
     const round = this.#roundIn(action.wording);
     const onLink = this.#plan.actions

@@ -64,7 +64,7 @@ function effectOf(text: string, changes: readonly NamedWeakening[], scopes: read
     const isRemark = listed.length > 0 && !listed.includes(word) && !beforeColon.includes(word);
     if (isRemark && found.some((change) => !skipped.includes(change)))
       problems.push(`also skips ${word}, which its reason names; put that id before the colon, or remove it`);
-    if (!isRemark && found.length === 0) problems.push(`skips no ${word}: its code has no such copy`);
+    if (!isRemark && found.length === 0) problems.push(`skips no ${word}: its code has no such mutant`);
     skipped.push(...found);
   }
   return { skipped, problems };
@@ -72,11 +72,11 @@ function effectOf(text: string, changes: readonly NamedWeakening[], scopes: read
 
 /** A word right after `skip` can begin the reason, or be a misspelt kind. */
 function effectOnAll(text: string, skipped: readonly NamedWeakening[]): Effect {
-  if (skipped.length === 0) return { skipped, problems: ["skips nothing: its code has no copy"] };
+  if (skipped.length === 0) return { skipped, problems: ["skips nothing: its code has no mutant"] };
   if (skipped.length === 1 || /^\s*([:*–—-]|$)/.test(text)) return { skipped, problems: [] };
   return {
     skipped,
-    problems: [`skips all ${skipped.length} copies of its code; if you mean that, put a colon right after skip`],
+    problems: [`skips all ${skipped.length} mutants of its code; if you mean that, put a colon right after skip`],
   };
 }
 

@@ -133,7 +133,7 @@ function checkMessage({ seqField, viewField, chain }: Duties, kind: string, rule
   const large = Object.keys(signed).find((field) => !SIMPLE.test(String(signed[field])));
   if (large !== undefined)
     throw new RangeError(
-      `${kind} has attached fields, so it can sign only numbers, digests, texts and booleans; attach ${large}`,
+      `${kind} has attached fields, so it can sign only numbers, digests, strings and booleans; attach ${large}`,
     );
 }
 
@@ -181,6 +181,6 @@ function checkChain({ messages, seqField, paths }: Duties, { of, header }: Chain
   for (const field of header) {
     oneOf(`chain: a ${of} has no field`, field, Object.keys(fields));
     if (field === "id" || !SIMPLE.test(String(fields[field])))
-      throw new RangeError(`the header of a chain can't have "${field}"; it has numbers, digests and texts, and no id`);
+      throw new RangeError(`the header of a chain can't have "${field}"; it has numbers, digests and strings, and no id`);
   }
 }

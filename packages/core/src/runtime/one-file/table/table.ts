@@ -142,7 +142,7 @@ function checkNames(table: MessageTable, { certificates = {}, phases = [] }: Pro
       if (type === undefined) throw unknown(`the certificate "${name}": a ${of} has no field`, field, [...vote.fields.keys()]);
       if (withoutNull(type).is !== "simple" || field === "votes")
         throw new RangeError(
-          `the certificate "${name}" can't compare ${of}.${field}; only numbers, digests, texts and booleans can be the same`,
+          `the certificate "${name}" can't compare ${of}.${field}; only numbers, digests, strings and booleans can be the same`,
         );
     }
   }
