@@ -65,7 +65,9 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
     if (installedRelease() === null) this.skip();
     await lab.ok("new", "adapter", "mine");
     await skeletonWith(lab, "probe");
-    for (const name of ["mine", "probe"]) inFolder(name, "./build.sh");
+    await skeletonWith(lab, "fields");
+    await lab.ok("new", "adapter", "chained", "--like", "go-chained");
+    for (const name of ["mine", "probe", "fields"]) inFolder(name, "./build.sh");
   });
   after(() => lab.close());
 
@@ -76,6 +78,7 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
 
   it("passes go vet, and all adapters pass gofmt", () => {
     inFolder("mine", "go", "vet", "-overlay", ".runtime/overlay.json", ".");
+    inFolder("chained", "go", "vet", "./...");
     const files = readdirSync(inProject("adapters"), { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".go") && !file.includes(".runtime"))
       .map((file) => inProject("adapters", file));
@@ -88,6 +91,45 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
       const { stdout } = await lab.run("sim", "run", "--protocol", "mine/replica", "--behaviour", lie, "--jobs", "1");
       expect(stdout).to.include("a fork at height").and.include(`took effect: ${lie}`).and.not.include("not always");
     });
+
+  it("shows any struct as a tree, fills it from a changed tree, and survives the adapter's panics", () => {
+    const tree = {
+      ...{ View: "1152921504606846976", Hash: "0x01ff", Time: "1970-01-01T00:00:00.000000005Z", Stake: "9" },
+      ...{ Votes: { 2: { Bytes: "0x07" } }, OneOf: { $type: "*main.sampleCase", Bytes: "0x" }, Signed: false },
+    };
+    const changes = [{ Stake: null }, { Votes: null }, { View: -1, Hash: "0x02", OneOf: { ...tree.OneOf, Bytes: "0x00" } }];
+    const forgeries = changes.map((change) => ({ type: "forge", sign: true, fields: { ...tree, ...change } }));
+    const input = [{ type: "init", id: 1, n: 4, f: 1, seed: 1 }, { type: "show" }, ...forgeries].map((line) => `${JSON.stringify(line)}\n`).join("");
+    const { stdout } = spawnSync(join(lab.dir, "fields/replica"), { input, encoding: "utf8" });
+    const [, shown, unpacked, unsigned, changed] = stdout.trim().split("\n").map((line) => JSON.parse(line));
+    expect([shown, unpacked]).to.eql([[{ do: "fields", fields: tree }], []]);
+    expect(JSON.parse(unsigned[0].body.vote)).to.include({ Votes: null, Signed: false, Time: tree.Time });
+    expect(changed[0].body.vote).to.include('"View":18446744073709551615,"Hash":[2,0]').and.include('{"Bytes":"AA=="},"Signed":true');
+  });
+
+  describe("with chained blocks", () => {
+    const manual = readFileSync(inProject("docs/engines/chains.md"), "utf8");
+    const mistakes = [...manual.matchAll(/^\| (a [^|]+) \| `(.+)` \| `(.+)` \|$/gm)];
+
+    function build(correct = "", wrong = "") {
+      const source = readFileSync(inProject("adapters/go-chained/engine/engine.go"), "utf8");
+      writeFileSync(join(lab.dir, "chained/engine/engine.go"), source.replace(correct, wrong));
+      inFolder("chained", "./build.sh");
+    }
+
+    it("passes a short search, and has three mistakes to plant", async () => {
+      build();
+      await lab.ok("test", "chained/replica", "--work", "3", "--seed", "1", "--jobs", "1");
+      expect(mistakes).to.have.length(3);
+    });
+
+    for (const [, mistake, correct, wrong] of mistakes)
+      it(`forks with ${mistake}`, async () => {
+        build(correct, wrong);
+        const { stdout } = await lab.run("sim", "explore", "--protocol", "chained/replica", "--without=liveness", "--jobs=1", "--json");
+        expect(JSON.parse(stdout).violation?.what, stdout).to.include("a fork");
+      });
+  });
 
   it("repeats signatures, maps, random numbers and times, even those from before main", () => {
     expect(new Set(Array.from({ length: 50 }, () => probe(5).stdout)).size).to.equal(1);

@@ -31,7 +31,7 @@ const BLIND: readonly (Flawed & Pick<Case, "isHeldOut">)[] = read("blind.json");
 const OF_FEATURES: readonly (Flawed & Pick<Case, "kind">)[] = read("features.json");
 export const FLAWED = [...KNOWING, ...BLIND, ...OF_FEATURES];
 
-/** Engines that speak the lines of docs/engines/adapters.md, each with a mistake that allows a fork. */
+/** Engines that speak the lines of docs/reference/adapter-protocol.md, each with a mistake that allows a fork. */
 export const PROGRAMS: Readonly<Record<string, () => Program>> = {
   "engine-oldest-lock": () => new SmallEngine({ mistake: "oldest lock" }),
   "engine-trusts-the-leader": () => new SmallEngine({ mistake: "trusts the leader" }),

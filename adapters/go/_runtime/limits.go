@@ -8,7 +8,7 @@ import (
 	"internal/stringslite"
 )
 
-// bft looks for these words (docs/engines/adapters.md).
+// bft looks for these words (docs/reference/adapter-protocol.md).
 const (
 	cannotRun = "\nbft cannot run this: "
 	noAnswer  = "\nbft gets no answer: "

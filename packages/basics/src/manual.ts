@@ -53,6 +53,9 @@ export const PAGES = {
 
   "tutorial-engine": "engines/tutorial.md",
   engine: "engines/adapters.md",
+  "engine-lies": "engines/lies.md",
+  "engine-chains": "engines/chains.md",
+  "adapter-protocol": "reference/adapter-protocol.md",
   "engine-search": "engines/search.md",
   "engine-rust": "engines/rust.md",
   "engine-crashes": "engines/crash-only.md",

@@ -35,7 +35,7 @@ export function lastNotesIn({ notes, earlierNotes }: ProgramFiles): string {
   return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
 }
 
-/** What an adapter says about a line that it doesn't answer (docs/engines/adapters.md). */
+/** What an adapter says about a line that it doesn't answer (docs/reference/adapter-protocol.md). */
 export interface Obstacle {
   /** False if the cause can also be an endless loop or a deadlock of the engine. */
   readonly isLimit: boolean;

@@ -41,6 +41,7 @@ export default command({
     "bft new adapter mine # runs your own BFT engine in Go in the simulator",
     "bft new adapter mine --language rust",
     "bft new adapter mine --like go-ibft # copies the adapter for a real engine",
+    "bft new adapter mine --like go-chained # a skeleton for an engine with chained blocks, such as HotStuff",
   ],
   args: {
     kind: Args.string({ required: true, options: ["adapter", "node", ...Object.keys(TEMPLATES)], description: "what to write" }),

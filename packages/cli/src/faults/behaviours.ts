@@ -41,7 +41,7 @@ function find(name: string, known: Behaviours, who: string, others: Behaviours, 
 /** The last lines of `bft byzantine --list --all`. Programs have other lies than the built-in protocols. */
 export function programLiesLines(isOfProgram: boolean, columns: number): readonly Line[] {
   const text = isOfProgram
-    ? `Try one with: bft sim run --protocol PROGRAM --behaviour NAME. An adapter can offer lies of its own: ${manualPage("engine")}`
+    ? `Try one with: bft sim run --protocol PROGRAM --behaviour NAME. An adapter can offer lies of its own: ${manualPage("engine-lies")}`
     : "A program or an engine has other lies: bft byzantine --list --protocol ./replica";
   return [[], ...paragraph(text, columns, "dim")];
 }

@@ -6,7 +6,7 @@ import type { JsonObject } from "./lines.js";
 /** What bft can do for a program. It must ask for these, because earlier programs don't expect further fields. */
 const HELP = ["time", "pool", "blocks"] as const;
 
-/** What a program says about itself in answer to `init` (docs/engines/adapters.md). */
+/** What a program says about itself in answer to `init` (docs/reference/adapter-protocol.md). */
 export interface Declaration {
   readonly tolerates: "crashes" | "lies";
   readonly uses: readonly (typeof HELP)[number][];

@@ -53,7 +53,7 @@ export function shown(text: string): string {
 /** A client's request, as a program names it. */
 export type Asked = Readonly<{ client: ClientId; timestamp: Timestamp; op: string }>;
 
-/** What a program can do in answer to a line (docs/course/protocol.md and docs/engines/adapters.md). */
+/** What a program can do in answer to a line (docs/course/protocol.md and docs/reference/adapter-protocol.md). */
 export type Action = Readonly<
   | { do: "send"; to: readonly number[]; body: Json }
   | ({ do: "execute" } & Asked)

@@ -31,7 +31,7 @@ export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
   ]);
 }
 
-export const UNLISTED = `whatever this program leaves out of a real node; it declares no list ("notTested" in ${manualPage("engine")})`;
+export const UNLISTED = `whatever this program leaves out of a real node; it declares no list ("notTested" in ${manualPage("adapter-protocol")})`;
 
 /** The parts of the fault model that no run has used. `why` is set if the search view by view can't draw one. */
 export function notTriedIn({ statistics: { used, freedoms }, plan }: Readonly<{ statistics: Survey; plan: Plan }>) {
