@@ -34,7 +34,7 @@ const (
 
 func init() {
 	searchHints = SearchHints{Phases: []string{"proposal", "prevote", "precommit"}, Timeout: proposeTimeout, Resets: true, Stakes: true}
-	searchHints.NotTested = notTested
+	searchHints.Fields, searchHints.NotTested = true, notTested
 }
 
 type adapter struct {
@@ -44,6 +44,8 @@ type adapter struct {
 	events   *types.EventBus
 	gossip   *gossip
 	reported position
+
+	abbreviations abbreviations
 }
 
 type position struct {
@@ -53,7 +55,7 @@ type position struct {
 
 func start(node *Node) Engine {
 	keys := keysOf(node.N)
-	a := &adapter{node: node, key: keys[node.ID], events: types.NewEventBus()}
+	a := &adapter{node: node, key: keys[node.ID], events: types.NewEventBus(), abbreviations: abbreviations{}}
 	states := &stateStore{latest: genesis(node, keys)}
 	blocks := &blockStore{node: node, states: states}
 	app := proxy.NewAppConnConsensus(abciclient.NewLocalClient(nil, &application{node: node}), proxy.NopMetrics())
@@ -154,6 +156,9 @@ func (app *application) PrepareProposal(context.Context, *abci.RequestPreparePro
 	}
 	return &abci.ResponsePrepareProposal{Txs: txs}, nil
 }
+
+// requestsIn skips the random number, which a liar's block can lack.
+func requestsIn(block *types.Block) types.Txs { return block.Txs[min(1, len(block.Txs)):] }
 
 type logger struct{}
 

@@ -196,7 +196,7 @@ func (b *blockStore) SaveBlockWithExtendedCommit(block *types.Block, parts *type
 		Commit:      must(commit.ToProto().Marshal()),
 		Proof:       proof.withParts(commit.Height, commit.Round, parts).pack(),
 	})}
-	for _, request := range block.Txs[1:] {
+	for _, request := range requestsIn(block) {
 		decided.Requests = append(decided.Requests, string(request))
 	}
 	b.node.Append(append([]byte{byBlockStore}, JSON(block.Height)...))

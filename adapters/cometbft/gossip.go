@@ -237,6 +237,9 @@ func (g *gossip) votes(height int64, round int32, kind typeswire.SignedMsgType) 
 }
 
 func (g *gossip) has(vote *types.Vote) bool {
+	if int(vote.ValidatorIndex) >= g.node.N {
+		return false
+	}
 	known := g.votes(vote.Height, vote.Round, vote.Type).GetByIndex(vote.ValidatorIndex)
 	return known != nil && bytes.Equal(known.Signature, vote.Signature)
 }

@@ -132,7 +132,11 @@ func (a *adapter) falseVotes(name string, vote types.Vote) (all []packet) {
 
 // otherBlock is the same for all liars, so that they support each other.
 func otherBlock(honest *types.Block) *types.Block {
-	txs := slices.Concat(types.Txs{honest.Txs[0].Hash()}, honest.Txs[1:])
+	var number types.Tx
+	if len(honest.Txs) > 0 {
+		number = honest.Txs[0]
+	}
+	txs := slices.Concat(types.Txs{number.Hash()}, requestsIn(honest))
 	other := &types.Block{Header: honest.Header, Data: types.Data{Txs: txs}, LastCommit: honest.LastCommit}
 	other.DataHash = nil // Hash fills it in
 	return other

@@ -17,5 +17,5 @@ var notTested = []string{
 	"the check of a block's time against the clock: it is off, whereas a node refuses a block that is 60 s or more ahead",
 	"races between threads: one goroutine runs at a time, until it waits, and computing takes no time",
 	"other settings: timeouts are 50 to 300 ms at first, empty blocks are made, and vote extensions are always on",
-	"other lies than those in lies.go, such as malformed bytes, floods, and lies in what a replica asks for or passes on",
+	"lies that bft doesn't invent and lies.go lacks, such as malformed bytes, floods, and lies in what a replica asks for",
 }

@@ -3,7 +3,7 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"io"
+	"iter"
 	"os"
 
 	"github.com/cometbft/cometbft/consensus"
@@ -19,30 +19,47 @@ import (
 type packet []consensus.Message
 
 func (p packet) pack() []byte {
+	var all []p2p.Wrapper
+	for _, m := range p {
+		all = append(all, must(consensus.MsgToProto(m)).(p2p.Wrapper))
+	}
+	return packWireMessages(all)
+}
+
+func packWireMessages(all []p2p.Wrapper) []byte {
 	var data bytes.Buffer
 	writer := protoio.NewDelimitedWriter(&data)
-	for _, m := range p {
-		must(writer.WriteMsg(must(consensus.MsgToProto(m)).(p2p.Wrapper).Wrap()))
+	for _, m := range all {
+		must(writer.WriteMsg(m.Wrap()))
 	}
 	return snappy.Encode(nil, data.Bytes())
 }
 
-// unpack stops at the first message that fails the engine's ValidateBasic.
-func unpack(packed []byte) (p packet) {
-	data := must(snappy.Decode(nil, packed))
-	reader := protoio.NewDelimitedReader(bytes.NewReader(data), len(data))
-	for {
-		var wrapped wire.Message
-		if _, err := reader.ReadMsg(&wrapped); err == io.EOF {
-			return p
+// wireMessagesIn validates nothing, and stops at the first message that doesn't decode.
+func wireMessagesIn(packed []byte) iter.Seq[*wire.Message] {
+	return func(yield func(*wire.Message) bool) {
+		data := must(snappy.Decode(nil, packed))
+		reader := protoio.NewDelimitedReader(bytes.NewReader(data), len(data))
+		for {
+			var m wire.Message
+			if _, err := reader.ReadMsg(&m); err != nil || !yield(&m) {
+				return
+			}
 		}
-		m, err := consensus.MsgFromProto(must(wrapped.Unwrap()))
-		if err != nil {
-			fmt.Fprintln(os.Stderr, "refused:", err)
-			return p
-		}
-		p = append(p, m)
 	}
+}
+
+// unpack stops at the first message that fails the engine's ValidateBasic. Like a node's connection, it survives a panic.
+func unpack(packed []byte) (p packet) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			fmt.Fprintln(os.Stderr, "refused:", cause)
+		}
+	}()
+	for m := range wireMessagesIn(packed) {
+		p = append(p, must(consensus.MsgFromProto(must(m.Unwrap()))))
+	}
+	return p
 }
 
 // message tells bft about the proposal or vote with which the packet begins.

@@ -25,7 +25,7 @@ const (
 
 func init() {
 	searchHints = SearchHints{Phases: []string{"preprepare", "prepare", "commit"}, Timeout: roundTimeout, Resets: true, Stakes: true}
-	searchHints.NotTested = notTested
+	searchHints.Fields, searchHints.NotTested = true, notTested
 }
 
 type block struct {
@@ -110,7 +110,7 @@ func proposalHash(raw []byte, round uint64) []byte {
 }
 
 func (a *adapter) IsValidProposalHash(proposal *ibft.Proposal, hash []byte) bool {
-	return bytes.Equal(hash, proposalHash(proposal.RawProposal, proposal.Round))
+	return proposal != nil && bytes.Equal(hash, proposalHash(proposal.RawProposal, proposal.Round))
 }
 
 // Validators. An address is one byte: the number of the replica.
@@ -134,11 +134,11 @@ func (a *adapter) GetVotingPowers(uint64) (map[string]*big.Int, error) {
 }
 
 func (a *adapter) IsValidValidator(m *message) bool {
-	return len(m.From) == 1 && a.node.Verify(int(m.From[0]), must(m.PayloadNoSig()), m.Signature)
+	return len(m.GetFrom()) == 1 && a.node.Verify(int(m.From[0]), must(m.PayloadNoSig()), m.Signature)
 }
 
 func (a *adapter) IsValidCommittedSeal(hash []byte, seal *messages.CommittedSeal) bool {
-	return len(seal.Signer) == 1 && a.node.Verify(int(seal.Signer[0]), hash, seal.Signature)
+	return seal != nil && len(seal.Signer) == 1 && a.node.Verify(int(seal.Signer[0]), hash, seal.Signature)
 }
 
 // Messages
@@ -186,11 +186,8 @@ func hashIn(m *message) []byte {
 
 func encode(m *message) Message {
 	kind := strings.ReplaceAll(strings.ToLower(m.Type.String()), "_", "-")
-	out := Message{Type: kind, Height: m.View.Height, Round: m.View.Round, Data: must(proto.Marshal(m))}
-	if hash := hashIn(m); hash != nil {
-		must(fmt.Sscan(string(hash), &out.Vote))
-	}
-	return out
+	vote, _, _ := strings.Cut(string(hashIn(m)), " ")
+	return Message{Type: kind, Height: m.View.GetHeight(), Round: m.View.GetRound(), Vote: vote, Data: must(proto.Marshal(m))}
 }
 
 func decode(in Message) *message {

@@ -73,7 +73,7 @@ func (a *adapter) falseProposal(name string, honest *ibft.PrePrepareMessage, vie
 		lie.GetPreprepareData().ProposalHash = honest.GetProposalHash()
 		return a.sign(lie)
 	case name == "oldest-lock":
-		if raw = oldestLock(proof); raw == nil || bytes.Equal(raw, honest.Proposal.RawProposal) {
+		if raw = oldestLock(proof); raw == nil || bytes.Equal(raw, honest.GetProposal().GetRawProposal()) {
 			return nil
 		}
 	case strings.HasPrefix(name, "proof-") && view.Round > 0:

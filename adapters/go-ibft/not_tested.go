@@ -2,7 +2,7 @@ package main
 
 // notTested is what this adapter filters, repairs, replaces or never sends. README.md has the same list, with details.
 var notTested = []string{
-	"some lies about locks, and all others that lies.go lacks, such as malformed messages, false seals and floods",
+	"some lies about locks, and all others that bft doesn't invent and lies.go lacks, such as malformed bytes and floods",
 	"gossip: nobody passes a message on or filters copies, no queue overflows, and lost messages are not sent again",
 	"restarts of correct replicas: a real node comes back without its votes and its lock",
 	"the syncer: the simulator hands a replica that is behind the true blocks, and nobody stores or checks the seals of a decided block",

@@ -32,7 +32,7 @@ func (a *adapter) HasQuorum(height uint64, all []*message, kind ibft.MessageType
 		senders[string(m.From)] = true
 	}
 	if kind == ibft.MessageType_PREPARE && len(all) > 0 {
-		proposer := string(a.proposer(height, all[0].View.Round))
+		proposer := string(a.proposer(height, all[0].View.GetRound()))
 		if all[0].Type == kind && senders[proposer] {
 			return false
 		}
