@@ -18,7 +18,7 @@ export function page(origin: Origin, sections: readonly Section[]): string {
     `One run on ${date}, of commit ${commit}, on ${machine}.`,
     "Servers and clients share these cores, so trust the ratios more than the figures.",
     "Don't compare figures of different runs: a virtual machine can be three times as slow on another day, for etcd too.",
-    ...(wasBusy ? ["**Other programs kept the machine busy, so only processor times mean something.**"] : []),
+    ...(wasBusy ? ["**Other programs kept the machine busy, so only CPU times mean something.**"] : []),
     ...(isQuick ? ["**This was a quick run, with a few short measurements.**"] : []),
   ];
   return `# Performance

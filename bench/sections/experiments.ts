@@ -37,7 +37,7 @@ export async function experiments({ progress }: Settings): Promise<Section> {
       about: `16 clients, 1 operation per request, without waiting for the disk. The simulation uses these costs, in µs: ${read("costs.json").replaceAll(/\s+/g, " ")}`,
       rows: [
         ...compared(real, simulated, "answered_operations_per_second", "throughput", "op/s"),
-        ...compared(real, simulated, "processor_us_per_operation", "processor time per operation", "µs"),
+        ...compared(real, simulated, "processor_us_per_operation", "CPU time per operation", "µs"),
       ],
     };
   } finally {

@@ -138,7 +138,7 @@ export function peersSection(measured: readonly Measured[]): Section {
     title: "Beside etcd and CometBFT (ratio of Raft to etcd, and of the others to CometBFT; above 1, bft is faster)",
     about: about.join("\n"),
     rows: current.map((each) => rowOf(each, current)),
-    noteHeading: "processor time per write; a server's memory",
+    noteHeading: "CPU time per write; a server's memory",
     remarks: missing.map(
       ({ name, source, flag }) => `${name} was not found. ${source}; put it on the PATH, or name it with --${flag}.`,
     ),
@@ -165,5 +165,5 @@ function rowOf(measured: Measured, all: readonly Measured[]): Row {
 function changeSince({ name, load, turns }: Measured, current: readonly Measured[]): string {
   const now = current.find((each) => each.name === name && each.load === load)?.turns ?? [];
   const change = (which: keyof Turn) => changeText(now, turns, which);
-  return `${load.title}: ${name}: ${load.unit} ${change(load.shows)}, a server's processor time ${change("serverUs")}, its memory ${change("serverMb")}`;
+  return `${load.title}: ${name}: ${load.unit} ${change(load.shows)}, a server's CPU time ${change("serverUs")}, its memory ${change("serverMb")}`;
 }

@@ -58,7 +58,7 @@ export async function protocols({ before, isQuick, progress }: Settings): Promis
     const rows: Row[] = [];
     for (const load of LOADS) rows.push(...rowsOf(load, pairs, await inTurns(contenders, load, schedule, say)));
     return {
-      title: "All protocols: processor time of one replica per write (ratio to PBFT)",
+      title: "All protocols: CPU time of one replica per write (ratio to PBFT)",
       about: `Medians of ${schedule.rounds} interleaved rounds. The clusters warm up for only ${schedule.warmUpMs / 1_000} s, so V8 is still compiling. Warm clusters, such as those beside etcd, need less: compare these rows only with each other.`,
       rows,
     };

@@ -409,7 +409,6 @@ export interface Protocol {
    * The kinds of the messages that decide a batch, in order: a proposal, and one or two kinds of votes.
    * Charts and `bft play` show them. Their field `digest` names the batch. In a vote, null means nil if
    * the file has `decides` or two kinds of votes. Otherwise, it stands for the empty batch.
-   * But if there are two kinds of votes, a vote with null is for no batch (nil).
    */
   readonly phases?: readonly string[];
   /**
