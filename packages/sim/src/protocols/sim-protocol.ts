@@ -25,6 +25,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly pins?: (random: Random, pinned: Pins) => Pins;
   /** True if a random run passes once all clients have their answers, even if some replicas never catch up. */
   readonly canStayBehind?: true;
+  /** True if a correct replica would forget its votes in a restart, as its program declares. */
+  readonly forbidsRestarts?: boolean;
   /** True if the checkers need the detailed events, which are otherwise created only for people. */
   readonly needsDetail?: true;
   /** If a protocol has this function, traces show each write to a disk, and the records that a crash destroys. */
@@ -49,6 +51,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly phases?: () => readonly string[];
   /** The name of the lie that the message with this id tells, in the latest run. */
   readonly lieIn?: (id: string) => string | undefined;
+  /** For an invented message of the latest run: its lie, and the topic of the true message. */
+  readonly inventionIn?: (signed: Signed) => Readonly<{ lie: string; topic: Place }> | undefined;
   /** About the latest run. Without this, every change that a liar makes counts as a lie. */
   readonly tested?: () => Tested;
   /** `now` tells the run's virtual time. */

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "@bft/core";
-import type { Step, UntimedAction } from "@bft/sim";
+import { lyingReplicas, type Step, type UntimedAction } from "@bft/sim";
 import type { ProgramProtocol } from "@bft/sim/program";
 import type { Freedom } from "../../driver/freedoms.js";
 
@@ -27,9 +27,11 @@ export class CrashWatch {
     if (kind === "healed") this.#effectsLeft.clear();
   }
 
-  noteStep({ process, input, honest }: Step): void {
+  noteStep({ process, replica, input, honest }: Step): void {
     const before = this.#latestSteps.get(process);
-    if (input.kind === "start" && before !== undefined) {
+    const isRestart = input.kind === "start" && before !== undefined;
+    // A liar that has failed starts again when the faults end. That tests nothing, because it may forget its votes.
+    if (isRestart && !lyingReplicas(this.#program.journal().run.plan).includes(replica)) {
       this.used.add("restarts");
       const sent = before.flatMap((effect) => (effect.kind === "send" || effect.kind === "broadcast" ? [effect.signed] : []));
       if (sent.some((each) => this.#promises.includes(this.#program.journal().topicOf(each).type)))

@@ -1,4 +1,4 @@
-import { type Action, type Plan, withBriefLimit } from "@bft/sim";
+import { type Action, type Plan, withBriefProgramLimit } from "@bft/sim";
 import { isInvented } from "@bft/sim/program";
 import { type Finding, failing } from "../../driver/finding.js";
 
@@ -12,13 +12,18 @@ export function withoutRecovery(plan: Plan): Plan {
 
 /** Leaves out each kind of fault that the finding doesn't need, so that its story blames no bystander. */
 export function plainer(whole: Finding, leftOut: readonly string[]): Finding {
-  let best = whole;
+  const asItIs = (plan: Plan) => plan;
   const isEarly = whole.violation.at < whole.plan.heal.at;
-  const isStall = whole.violation.checker === "liveness";
-  const shortened = (plan: Plan) => {
-    if (isStall) return withBriefLimit(plan);
-    return isEarly ? withoutRecovery(plan) : plan;
-  };
+  if (whole.violation.checker !== "liveness") return withFewerFaults(whole, leftOut, isEarly ? withoutRecovery : asItIs);
+  const guess = withFewerFaults(whole, leftOut, withBriefProgramLimit);
+  const lasting = guess === whole ? whole : failing(guess.plan);
+  // Within the brief limit, a slow recovery looks like a stall. Then only tries with the full limit can tell.
+  return lasting?.violation.checker === "liveness" ? lasting : withFewerFaults(whole, leftOut, asItIs);
+}
+
+/** @param shortened gives the plan that is run to try a change */
+function withFewerFaults(whole: Finding, leftOut: readonly string[], shortened: (plan: Plan) => Plan): Finding {
+  let best = whole;
   const attempt = (change: (plan: Plan) => Plan) => {
     const plan = change(best.plan);
     const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(shortened(plan));
@@ -44,7 +49,5 @@ export function plainer(whole: Finding, leftOut: readonly string[]): Finding {
   };
   omitNeedless(best.plan.actions.filter((action) => action.kind === "cue" && isInvented(action.behaviour)));
   attempt(({ without: _, ...plan }) => (leftOut.length === 0 ? plan : { ...plan, without: leftOut }));
-  if (!isStall || best === whole) return best;
-  const lasting = failing(best.plan);
-  return lasting?.violation.checker === "liveness" ? lasting : whole;
+  return best;
 }
