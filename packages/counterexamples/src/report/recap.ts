@@ -28,7 +28,11 @@ export function isStep(slice: TraceSlice, saying: Saying): boolean {
 /** If a protocol declares no votes, this is the replica's last message. */
 export function lastStepOf(slice: TraceSlice, replica: number): SliceMessage | undefined {
   const sent = slice.sentBy(replica);
-  return sent.findLast((each) => slice.isVoteOrProposal(each) || (isStep(slice, each) && each.namesView)) ?? sent.at(-1);
+  const last = sent.findLast((each) => slice.isVoteOrProposal(each) || (isStep(slice, each) && each.namesView)) ?? sent.at(-1);
+  if (last?.program === undefined || last.phase !== null) return last;
+  // Every message of a program has a round, even a fetch. The replica waits with the message that it goes on repeating.
+  const outlasts = ({ view, lastSent }: SliceMessage) => view > last.view || (view === last.view && lastSent > last.lastSent);
+  return sent.findLast((each) => each.phase === null && outlasts(each)) ?? last;
 }
 
 /** The most important sentences first. */

@@ -41,6 +41,20 @@ export function crashOfProgram(did: string): Crash {
   return crash || { error: first, calls: [] };
 }
 
+/** The complaints of bft that quote a program's input or answer, and their words without the quotation. */
+const EXCERPTS: readonly (readonly [RegExp, string])[] = [
+  [/^(was ended by bft, because it did not answer) \{.*?(; either the engine hangs.*| within \S+ s)$/, "$1$2"],
+  [/^answered \{.* with .*, which is not JSON.*/, "answered with a line that is not JSON"],
+  [/^answered \{.* with .*; the answer must be a list.*/, "answered with no list of actions"],
+  [/^answered \{.*? with the action (?:.{100}…|.*?\}|[^{].*?): (.*?)(; for example: .*)?$/, "answered with a wrong action: $1"],
+  [/^(printed more than one line for one input|printed a line that nobody asked for): .*/, "$1"],
+];
+
+/** One bug must have one id, whatever bytes its last message had. */
+export function withoutExcerpts({ error, calls }: Crash): Crash {
+  return { error: EXCERPTS.reduce((text, [pattern, words]) => text.replace(pattern, words), error), calls };
+}
+
 /** The last panic or exception in a program's output. */
 export function crashIn(lines: readonly string[]): Crash | null {
   return crashInRust(lines) ?? crashInGo(lines) ?? crashInPython(lines) ?? crashInOthers(lines);

@@ -4,7 +4,7 @@ import { type Action, isSteered, isWithinFaults, outlastsFaults, type Plan, simu
 import { NIL } from "../recording/reading.js";
 import { RunRecording } from "../recording/recording.js";
 import { isStillActive, type SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf } from "./crash.js";
+import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.js";
 import { forkTitle, turningTitle, waitingTitle } from "./title.js";
 
 // Users keep hashes of these words in their lists of known findings. If you change a word, those findings become new.
@@ -19,6 +19,8 @@ export interface Symptom {
   readonly delivered?: number;
   /** Only for a crash: its symptoms in earlier releases. */
   readonly formerSymptoms?: readonly string[];
+  /** The symptom of this very run in release 0.9.0, if that has quoted a program's input or answer. */
+  readonly quotingSymptom?: string;
 }
 
 /** Tells what a protocol has thrown last, if it is a user's module. Traces have the line, but no function. */
@@ -115,7 +117,8 @@ function crashIn(violation: Violation, { events }: RunRecording, thrown: Crash |
   const isThrown = thrown !== null && text.includes(firstLineOf(thrown.error).slice(0, ERROR_LENGTH_COMPARED));
   const ofModule = isThrown ? thrown : { error: text, calls: [] };
   const crash = broke?.program === undefined ? ofModule : crashOfProgram(text);
-  return { violation, symptom: crashSymptom(crash), formerSymptoms: formerSymptomsOf(text) };
+  const [symptom, quotingSymptom] = [crashSymptom(withoutExcerpts(crash)), crashSymptom(crash)];
+  return { violation, symptom, formerSymptoms: formerSymptomsOf(text), ...(symptom !== quotingSymptom && { quotingSymptom }) };
 }
 
 /** How the first leader of a DAG is decided on which correct replicas differ. */

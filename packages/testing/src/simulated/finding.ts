@@ -1,4 +1,4 @@
-import { signatureOf, type ViolationSignature } from "@bft/counterexamples";
+import { possibleNeeds, signatureOf, type ViolationSignature } from "@bft/counterexamples";
 import { harmOf, isLead, riskOf } from "@bft/observe";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
@@ -39,7 +39,9 @@ export function simulatedFinding(
 ): SimulatedFinding {
   const { plan, violation } = run;
   const { checker } = violation;
-  const { symptom, title = symptom, needs, formerSymptoms } = signature;
+  const { symptom, title = symptom, needs, formerSymptoms, quotingSymptom } = signature;
+  // A fault that only changed the quoted bytes counted as needed, so the former id can have further needs.
+  const formerNeeds = possibleNeeds().filter((some) => needs.every((fault) => some.includes(fault)));
   return {
     ...run,
     id: idOf({ checker, symptom, needs }, word),
@@ -48,6 +50,7 @@ export function simulatedFinding(
     title,
     needs,
     formerSymptoms,
+    ...(quotingSymptom && { formerIds: formerNeeds.map((some) => idOf({ checker, symptom: quotingSymptom, needs: some })) }),
     what: placesShortener(plan.protocol)(violation.what),
     // To get past an invariant, the search has left out its checker.
     leads: isLead(checker) ? [] : (plan.without ?? []).filter(isLead),

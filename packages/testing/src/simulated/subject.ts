@@ -69,7 +69,9 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
       reason,
       ...(isUnconfirmedStall(transcript, replay.report) && { wasStall: true }),
     };
-    return finding === undefined ? result : { ...result, finding: { ...finding, formerIds: formerIdsOf(finding, file, text) } };
+    if (finding === undefined) return result;
+    const formerIds = [...(finding.formerIds ?? []), ...formerIdsOf(finding, file, text)];
+    return { ...result, finding: { ...finding, formerIds } };
   }
 
   simpler(present: SimulatedFinding, found: SimulatedFinding): SimulatedFinding {
