@@ -3,6 +3,7 @@ export { MessageReader, type Saying } from "./recording/reading.js";
 export { keyOf, RunRecording } from "./recording/recording.js";
 export { accountFor } from "./report/account.js";
 export type * from "./report/counterexample.js";
+export { withDefinitions } from "./report/definitions.js";
 export type { Evaluation, RuleCall, Shortage } from "./report/evaluations.js";
 export { explainPlan, explainRecording, REPORT_SIZE } from "./report/explain.js";
 export { rowsOf } from "./report/rows.js";

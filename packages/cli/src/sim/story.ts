@@ -8,6 +8,7 @@ import {
   type ReportSection,
   rowsOf,
   type Words,
+  withDefinitions,
 } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
 import type { Plan } from "@bft/sim";
@@ -60,7 +61,7 @@ export function storyLines(whole: Counterexample, width = storyWidth(), usual = 
   // A turn that is too long for its picture has a sentence for each view instead.
   const story = turn > TURN_LINES.most ? { ...whole, loopRows: [] } : whole;
   const room = turn > TURN_LINES.most ? usual : usual + Math.max(0, turn - TURN_LINES.usual);
-  if (linesOf(story).length <= room) return linesOf(story);
+  if (story.isChain || linesOf(story).length <= room) return linesOf(story);
   const lines = linesOf(abridged(story, (part) => linesOf(part).length < room));
   return [...lines, [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")]];
 }
@@ -74,26 +75,34 @@ export function headlineLines({ headline, harm }: Counterexample, width: number)
   return sentenceLines([{ text: headline, tone: harm === null ? "fault" : "fatal" }], width);
 }
 
-export function bodyLines(
-  { grid, scenes, recap, loopRows }: Counterexample,
-  width: number,
-  tellsViews: boolean,
-): readonly Line[] {
+/** Leaves out the sentences for which the picture stands. */
+function withoutDrawn(story: Counterexample, tellsViews: boolean): Counterexample {
+  const { grid, scenes, recap, loopRows } = story;
   const isTold = ({ isDrawn }: Beat) => !isDrawn || loopRows.length === 0;
+  return {
+    ...story,
+    recap: recap.filter(({ view }) => view === null || !grid.rows.some((row) => row.view === view)),
+    scenes: scenes
+      .filter(({ kind }) => kind !== "views" || tellsViews || grid.rows.length === 0)
+      .map((scene) => (scene.kind === "cause" ? { ...scene, beats: scene.beats.filter(isTold) } : scene)),
+  };
+}
+
+export function bodyLines(story: Counterexample, width: number, tellsViews: boolean): readonly Line[] {
+  const { grid, scenes, recap, loopRows } = withDefinitions(withoutDrawn(story, tellsViews));
   const [opening, ...others] = scenes;
   const views = others.filter(({ kind }) => kind === "views");
-  const undrawn = recap.filter(({ view }) => view === null || !grid.rows.some((row) => row.view === view));
   const placeOf = ({ view }: Recap) => view ?? Number.MAX_SAFE_INTEGER;
-  undrawn.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
+  const undrawn = recap.toSorted((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
   const parts = [
     sentenceLines(opening?.beats ?? [], width),
     grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(grid, width)],
-    tellsViews || grid.rows.length === 0 ? viewLines(views, width) : [],
+    viewLines(views, width),
     undrawn.flatMap((each) => sentenceLines([each], width)),
     ...others
       .filter(({ kind }) => kind !== "views")
       .map(({ kind, beats }) =>
-        kind === "lines" ? quoteLines(beats, width) : beats.filter(isTold).flatMap((beat) => sentenceLines([beat], width)),
+        kind === "lines" ? quoteLines(beats, width) : beats.flatMap((beat) => sentenceLines([beat], width)),
       ),
   ];
   return parts.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : [[], ...lines]));

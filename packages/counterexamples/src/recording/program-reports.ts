@@ -1,5 +1,5 @@
 import { distinct, type Effect, groupBy, type Signed } from "@bft/core";
-import type { SimProtocol } from "@bft/sim";
+import { blocksIn, type Said, type SimProtocol } from "@bft/sim";
 import type { Letter, MessageFields, RecordedExecution, RecordedReaction, ReportedMessage } from "./notes.js";
 import { NIL, type Saying, UNKNOWN } from "./reading.js";
 
@@ -9,6 +9,8 @@ import { NIL, type Saying, UNKNOWN } from "./reading.js";
 export class ProgramReports {
   /** Each has its height as `seq`, and its value as `digest`. */
   readonly decisions: RecordedExecution[] = [];
+  /** The votes for blocks, also those that a replica sends only to itself. */
+  readonly votes: Readonly<{ from: number; block: string; tick: number }>[] = [];
   /** True if the programs count heights and rounds themselves. */
   hasRounds = false;
   readonly #locks = new Map<number, MessageFields>();
@@ -39,6 +41,11 @@ export class ProgramReports {
     }
   }
 
+  noteVote({ message, signer }: Signed, tick: number): void {
+    const { vote, parent } = blocksIn((message as Said).body);
+    if (vote !== undefined && parent === undefined) this.votes.push({ from: signer.id, block: vote, tick });
+  }
+
   /** For a message of the latest step. Undefined unless the protocol is a program. */
   about(protocol: SimProtocol, signed: Signed, id: string): ReportedMessage | undefined {
     const place = protocol.placeOf?.(signed);
@@ -52,6 +59,8 @@ export class ProgramReports {
       height: topic.height || place.height,
       value: protocol.valueIn?.(signed) ?? null,
       lie: protocol.lieIn?.(id),
+      invention: protocol.inventionIn?.(signed),
+      blocks: blocksIn((signed.message as Said).body),
     };
   }
 }

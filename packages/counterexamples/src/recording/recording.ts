@@ -1,4 +1,4 @@
-import { getOrCreate, messageIdOf, type Signed, type TraceEvent } from "@bft/core";
+import { getOrCreate, messageIdOf, range, type Signed, type TraceEvent } from "@bft/core";
 import type { Action, Flight, RunningTimer, Step, Watcher, World } from "@bft/sim";
 import { AfterFaults } from "./after-faults.js";
 import type { Letter, Noted, RecordedExecution, RecordedMoment, RecordedReaction, Restart, ToldMove } from "./notes.js";
@@ -97,6 +97,9 @@ export class RunRecording implements Watcher {
     this.#latest = reaction;
     this.lastSteps.set(replica, reaction);
     this.reports.noteDecisions(reaction, effects);
+    const ownMessagesAfter = this.#world?.protocol.ownMessagesAfter;
+    if (ownMessagesAfter !== undefined)
+      for (const signed of range(effects.length + 1).flatMap(ownMessagesAfter)) this.reports.noteVote(signed, this.#tick);
     if (isKept) this.reactions.push(reaction);
     for (const effect of effects) {
       if (effect.kind === "executed") this.#executing.set(effect.requests, { reaction, proof: machine.proofOf?.(effect.seq) });
@@ -139,6 +142,7 @@ export class RunRecording implements Watcher {
     return getOrCreate(this.#byId, key, () => {
       const isHonest = this.#honest.has(key);
       const program = this.#world === null ? undefined : this.reports.about(this.#world.protocol, signed, messageIdOf(signed));
+      if (program !== undefined) this.reports.noteVote(signed, this.#tick);
       const isBroadcast = this.#broadcast.has(signed);
       const known = { from: signed.signer.id, signed, reaction, isHonest, isBroadcast, lastSent: this.#tick, program };
       const letter = { ...this.#now, ...known, to: new Set<number>(), due: new Map(), taken: new Map(), dropped: new Map() };

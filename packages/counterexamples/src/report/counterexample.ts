@@ -20,6 +20,8 @@ export interface Counterexample {
   /** True if `verdict` says more than the headline and the grid. */
   readonly needsVerdict: boolean;
   readonly grid: Grid;
+  /** Set if the grid shows the branches of a chain. No sentences can stand in for that picture. */
+  readonly isChain?: true;
   /** If the witness is a loop: the index of the row with the way in, and of the rows that show one turn. Else empty. */
   readonly loopRows: readonly number[];
   /** The views that the cause refers to, the most important first. */
@@ -53,10 +55,15 @@ export interface Beat extends Words {
   readonly quote?: Quote;
   /** Set if the report's `loopRows` say the same. */
   readonly isDrawn?: true;
+  /** Set if the sentence defines the names of batches. A short report needs only some of them. */
+  readonly definitions?: Definitions;
   readonly arrows: readonly Arrow[];
   /** Each replica's state after this beat. */
   readonly cards: readonly Card[];
 }
+
+/** What each name of a batch, such as `B`, stands for. */
+export type Definitions = Readonly<Record<string, string>>;
 
 export interface Arrow {
   readonly from: number;

@@ -1,6 +1,6 @@
 import type { Saying } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { Arrow, Quote, Tone, Words } from "./counterexample.js";
+import type { Arrow, Definitions, Quote, Tone, Words } from "./counterexample.js";
 import type { RuleAction, RuleCall } from "./evaluations.js";
 import type { Claim, ReportNames } from "./names.js";
 
@@ -22,6 +22,7 @@ export interface BeatDraft {
   /** What the grid shows of it. */
   readonly marks?: readonly GridMark[];
   readonly quote?: Quote;
+  readonly definitions?: Definitions;
   /** True if the picture of a loop's turn says the same. */
   readonly isDrawn?: true;
   /** Only for crashes and restarts: the replicas that stop. */

@@ -4,6 +4,7 @@ import { invariantsOf, simulate } from "@bft/sim";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
 import type { ReportNames } from "./names.js";
+import { inventedLiesOf } from "./odd/invented.js";
 import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
 
 /**
@@ -11,8 +12,12 @@ import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
  * @param last further sentences at its end
  */
 export function completed(slice: TraceSlice, names: ReportNames, ending: LastSection, last: readonly BeatDraft[]): LastSection {
-  const lie = oddLieOf(slice, names);
-  const lies = lie?.drafts ?? ending.questions.map((each) => contentDraft(slice, names, each));
+  const [invented, odd] = [inventedLiesOf(slice, names), oddLieOf(slice, names)];
+  const lie = odd ?? invented;
+  const lies = [
+    ...(invented?.drafts ?? []),
+    ...(odd?.drafts ?? ending.questions.map((each) => contentDraft(slice, names, each))),
+  ];
   const drafts = truthy([...lies, brokenInvariantOf(slice, names), crashOf(slice, names), ...ending.drafts, ...last]);
   return {
     ...ending,

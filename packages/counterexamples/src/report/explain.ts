@@ -13,12 +13,15 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
-import { type Plan, simulate } from "@bft/sim";
+import { ON_CUE, type Plan, simulate } from "@bft/sim";
 import { pathsText, sizesText } from "../recording/certificates.js";
+import { forkedChainOf } from "../recording/forked-chain.js";
 import { RunRecording } from "../recording/recording.js";
 import { TraceSlice } from "../recording/trace-slice.js";
+import { ChainReport } from "./chain.js";
 import type { Beat, Card, Counterexample, ReportSection } from "./counterexample.js";
 import { dagScenesOf } from "./dag.js";
+import { definitionsText, withDefinitions } from "./definitions.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
 import { completed } from "./ending.js";
 import { fatalOf } from "./fatal.js";
@@ -53,31 +56,36 @@ export function explainRecording(plan: Plan, recording: RunRecording, violation:
   // The picture of a DAG has the rounds up to the last one.
   const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
   const slice = new TraceSlice(plan, recording, violation, lasso?.endsAt);
-  const names = new ReportNames(slice);
+  const forked = forkedChainOf(slice);
+  const chain = forked && new ChainReport(slice, forked, recording.reports);
+  const names = chain?.names ?? new ReportNames(slice);
   const { replicas, liars, protocol } = slice;
   const times = timesOf(slice, recording);
-  const { ending, told, ...picture } = protocol.hasLinks
-    ? aboutDag(slice, names, times)
-    : aboutViews(slice, names, times, { lasso, tracer });
+  const outline = () => {
+    if (chain !== null) return aboutChain(slice, chain, times);
+    return protocol.hasLinks ? aboutDag(slice, names, times) : aboutViews(slice, names, times, { lasso, tracer });
+  };
+  const { ending, told, ...picture } = outline();
   const quotes = tracer === undefined ? [] : quotesOf(slice, names, ending.questions, tracer);
   const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
   const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : slice.viewAt(each.tick + 1, [each.from])));
-  return {
+  return withDefinitions({
     title: protocol.title,
     seq: slice.seq,
     replicas,
     liars,
     batches: [...names.batches.values()],
     harm: harmOf(violation.checker),
-    headline: headlineOf(slice, names, ending),
+    headline: chain?.headline ?? headlineOf(slice, names, ending),
     needsVerdict: needsVerdict(slice),
     ...picture,
+    ...(chain && { isChain: true }),
     keyViews: distinct([...marked, ...ending.views, ...(ending.loop?.views ?? ending.voted ?? [])]),
-    recap: protocol.hasLinks ? [] : recapOf(slice, names, ending),
+    recap: protocol.hasLinks || chain !== null ? [] : recapOf(slice, names, ending),
     scenes: scenesOf(slice, names, [...told, ...lines]),
     violation,
     verdict: names.withNames(violation.what),
-  };
+  });
 }
 
 type Drafted = Omit<ReportSection, "beats"> & { readonly drafts: readonly BeatDraft[] };
@@ -91,10 +99,19 @@ function aboutDag(slice: TraceSlice, names: ReportNames, times: readonly BeatDra
     grid: dag.grid,
     loopRows: [],
     told: [
-      { kind: "opening", label: "", drafts: dag.opening },
+      { kind: "opening", label: "", drafts: [...dag.opening, ...definitionsOf(names, [])] },
       { kind: "cause", ...ending },
     ],
   };
+}
+
+function aboutChain(slice: TraceSlice, chain: ChainReport, times: readonly BeatDraft[]): Outline {
+  const ending = completed(slice, chain.names, chain.ending, times);
+  const told: readonly Drafted[] = [
+    { kind: "opening", label: "", drafts: opening(slice, chain.names, [], () => "") },
+    { kind: "cause", ...ending },
+  ];
+  return { ending, told, grid: chain.grid, loopRows: [] };
 }
 
 function aboutViews(slice: TraceSlice, names: ReportNames, times: readonly BeatDraft[], evidence: StallEvidence): Outline {
@@ -122,12 +139,13 @@ function scenesOf(slice: TraceSlice, names: ReportNames, told: readonly Drafted[
       // The cause of a fork, and the lines behind it, look back at earlier steps.
       const looksBack = label === "fatal" || each.shownAt !== undefined;
       moments = (looksBack ? start : moments).map((before, id) => momentOf(slice, each, id, before));
-      const { text, tone, arrows, quote, isDrawn } = each;
+      const { text, tone, arrows, quote, isDrawn, definitions } = each;
       return {
         text,
         tone,
         arrows,
         ...(quote && { quote }),
+        ...(definitions && { definitions }),
         ...(isDrawn && { isDrawn }),
         cards: moments.map((moment, id) => cardOf(slice, names, id, moment)),
       };
@@ -198,8 +216,11 @@ function shortened(
   return scenes();
 }
 
-/** The opening names all batches if there are only so many. */
-const FEW_BATCHES = 6;
+/** The text is only for measuring the report. `withDefinitions` writes the final one. */
+function definitionsOf({ definitions, hasLetters }: ReportNames, told: readonly BeatDraft[]): readonly BeatDraft[] {
+  const texts = told.map(({ text }) => text);
+  return hasLetters ? [{ ...draft(definitionsText(definitions, texts), "plain", WEIGHTS.vital, 0), definitions }] : [];
+}
 
 /** The cluster, its liars, and the batches and fields that `scenes` mention. */
 function opening(
@@ -208,28 +229,22 @@ function opening(
   scenes: readonly Drafted[],
   glossary: (told: readonly BeatDraft[]) => string,
 ): readonly BeatDraft[] {
-  const { protocol, replicas, violation } = slice;
+  const { protocol, replicas } = slice;
   const stakes = slice.plan.stakes ? ` with stakes ${slice.plan.stakes}` : "";
   const sizes = truthy([sizesText(slice), pathsText(slice)]).join("; ");
   const cluster = `${protocol.title}, ${names.seq()}: ${replicas} replicas${stakes}, ${sizes}.`;
   const tick = slice.beginning - 1;
   const down = range(replicas).filter((id) => slice.isDown(id, tick));
   const told = scenes.flatMap(({ drafts }) => drafts);
-  const drawn = told.flatMap(({ arrows }) => arrows.map(({ batch }) => batch));
-  const rivals = [...(violation.rivals ?? []), ...slice.executions.map(({ digest }) => digest)];
-  const isTold = (digest: string, name: string) =>
-    names.batches.size <= FEW_BATCHES || rivals.includes(digest) || drawn.includes(name);
-  const legend = [...names.batches].flatMap(([digest, name]) =>
-    names.hasLetters && isTold(digest, name) ? `${name} is ${names.content(digest)}` : [],
-  );
   const fields = glossary(told);
   const epoch = epochOf(slice.messages.findLast(({ from }) => !slice.lies(from))?.view ?? 0);
   const notation = `${capital(names.view(epoch * VIEWS_PER_EPOCH))} is ${names.view(0)} of epoch ${epoch}.`;
   return truthy([
     draft(cluster, "plain", WEIGHTS.vital, 0),
     draft(liarsText(slice), slice.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
+    slice.plan.network.fastLiars && draft("The links of liars are faster than the others.", "lie", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
-    legend.length > 0 && draft(`${capital(legend.join(", "))}.`, "plain", WEIGHTS.vital, 0),
+    ...definitionsOf(names, told),
     notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
     fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
   ]);
@@ -244,7 +259,7 @@ function liarsText({ plan, liars }: TraceSlice): string {
       plan.actions.some((each) => each.kind === "tell" && each.replica === id) ||
       plan.heal.moves?.some((each) => each.kind === "lie" && each.liars.includes(id));
     const twin = plan.twins.includes(id) && "it runs as two copies with one key";
-    return distinct(truthy([twin, ...named.filter((name) => !isScripted || name !== "silent")])).join(", ");
+    return distinct(truthy([twin, ...named.filter((name) => name !== ON_CUE && (!isScripted || name !== "silent"))])).join(", ");
   };
   const groups = runsOf(
     liars.toSorted((a, b) => a - b),

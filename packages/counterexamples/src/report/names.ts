@@ -19,6 +19,7 @@ import { type CertificateVotes, certificatesIn, votesIn } from "../recording/cer
 import type { MessageFields } from "../recording/notes.js";
 import { NIL, operationsOf, type Saying, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import type { Definitions } from "./counterexample.js";
 import { isLink } from "./odd/traits.js";
 
 /** If a batch's operations take more room than this, all batches get letters. */
@@ -100,6 +101,7 @@ export class ReportNames {
   /** The names of the batches that messages offer for the report's number, by their digests. */
   readonly batches: ReadonlyMap<string, string>;
   readonly hasLetters: boolean;
+  readonly definitions: Definitions;
   /** The same batches in the grid, where each has one letter. */
   readonly letters: ReadonlyMap<string, string>;
   readonly #slice: TraceSlice;
@@ -107,17 +109,21 @@ export class ReportNames {
   readonly #claiming = new Map<string, readonly string[]>();
   readonly #proposals: ReadonlyMap<string, readonly SliceMessage[]>;
 
-  constructor(slice: TraceSlice) {
+  /** @param blocks if given, exactly these get letters */
+  constructor(slice: TraceSlice, blocks?: readonly string[]) {
     this.#slice = slice;
     this.#hasNil = slice.messages.some(({ digest, from }) => digest === NIL && !slice.lies(from));
     const offered = slice.messages.flatMap(({ seq, digest }) =>
       seq === slice.seq && digest !== null && digest !== NIL && digest !== UNKNOWN ? digest : [],
     );
-    const digests = distinct([...offered, ...slice.executions.map(({ digest }) => digest)]);
+    const digests = blocks ?? distinct([...offered, ...slice.executions.map(({ digest }) => digest)]);
     const full = digests.map((digest) => this.content(digest));
-    this.hasLetters = distinct(full).length < full.length || full.some((name) => name.length > NAME_MAX);
+    this.hasLetters = blocks !== undefined || distinct(full).length < full.length || full.some((name) => name.length > NAME_MAX);
     const letterAt = (index: number) => `${LETTERS[index % LETTERS.length]}${Math.floor(index / LETTERS.length) || ""}`;
     this.batches = new Map(digests.map((digest, i) => [digest, this.hasLetters ? letterAt(i) : (full[i] ?? "")]));
+    // An engine's log has the hashes of its blocks.
+    const meanings = blocks?.map((hash) => hash.slice(0, 8)) ?? full;
+    this.definitions = Object.fromEntries(this.hasLetters ? meanings.map((meaning, i) => [letterAt(i), meaning]) : []);
     this.letters = this.hasLetters ? this.batches : lettersFor(slice, digests);
     const proposals = slice.messages.filter(({ phase }) => phase === 0);
     this.#proposals = groupBy(proposals, ({ seq, digest }) => `${seq} ${digest}`);

@@ -1,5 +1,6 @@
 import { capital, distinct, groupBy, isFailureOfCode, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
 import { falsehoodOf } from "@bft/observe/account";
+import { familyOf } from "@bft/sim";
 import { hasCertificate, thresholdOf } from "../recording/certificates.js";
 import { NIL, type Saying, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
@@ -153,7 +154,7 @@ function restartedText(slice: TraceSlice, messages: readonly SliceMessage[]): st
 function programLiesText(messages: readonly SliceMessage[]): string {
   const lies = groupBy(
     messages.filter(({ program }) => program?.lie),
-    ({ program }) => program?.lie,
+    ({ program }) => familyOf(program?.lie ?? ""),
   );
   return [...lies]
     .slice(0, 2)

@@ -164,7 +164,7 @@ function unlikeTruth(slice: TraceSlice, names: ReportNames, lies: readonly Lette
   const leavesOf = ({ message }: Letter["signed"]) => new Map(leavesIn("body" in message ? message.body : {}));
   return lies.flatMap((letter) => {
     const name = letter.program?.lie;
-    if (name === undefined) return [];
+    if (name === undefined || letter.program?.invention !== undefined) return [];
     const lie = leavesOf(letter.signed);
     const truths = (letter.reaction?.honest ?? []).map(leavesOf).filter((truth) => truth.get("type") === lie.get("type"));
     const changes = truths.map((truth) => {

@@ -1,0 +1,88 @@
+// The lies that bft has invented from the fields of a program's messages. Their names say exactly what was changed, so
+// a report tells them even where no further run can show that they matter, as for a hang.
+import { distinct, groupBy, listed, truthy, without } from "@bft/core";
+import { isCueFor, type LieCue, type Place, phrasesOfLie } from "@bft/sim";
+import type { Letter } from "../../recording/notes.js";
+import type { TraceSlice } from "../../recording/trace-slice.js";
+import { dependsOnChance, harmName, isHarmless, needsMessages } from "../counterfactual.js";
+import { type BeatDraft, draft, type ViolationCause, WEIGHTS } from "../drafts.js";
+import { countText, type ReportNames } from "../names.js";
+
+/** Each lie that a report tells takes a run to test. */
+const LIES_MAX = 4;
+/** These lies can send a message that a program has really written, which then isn't marked as a lie. */
+const REPEATS = /^(twice|echo)\(/;
+
+/** One message of a lie. `topic` is that of the true message. */
+type Telling = Readonly<{ letter: Letter; lie: string; topic: Place }>;
+/** All messages in which one liar tells one lie about one type of message. */
+type InventedLie = readonly [Telling, ...Telling[]];
+
+/** The invented lies that have reached correct replicas. Null if there are none. */
+export function inventedLiesOf(slice: TraceSlice, names: ReportNames): ViolationCause | null {
+  const lies = [...groupBy(tellingsIn(slice), ({ letter, topic, lie }) => `${letter.from} ${topic.type} ${lie}`).values()];
+  if (lies.length === 0) return null;
+  const lastInput = slice.lastSteps.get(slice.violation.replicas[0] ?? -1)?.cause;
+  const nearness = (lie: InventedLie) => Number(lie.some(({ letter }) => letter === lastInput));
+  const told = lies.toSorted((a, b) => nearness(a) - nearness(b)).slice(-LIES_MAX);
+  const needed = dependsOnChance(slice) ? [] : told.filter((lie) => isNeeded(slice, lie));
+  const firsts = needed.map(([{ letter }]) => letter.signed);
+  const causes = slice.messages.filter(({ signed }) => firsts.includes(signed));
+  const rest = `The report leaves out ${countText(lies.length - told.length)} more of the run's invented lies.`;
+  return {
+    drafts: truthy([
+      ...told.flatMap((lie) => draftsOf(slice, names, lie, needed.includes(lie))),
+      lies.length > told.length && draft(rest, "lie", WEIGHTS.vital, 0),
+    ]),
+    views: causes.map(({ view }) => view),
+    causes,
+    questions: [],
+  };
+}
+
+function cuesIn({ plan }: TraceSlice) {
+  return plan.actions.filter((action) => action.kind === "cue");
+}
+
+function tellingsIn(slice: TraceSlice): readonly Telling[] {
+  const marked = new Set(slice.letters.map(({ program }) => program?.invention?.lie));
+  const repeats = cuesIn(slice).filter(({ behaviour }) => REPEATS.test(behaviour) && !marked.has(behaviour));
+  return slice.letters.flatMap((letter) => {
+    const { program, from, taken } = letter;
+    if (program === undefined || !slice.correct.some((id) => taken.has(id))) return [];
+    if (program.invention !== undefined) return { letter, ...program.invention };
+    return repeats.filter((cue) => isCueFor(cue, from, program)).map((cue) => ({ letter, lie: cue.behaviour, topic: program }));
+  });
+}
+
+function cuesOf(slice: TraceSlice, tellings: InventedLie) {
+  const isUsed = (cue: LieCue) =>
+    tellings.some(({ letter, lie, topic }) => cue.behaviour === lie && isCueFor(cue, letter.from, topic));
+  return cuesIn(slice).filter(isUsed);
+}
+
+/** A lasting lie would go on with other messages, so the test removes its line from the script. */
+function isNeeded(slice: TraceSlice, lie: InventedLie): boolean {
+  const cues = cuesOf(slice, lie);
+  const letters = lie.map(({ letter }) => letter);
+  if (cues.length === 0) return needsMessages(slice, letters);
+  return isHarmless(slice, { ...slice.plan, actions: without(slice.plan.actions, ...cues) }, {});
+}
+
+function draftsOf(slice: TraceSlice, names: ReportNames, tellings: InventedLie, isCause: boolean): readonly BeatDraft[] {
+  const [{ letter, lie, topic }] = tellings;
+  const places = distinct(tellings.map(({ topic: { height, round } }) => `${names.seq(height)}, ${names.view(round)}`));
+  const isLasting = cuesOf(slice, tellings).some(({ onward }) => onward);
+  const again = places.length > 1 ? ` and in ${countText(places.length - 1)} more` : "";
+  const where = `its ${topic.type} (${places[0]})${isLasting ? ` and in every later ${topic.type}` : again}`;
+  const takers = slice.correct.filter((id) => tellings.some((each) => each.letter.taken.has(id)));
+  const result = isCause ? `; without it, the run has no ${harmName(slice)}` : "";
+  const sentences = [
+    `Replica ${letter.from} lies in ${where}: it ${listed(phrasesOfLie(lie))}.`,
+    `${names.subject(takers, "get")} this lie${result}.`,
+  ];
+  // In a chain, all messages have one height, which readers would confuse with that of a decision.
+  const heights = distinct(slice.letters.flatMap(({ program, isHonest }) => (isHonest ? (program?.height ?? []) : [])));
+  const shortened = (text: string) => (heights.length === 1 ? text.replaceAll(`(height ${heights[0]}, `, "(") : text);
+  return sentences.map((text) => draft(shortened(text), "lie", WEIGHTS.vital, letter.tick));
+}

@@ -1,0 +1,109 @@
+import { type Plan, phrasesOfLie } from "@bft/sim";
+import { HangError, ProgramError, worldOf } from "@bft/sim/program";
+import { expect } from "chai";
+import { FIELD_CHANGES } from "../../../sim/src/program-lies/invented/changes.js";
+import { scripted, sending, timer } from "../../../sim/test/program/scripted.js";
+import { type Counterexample, explainPlan, symptomOf, withDefinitions } from "../../src/index.js";
+
+const STEADY = { delayMsMin: 1, delayMsMax: 1 };
+const reportOf = (plan: Plan) => explainPlan(plan) ?? expect.fail("no violation");
+const sentencesOf = ({ scenes }: Counterexample) => scenes.flatMap(({ beats }) => beats.map(({ text }) => text));
+
+describe("the report of an invented lie", () => {
+  function planWith(behaviour: string, error: Error | null, more = {}): Plan {
+    const { core } = scripted("trusts data", ({ type, body, from }, id) => {
+      if (error !== null && id === 0 && from === 3 && body?.data !== "0x03") throw error;
+      if (type === "init") return [timer(10 + 10 * id)];
+      return type === "timer" ? [sending("vote", 0, { vote: "aa", data: `0x0${id}` })] : [];
+    });
+    const cue = { at: 0, kind: "cue", replica: 3, behaviour, message: "vote", height: 1, round: 0, ...more } as const;
+    const plan = worldOf(core.name, 1, {
+      happens: [cue],
+      liars: [{ replica: 3, behaviour: "on-cue" }],
+      network: STEADY,
+      withinMs: 2_000,
+    });
+    return error === null ? plan : { ...plan, without: ["liveness"] };
+  }
+  const panic = new ProgramError("ended instead of answering\npanic: no data");
+  const dropped = "Replica 3 lies in its vote (round 0): it leaves out the field data.";
+
+  it("says which field of which message was changed, and that the crash needs this", () => {
+    const sentences = sentencesOf(reportOf(planWith("drop(data)", panic)));
+    expect(sentences).to.include(dropped);
+    expect(sentences.join()).to.include("without it, the run has no crash").and.not.include("drop(");
+  });
+
+  it("tells the lie behind a hang, which it can't test", () => {
+    const sentences = sentencesOf(reportOf(planWith("drop(data)", new HangError("hangs"))));
+    expect(sentences.join()).to.include(dropped).and.not.include("without it");
+  });
+
+  it("tells a lasting repetition and fast links, but doesn't blame them for a stall that remains", () => {
+    const plan = planWith("twice()", null, { onward: true });
+    expect(sentencesOf(reportOf({ ...plan, network: { ...plan.network, fastLiars: true } }))).to.include.members([
+      "The links of liars are faster than the others.",
+      "Replica 3 lies in its vote (round 0) and in every later vote: it sends the message twice.",
+      "Replicas 0, 1 and 2 get this lie.",
+    ]);
+  });
+
+  it("names the donor of a field, which the symptom doesn't", () => {
+    const copying = (donor: number) => planWith(`copy(data,vote/1/0/from-${donor},data)`, panic);
+    expect(sentencesOf(reportOf(copying(1))).join()).to.include("the field data with that of replica 1's vote");
+    for (const donor of [1, 2]) expect(symptomOf(copying(donor))?.symptom).to.equal("panic: no data");
+  });
+
+  it("has words for every change of a field", () => {
+    for (const verb of FIELD_CHANGES.keys()) expect(phrasesOfLie(`${verb}(a%20;b.0)`).join()).to.match(/the (field|list) a b\.0/);
+  });
+});
+
+describe("the report of a fork in a program's chain", () => {
+  /** For each round with a proposal: its block and the parent. Replica 0 decides bb, and replica 1 decides dd. */
+  const BLOCKS = new Map([
+    [1, "aa 00"],
+    [2, "bb aa"],
+    [3, "cc bb"],
+    [4, "ff aa"],
+    [6, "dd aa"],
+    [7, "ee dd"],
+  ]);
+  let report: Counterexample;
+  before(() => {
+    const { core } = scripted("has no lock", ({ type, name, body }, id) => {
+      if (type === "init") return [...BLOCKS.keys()].flatMap((round) => (round % 4 === id ? timer(10 * round, `${round}`) : []));
+      const [vote, parent] = BLOCKS.get(Number(name))?.split(" ") ?? [];
+      if (type === "timer") return [sending("proposal", Number(name), { vote, parent, certifies: parent })];
+      if (body?.type !== "proposal") return [];
+      if (body.parent === ["bb", "dd"][id]) return [{ do: "decide", height: 2, value: body.parent }];
+      return id === 2 && body.round < 7 ? [sending("vote", body.round, { vote: body.vote }, 2)] : [];
+    });
+    report = reportOf(worldOf(core.name, 1, { network: STEADY }));
+  });
+
+  it("draws both branches from their common ancestor, with the gaps between their rounds", () => {
+    const rows = report.grid.rows.map(({ label, text, cells }) => [
+      label,
+      ...(cells?.map((cell) => cell.map((each) => each.text).join(" / ")) ?? [text]),
+    ]);
+    expect(rows).to.deep.equal([
+      ["round 1", "A, by 1, the common ancestor"],
+      ["round 2", "B on A, by 2; votes of 2, certified / DECIDED by 0 at height 2", "|"],
+      ["round 3", "C on B, by 3; votes of 2", "|"],
+      ["rounds 4-5", "", "|"],
+      ["round 6", "", "D on A, by 2; votes of 2, certified / DECIDED by 1 at height 2"],
+      ["round 7", "", "E on D, by 3"],
+    ]);
+    expect(sentencesOf(report)).to.include.members([
+      'Replica 0 decides B when it gets "proposal" for C from replica 3.',
+      "Replica 2 votes for C, and then for D on the other branch.",
+    ]);
+  });
+
+  it("defines the names that it uses and no others, also if it is abridged", () => {
+    expect(sentencesOf(report)).to.include("A is aa, B is bb, C is cc, D is dd, E is ee.");
+    const short = withDefinitions({ ...report, grid: { ...report.grid, rows: [] }, scenes: report.scenes.slice(0, 1) });
+    expect(sentencesOf(short)).to.include("B is bb, D is dd.");
+  });
+});
