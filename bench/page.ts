@@ -17,7 +17,7 @@ export function page(origin: Origin, sections: readonly Section[]): string {
   const sentences = [
     `One run on ${date}, of commit ${commit}, on ${machine}.`,
     "Servers and clients share these cores, so trust the ratios more than the figures.",
-    "Don't compare figures of different runs: a virtual machine can be three times as slow on another day, for etcd too.",
+    "Don't compare figures of different runs: on another day, the same virtual machine can run both bft and etcd three times as slowly.",
     ...(wasBusy ? ["**Other programs kept the machine busy, so only CPU times mean something.**"] : []),
     ...(isQuick ? ["**This was a quick run, with a few short measurements.**"] : []),
   ];

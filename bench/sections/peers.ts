@@ -130,7 +130,7 @@ export function peersSection(measured: readonly Measured[]): Section {
     `The ${CALLS} clients each have their own connections, and in bft their own key. The ${CALLS} open calls come from one client: in bft, from one \`connect()\`.`,
     "Each cluster tolerates one fault, runs on loopback, and waits for the disk. A write has 100 bytes, and counts once it is committed.",
     `Our clusters warm up for ${LATENCY.schedule.warmUpMs / 1_000} s, and for ${THROUGHPUT.schedule.warmUpMs / 1_000} s more before each further load.`,
-    "Then the clusters take turns, and all others are paused meanwhile. The figures are the medians of these turns. The systems don't do the same work:",
+    "Then the clusters take turns: one is measured while all others are paused. Each figure is the median of a cluster's turns. The systems don't do the same work:",
     DIFFERENCES,
   ];
   const missing = PEERS.filter((peer) => !current.some(({ name }) => name === peer.name));

@@ -59,7 +59,7 @@ export async function protocols({ before, isQuick, progress }: Settings): Promis
     for (const load of LOADS) rows.push(...rowsOf(load, pairs, await inTurns(contenders, load, schedule, say)));
     return {
       title: "All protocols: CPU time of one replica per write (ratio to PBFT)",
-      about: `Medians of ${schedule.rounds} interleaved rounds. The clusters warm up for only ${schedule.warmUpMs / 1_000} s, so V8 is still compiling. Warm clusters, such as those beside etcd, need less: compare these rows only with each other.`,
+      about: `Medians of ${schedule.rounds} interleaved rounds. The clusters warm up for only ${schedule.warmUpMs / 1_000} s, so V8 is still compiling. Fully warmed clusters, such as those in the comparison with etcd, need less CPU time, so compare these rows only with each other.`,
       rows,
     };
   } finally {

@@ -38,7 +38,7 @@ export async function waits(settings: Settings): Promise<Section> {
     const seconds = await measure(settings);
     rows.push(row(what, seconds, "s"));
   }
-  const about = `From the start of the command. The first rows are medians of ${RUNS} runs of ./bft, in turns with a Node.js that does nothing.`;
+  const about = `Each time is measured from the start of the command. The first rows are medians of ${RUNS} runs of ./bft, which alternate with runs of an empty Node.js program as a baseline.`;
   return { title: "How long you wait", about, rows };
 }
 
