@@ -20,7 +20,7 @@ describe("the table of engines", () => {
   });
 
   it("doesn't count the shared code as lines of an adapter", () => {
-    const texts = ["adapter", "lies", "not_tested", "version"].map((name) =>
+    const texts = ["adapter", "fields", "lies", "not_tested", "version"].map((name) =>
       readFileSync(inProject(`adapters/go-ibft/${name}.go`), "utf8"),
     );
     const table = tableOf([{ engine: { folder: "go-ibft", name: "x", version: "v1" }, pinned: search(null), bugs: [] }]);

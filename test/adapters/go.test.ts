@@ -99,12 +99,19 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
     };
     const changes = [{ Stake: null }, { Votes: null }, { View: -1, Hash: "0x02", OneOf: { ...tree.OneOf, Bytes: "0x00" } }];
     const forgeries = changes.map((change) => ({ type: "forge", sign: true, fields: { ...tree, ...change } }));
-    const input = [{ type: "init", id: 1, n: 4, f: 1, seed: 1 }, { type: "show" }, ...forgeries].map((line) => `${JSON.stringify(line)}\n`).join("");
+    const input = [{ type: "init", id: 1, n: 4, f: 1, seed: 1 }, { type: "show" }, ...forgeries]
+      .map((line) => `${JSON.stringify(line)}\n`)
+      .join("");
     const { stdout } = spawnSync(join(lab.dir, "fields/replica"), { input, encoding: "utf8" });
-    const [, shown, unpacked, unsigned, changed] = stdout.trim().split("\n").map((line) => JSON.parse(line));
+    const [, shown, unpacked, unsigned, changed] = stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
     expect([shown, unpacked]).to.eql([[{ do: "fields", fields: tree }], []]);
     expect(JSON.parse(unsigned[0].body.vote)).to.include({ Votes: null, Signed: false, Time: tree.Time });
-    expect(changed[0].body.vote).to.include('"View":18446744073709551615,"Hash":[2,0]').and.include('{"Bytes":"AA=="},"Signed":true');
+    expect(changed[0].body.vote)
+      .to.include('"View":18446744073709551615,"Hash":[2,0]')
+      .and.include('{"Bytes":"AA=="},"Signed":true');
   });
 
   describe("with chained blocks", () => {
@@ -126,7 +133,15 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
     for (const [, mistake, correct, wrong] of mistakes)
       it(`forks with ${mistake}`, async () => {
         build(correct, wrong);
-        const { stdout } = await lab.run("sim", "explore", "--protocol", "chained/replica", "--without=liveness", "--jobs=1", "--json");
+        const { stdout } = await lab.run(
+          "sim",
+          "explore",
+          "--protocol",
+          "chained/replica",
+          "--without=liveness",
+          "--jobs=1",
+          "--json",
+        );
         expect(JSON.parse(stdout).violation?.what, stdout).to.include("a fork");
       });
   });

@@ -10,7 +10,15 @@ import { Inventor } from "../src/targets/programs/inventor.js";
 
 type Parsed = ReturnType<typeof JSON.parse>;
 
-const DECLARATION = { do: "declare", tolerates: "lies", signs: true, restarts: false, fields: true, phases: ["ping"], timeoutMs: 100 };
+const DECLARATION = {
+  do: "declare",
+  tolerates: "lies",
+  signs: true,
+  restarts: false,
+  fields: true,
+  phases: ["ping"],
+  timeoutMs: 100,
+};
 
 /** Sends a ping in each round, and decides nothing. `read` can fail, or return actions. */
 function pinger(name: string, read: (line: Parsed) => unknown) {
@@ -48,19 +56,28 @@ describe("the search with invented lies", () => {
       expect(text.match(/tells \S+/g)).to.have.length(1);
       expect(text).to.include("drop(proof)");
       expect(text.includes("and later")).to.equal(attack === "lasting-lie");
-      expect(simulate(parseTranscript(text).plan).violation?.what).to.equal(violation.what);
+      const parsed = parseTranscript(text);
+      expect(parsed.ok && simulate(parsed.transcript.plan).violation?.what).to.equal(violation.what);
     });
 
   it("reports nothing if the liar's adapter dies while it encodes a lie", () => {
     let deaths = 0;
-    expect(searched(pinger("clumsy", ({ type }) => type === "forge" && ++deaths && die()), 10)).to.equal(null);
+    expect(
+      searched(
+        pinger("clumsy", ({ type }) => type === "forge" && ++deaths && die()),
+        10,
+      ),
+    ).to.equal(null);
     expect(deaths).to.be.above(0);
   });
 
   it("skips the requests that no client has sent, if a false message has led to their decision", () => {
     let decisions = 0;
     const decision = { do: "decide", height: 1, value: "a", requests: ["c0.1 set y 7", ""] };
-    const program = pinger("trusting", ({ type, body }) => type === "message" && body.data.note !== "hello" && ++decisions && [decision]);
+    const program = pinger(
+      "trusting",
+      ({ type, body }) => type === "message" && body.data.note !== "hello" && ++decisions && [decision],
+    );
     expect(searched(program, 10)).to.equal(null);
     expect(decisions).to.be.above(0);
   });
@@ -95,7 +112,8 @@ describe("the choice of invented lies", () => {
 describe("the tree of a chained program's blocks", () => {
   it("counts only true certificates of other branches as rivals, even if parents run in a circle", () => {
     const tree = new BlockTree();
-    for (const [round, [vote, parent]] of ["ag", "ba", "wg", "xw", "yz", "zy"].entries()) tree.note({ vote, parent, certifies: parent }, round, round > 3);
+    for (const [round, [vote, parent]] of ["ag", "ba", "wg", "xw", "yz", "zy"].entries())
+      tree.note({ vote, parent, certifies: parent }, round, round > 3);
     expect(tree.rivalsOf("b")).to.eql(["w"]);
     expect(tree.extends("y", "g")).to.equal(false);
   });

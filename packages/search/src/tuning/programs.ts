@@ -212,7 +212,7 @@ const fuzzer = {
   /** The lies about one message. Many cost little, but a replica might accept only the first. */
   liesAtOnce: [1, 2, 4, 8],
   /** The lies about one type of message that go on after the faults. */
-  lastingLies: [0, 1, 2],
+  lastingLies: [0, 2, 8],
   /** That a round loses its proposal. */
   failedRound: LOW,
   /** That only one replica hears the lies of a round, and that the deceived replicas never get the true message. */

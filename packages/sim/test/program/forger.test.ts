@@ -28,7 +28,8 @@ const adapter = {
   },
 };
 
-const proposal = (view: number, parent: string) => packed({ $type: "proposal", block: { view, parent, qc: qcFor(parent, view - 1) } });
+const proposal = (view: number, parent: string) =>
+  packed({ $type: "proposal", block: { view, parent, qc: qcFor(parent, view - 1) } });
 const vote = (view: number, hash: string, signer = LIAR) => packed({ view, hash, sig: signature(signer, hash) });
 
 describe("an invented lie", () => {
@@ -40,10 +41,16 @@ describe("an invented lie", () => {
 
   beforeEach(() => {
     memory = new LiarMemory();
-    for (const body of [proposal(2, "0xaa"), vote(2, "0xbb", 0)]) memory.note(body.type, 0, { ...body, height: 1, hasRound: true }, body);
+    for (const body of [proposal(2, "0xaa"), vote(2, "0xbb", 0)])
+      memory.note(body.type, 0, { ...body, height: 1, hasRound: true }, body);
   });
 
-  for (const [change, signers] of Object.entries({ "remove-last": [0, 1], "repeat-first": [0, 0, 0], reverse: [2, 1, 0], zero: [] }))
+  for (const [change, signers] of Object.entries({
+    "remove-last": [0, 1],
+    "repeat-first": [0, 0, 0],
+    reverse: [2, 1, 0],
+    zero: [],
+  }))
     it(`applies ${change} to the votes of a proof`, () => {
       expect(told(`${change}(block.qc.sigs)`, PROPOSAL)[0].block.qc.sigs.map(({ signer }: Parsed) => signer)).to.eql(signers);
     });
@@ -64,14 +71,26 @@ describe("an invented lie", () => {
     expect(told("copy(block.qc,proposal/1/3/from-0,block.qc)", PROPOSAL)).to.eql([]);
   });
 
-  for (const lie of ["drop(block)", "drop(nothing)", "constructor(block)", "shift(x)", "invent(99999999,own-vote)", "(", "unsigned()"])
+  for (const lie of [
+    "drop(block)",
+    "drop(nothing)",
+    "constructor(block)",
+    "shift(x)",
+    "invent(99999999,own-vote)",
+    "(",
+    "unsigned()",
+  ])
     it(`is not told if it is ${lie}, which doesn't fit or can't be encoded`, () => {
       expect(told(lie, PROPOSAL)).to.eql([]);
     });
 
   it("is offered for fields at any depth, but not for the adapter's own notes", () => {
     const changes = forgerOf(PROPOSAL).changes();
-    expect(changes).to.include.members(["twice()", "plus-1(block.qc.sigs.1.signer)", "copy(block.qc,proposal/1/2/from-0,block.qc)"]);
+    expect(changes).to.include.members([
+      "twice()",
+      "plus-1(block.qc.sigs.1.signer)",
+      "copy(block.qc,proposal/1/2/from-0,block.qc)",
+    ]);
     expect(changes.join()).not.to.include("type");
   });
 
