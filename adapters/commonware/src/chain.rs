@@ -21,6 +21,20 @@ const BLOCKS_PER_RESPONSE: usize = 16;
 pub struct Hash(u64);
 
 impl Hash {
+    pub const BYTES: usize = 6;
+
+    pub fn from_bytes(bytes: [u8; Self::BYTES]) -> Self {
+        Self(
+            bytes
+                .into_iter()
+                .fold(0, |high, low| high << 8 | u64::from(low)),
+        )
+    }
+
+    pub fn bytes(self) -> [u8; Self::BYTES] {
+        *self.0.to_be_bytes().last_chunk().unwrap()
+    }
+
     fn parse(text: &str) -> Self {
         Self(u64::from_str_radix(text, 16).expect("a hash is hexadecimal"))
     }

@@ -5,9 +5,7 @@ use crate::network::{Channel, Envelope, RESOLVER_HEADER};
 use crate::signatures::Signatures;
 use crate::statement::{Phase, Proof, Statement};
 use bft::{Message, Node};
-use commonware_codec::{DecodeRangeExt, Encode};
 use commonware_consensus::types::{Epoch, Round, View};
-use commonware_runtime::IoBuf;
 
 pub const LIES: &[(&str, &str)] = &[
     ("other-value", "names another block"),
@@ -31,7 +29,7 @@ pub fn tell(node: &Node, signatures: &Signatures, chain: &Chain, name: &str, hon
     let Some(envelope) = Envelope::decode(&honest.data) else {
         return;
     };
-    let Some(truth) = statement_in(&envelope) else {
+    let Some(truth) = Statement::within(&envelope) else {
         return;
     };
     let liar = Liar {
@@ -42,30 +40,14 @@ pub fn tell(node: &Node, signatures: &Signatures, chain: &Chain, name: &str, hon
     for statement in liar.invent(name).unwrap_or_default() {
         let mut message = statement.message();
         if envelope.channel == Channel::Resolver {
-            let mut response = statement.envelope();
             let header = &envelope.bytes[..RESOLVER_HEADER];
-            response.bytes = [header, &response.bytes.encode()].concat();
-            response.channel = Channel::Resolver;
-            message = Message {
-                data: response.encode(),
-                ..honest.clone()
-            };
+            message = statement.response(header, (honest.height, honest.round));
         } else if name == "extreme-view" {
             // bft has no rounds for these views.
             (message.height, message.round) = (honest.height, honest.round);
         }
         node.lie(&message);
     }
-}
-
-/// Also finds the certificate in a response of the resolver.
-fn statement_in(envelope: &Envelope) -> Option<Statement> {
-    if envelope.channel != Channel::Resolver {
-        return Statement::decode(envelope.channel, &envelope.bytes);
-    }
-    let body = IoBuf::from(envelope.bytes.get(RESOLVER_HEADER..)?.to_vec());
-    let certificate = Vec::<u8>::decode_range(body, ..).ok()?;
-    Statement::decode(Channel::Certificates, &certificate)
 }
 
 struct Liar<'a> {
@@ -88,7 +70,7 @@ impl Liar<'_> {
         Some(match (name, &self.truth.proof) {
             ("other-value", _) => {
                 let mut block = self.block()?;
-                block.nonce += 1;
+                block.nonce = block.nonce.wrapping_add(1);
                 self.promote(block, parent)
             }
             ("old-parent", Proof::Vote(_)) => {

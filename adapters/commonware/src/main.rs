@@ -4,6 +4,7 @@ mod application;
 mod blocked;
 mod chain;
 mod disk;
+mod fields;
 mod lies;
 mod network;
 mod not_tested;
@@ -17,6 +18,7 @@ use bft::{Declaration, Event, Node};
 use chain::Chain;
 use commonware_consensus::types::View;
 use commonware_runtime::Spawner;
+use fields::Fields;
 use network::{Channel, Network};
 use runtime::Runtime;
 use signatures::Signatures;
@@ -49,6 +51,7 @@ fn main() {
         lies: lies::LIES,
     };
     bft::declare_not_tested(not_tested::NOT_TESTED);
+    bft::declare_fields(Fields::unpack, Fields::resign, Fields::pack);
     bft::serve(declaration, run);
 }
 

@@ -11,5 +11,5 @@ pub const NOT_TESTED: &[&str] = &[
     "a real application: a block takes 100 ms to build, only its view and parent are checked, and certification never fails",
     "stable or random leaders, pipelined handoffs, forwarding, other epochs, a start from a later floor, and nodes that don't vote",
     "other settings: timeouts are 300 ms to 2 s, 10 views are kept, and mailboxes, buffers and pages are small",
-    "other lies than those in lies.rs, such as malformed bytes, floods, false requests, and false answers with blocks",
+    "lies that are neither in lies.rs nor changes to the fields of a vote or certificate, such as malformed bytes, floods, false requests, and false answers with blocks",
 ];

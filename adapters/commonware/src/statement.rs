@@ -1,28 +1,29 @@
 //! The engine's three votes and three certificates in one form, which is easy to label and to change.
 
 use crate::chain::{Block, GENESIS, Hash};
-use crate::network::{Channel, Envelope};
+use crate::network::{Channel, Envelope, RESOLVER_HEADER};
 use crate::signatures::{Share, Signatures, attestation_of, share_of};
 use bft::Message;
-use commonware_codec::{Decode, DecodeExt, Encode};
+use commonware_codec::{Decode, DecodeExt, DecodeRangeExt, Encode};
 use commonware_consensus::simplex::types::{
     self, Finalization, Finalize, Notarization, Notarize, Nullification, Nullify, Proposal, Subject,
 };
 use commonware_consensus::types::View;
 use commonware_cryptography::sha256::Digest;
 use commonware_runtime::IoBuf;
+use serde::{Deserialize, Serialize};
 
 type Vote = types::Vote<Signatures, Digest>;
 type Certificate = types::Certificate<Signatures, Digest>;
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub enum Phase {
     Notarize,
     Nullify,
     Finalize,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Proof {
     Vote(Share),
     Certificate(Vec<Share>),
@@ -70,6 +71,30 @@ impl Statement {
             proof,
             block: None,
         })
+    }
+
+    /// Also finds the certificate in a response of the resolver.
+    pub fn within(envelope: &Envelope) -> Option<Self> {
+        if envelope.channel != Channel::Resolver {
+            return Self::decode(envelope.channel, &envelope.bytes);
+        }
+        let body = IoBuf::from(envelope.bytes.get(RESOLVER_HEADER..)?.to_vec());
+        let certificate = Vec::<u8>::decode_range(body, ..).ok()?;
+        Self::decode(Channel::Certificates, &certificate)
+    }
+
+    /// The statement as a response of the resolver.
+    pub fn response(&self, header: &[u8], (height, round): (u64, u64)) -> Message {
+        let mut envelope = self.envelope();
+        envelope.bytes = [header, &envelope.bytes.encode()].concat();
+        envelope.channel = Channel::Resolver;
+        Message {
+            kind: "fetched".into(),
+            height,
+            round,
+            vote: None,
+            data: envelope.encode(),
+        }
     }
 
     pub fn envelope(&self) -> Envelope {

@@ -12,6 +12,7 @@ use types::{
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Certificate {
     pub height: Height,
+    #[serde(with = "crate::wire::round")]
     pub round: Round,
     /// Each with its signature.
     pub votes: Vec<(Vote, u64)>,

@@ -28,9 +28,11 @@ pub struct Block {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Proposal {
     pub height: Height,
+    #[serde(with = "crate::wire::round")]
     pub round: Round,
     pub block: Block,
     /// The round in which this block had a polka, which is a quorum of prevotes.
+    #[serde(with = "crate::wire::round_or_nil")]
     pub pol_round: Round,
     pub author: Address,
 }
@@ -39,6 +41,7 @@ pub struct Proposal {
 pub struct Vote {
     pub kind: VoteType,
     pub height: Height,
+    #[serde(with = "crate::wire::round")]
     pub round: Round,
     pub value: NilOrVal<String>,
     pub author: Address,

@@ -36,6 +36,7 @@ fn main() {
         lies: lies::LIES,
     };
     bft::declare_not_tested(not_tested::NOT_TESTED);
+    bft::declare_fields(Packet::unpack, Packet::resign, Packet::message);
     bft::serve(declaration, run);
 }
 
@@ -89,7 +90,7 @@ impl Replica {
             // The proposer looks into the pool when it is its turn.
             Event::Request(_) => {}
             Event::Receive { message, .. } => {
-                if let Some(packet) = bft::decode::<Packet>(&message.data) {
+                if let Some(packet) = Packet::unpack(&message) {
                     self.process(packet.into_input());
                 }
             }
@@ -100,7 +101,7 @@ impl Replica {
             }
             Event::CatchUp(decision) => self.host.decide(decision),
             Event::Lie { name, honest } => {
-                let honest = bft::decode(&honest.data).expect("this replica has sent it");
+                let honest = Packet::unpack(&honest).expect("this replica has sent it");
                 for packet in lies::tell(&self.host, &name, honest).unwrap_or_default() {
                     self.host.node.lie(&packet.message(&self.host.node));
                 }

@@ -11,5 +11,5 @@ pub const NOT_TESTED: &[&str] = &[
     "the time after a decision: the next height starts at once, no height is restarted, and evidence is ignored",
     "vote extensions, changes of validators, and nodes that don't vote",
     "other settings: only ProposalAndParts runs, proposers take turns whatever their stakes, and timeouts are the adapter's",
-    "other lies than those in lies.rs, such as malformed bytes, forged proposals, unknown signers, extreme rounds, other heights and floods",
+    "lies that are neither in lies.rs nor changes to a message's fields, such as malformed bytes, messages for the round nil, and floods",
 ];

@@ -1,7 +1,7 @@
 //! Malachite's inputs in a form for the network and the write-ahead log.
 
 use crate::certificate::Certificate;
-use crate::context::{Chain, Proposal, Vote};
+use crate::context::{Address, Chain, Proposal, Vote};
 use bft::{Message, Node};
 use consensus::{Input, LivenessMsg, ProposedValue, SignedConsensusMsg};
 use serde::{Deserialize, Serialize};
@@ -29,6 +29,32 @@ pub enum Entry {
 }
 
 impl Packet {
+    pub fn unpack(message: &Message) -> Option<Self> {
+        bft::decode(&message.data)
+    }
+
+    /// Signs a packet that bft has changed. In a certificate, only the liar's own votes are signed again.
+    pub fn resign(&mut self, node: &Node) {
+        let liar = Address(node.id);
+        match self {
+            Self::Proposal(proposal, signature) => {
+                proposal.author = liar;
+                *signature = node.sign(&bft::encode(proposal));
+            }
+            Self::Vote(vote, signature) => {
+                vote.author = liar;
+                *signature = node.sign(&bft::encode(vote));
+            }
+            Self::Polka(_, certificate) | Self::Round(_, certificate) => {
+                for (vote, signature) in &mut certificate.votes {
+                    if vote.author == liar {
+                        *signature = node.sign(&bft::encode(vote));
+                    }
+                }
+            }
+        }
+    }
+
     /// Tells bft what the packet is about.
     pub fn message(&self, sender: &Node) -> Message {
         let (kind, height, round, vote) = match self {
@@ -90,6 +116,42 @@ impl Packet {
                 votes.signed_votes(),
             )),
         }
+    }
+}
+
+/// Among the fields that bft changes, a round is a plain number, as in Malachite's protobuf messages, so a liar can't
+/// make it nil. In JSON, which is human-readable, a round keeps the encoding on which transcripts' checksums depend.
+pub mod round {
+    use serde::{Deserialize, Deserializer};
+    use types::Round;
+
+    pub use super::round_or_nil::serialize;
+
+    pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<Round, D::Error> {
+        if from.is_human_readable() {
+            return Round::deserialize(from);
+        }
+        u32::deserialize(from).map(Round::new)
+    }
+}
+
+/// Among those fields, nil is -1, as in the Tendermint paper, so that bft can change it like any other number.
+pub mod round_or_nil {
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+    use types::Round;
+
+    pub fn serialize<S: Serializer>(round: &Round, to: S) -> Result<S::Ok, S::Error> {
+        if to.is_human_readable() {
+            return round.serialize(to);
+        }
+        to.serialize_i64(round.as_i64())
+    }
+
+    pub fn deserialize<'a, D: Deserializer<'a>>(from: D) -> Result<Round, D::Error> {
+        if from.is_human_readable() {
+            return Round::deserialize(from);
+        }
+        Ok(u32::try_from(i64::deserialize(from)?).map_or(Round::Nil, Round::new))
     }
 }
 

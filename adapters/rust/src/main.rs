@@ -6,6 +6,7 @@
 mod stand_in;
 
 use bft::{Decision, Declaration, Event, Message, Node};
+use serde::{Deserialize, Serialize};
 use stand_in::{Block, Engine, Output, Phase, Statement};
 use std::time::Duration;
 
@@ -22,8 +23,11 @@ fn main() {
         reuses_process: true,
         fetches_blocks: false,
         weighs_stakes: false,
+        // bft invents most lies. This is an example of a lie that the adapter tells itself.
         lies: &[("other-value", "proposes or votes for another block")],
     };
+    // With these three functions, bft can change any field of a liar's message.
+    bft::declare_fields(unpack, resign, pack);
     bft::serve(declaration, run);
 }
 
@@ -66,7 +70,7 @@ fn run(node: Node) {
 fn carry_out(node: &Node, outputs: Vec<Output>) {
     for output in outputs {
         match output {
-            Output::Broadcast(statement) => node.broadcast(&signed(node, &statement)),
+            Output::Broadcast(statement) => node.broadcast(&signed(node, statement)),
             Output::NeedBlock => node.start_timer("block", BLOCK_TIME),
             Output::NewRound {
                 height,
@@ -87,8 +91,29 @@ fn carry_out(node: &Node, outputs: Vec<Output>) {
     }
 }
 
-/// Signs what the engine says, and tells bft what it is about.
-fn signed(node: &Node, statement: &Statement) -> Message {
+/// What replicas send.
+#[derive(Serialize, Deserialize)]
+struct Packet {
+    statement: Statement,
+    signature: u64,
+}
+
+fn unpack(message: &Message) -> Option<Packet> {
+    let (statement, signature) = bft::decode(&message.data)?;
+    Some(Packet {
+        statement,
+        signature,
+    })
+}
+
+fn resign(packet: &mut Packet, node: &Node) {
+    packet.statement.author = node.id;
+    packet.signature = node.sign(&bft::encode(&packet.statement));
+}
+
+/// Encodes a packet, and tells bft what it is about.
+fn pack(packet: &Packet, _: &Node) -> Message {
+    let statement = &packet.statement;
     let kind = match statement.phase {
         Phase::Proposal => "proposal",
         Phase::Vote => "vote",
@@ -98,12 +123,24 @@ fn signed(node: &Node, statement: &Statement) -> Message {
         height: statement.height,
         round: statement.round,
         vote: Some(bft::hash(&bft::encode(&statement.block))),
-        data: bft::encode(&(statement, node.sign(&bft::encode(statement)))),
+        data: bft::encode(&(statement, packet.signature)),
     }
 }
 
+fn signed(node: &Node, statement: Statement) -> Message {
+    let mut packet = Packet {
+        statement,
+        signature: 0,
+    };
+    resign(&mut packet, node);
+    pack(&packet, node)
+}
+
 fn verified(node: &Node, message: &Message) -> Option<Statement> {
-    let (statement, signature): (Statement, u64) = bft::decode(&message.data)?;
+    let Packet {
+        statement,
+        signature,
+    } = unpack(message)?;
     node.verify(statement.author, &bft::encode(&statement), signature)
         .then_some(statement)
 }
@@ -112,8 +149,8 @@ fn verified(node: &Node, message: &Message) -> Option<Statement> {
 fn lie(node: &Node, name: &str, honest: &Message) -> Option<Message> {
     let mut statement = verified(node, honest)?;
     match name {
-        "other-value" => statement.block.nonce += 1,
+        "other-value" => statement.block.nonce = statement.block.nonce.wrapping_add(1),
         _ => return None,
     }
-    Some(signed(node, &statement))
+    Some(signed(node, statement))
 }

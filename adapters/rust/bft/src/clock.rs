@@ -44,6 +44,15 @@ pub fn set(ms: u64) {
     limits::begin_event(now);
 }
 
+/// Takes back the time that `work` spends waiting.
+pub fn rewound_after<T>(work: impl FnOnce() -> T) -> T {
+    let (monotonic, date) = (MONOTONIC.load(Relaxed), DATE.load(Relaxed));
+    let result = work();
+    MONOTONIC.store(monotonic, Relaxed);
+    DATE.store(date, Relaxed);
+    result
+}
+
 fn counter(clock: clockid_t) -> &'static AtomicU64 {
     match clock {
         libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE => &DATE,

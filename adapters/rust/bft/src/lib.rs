@@ -4,6 +4,7 @@
 
 #[cfg(target_os = "linux")]
 mod clock;
+mod fields;
 #[cfg(target_os = "linux")]
 mod limits;
 mod lines;
@@ -11,13 +12,16 @@ mod node;
 #[cfg(target_os = "linux")]
 mod system;
 
-pub use lines::{Decision, Declaration, Message, declare_not_tested};
+pub use fields::declare_fields;
+pub use lines::{ChainLinks, Decision, Declaration, Message, declare_chain, declare_not_tested};
 pub use node::{Event, Node};
 
 use serde::{Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 use std::sync::{Arc, Mutex};
 use std::{panic, process, thread};
+
+const STACK_BYTES: usize = 16 << 20;
 
 /// Calls `run` for each start of a replica. It must return when [`Node::next`] returns `None`.
 ///
@@ -38,7 +42,7 @@ pub fn serve(declaration: Declaration, run: impl Fn(Node) + Sync) -> ! {
         thread::scope(|scope| {
             let replica = thread::Builder::new()
                 .name("replica".into())
-                .stack_size(16 << 20)
+                .stack_size(STACK_BYTES)
                 .spawn_scoped(scope, || {
                     #[cfg(target_os = "linux")]
                     limits::enter_replica_thread();
@@ -53,6 +57,10 @@ pub fn serve(declaration: Declaration, run: impl Fn(Node) + Sync) -> ! {
 fn exit_on_panic() {
     let print = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
+        if fields::forgives_panics() {
+            // The usual hook can print a backtrace, which is too slow for a search.
+            return eprintln!("{panic}");
+        }
         print(panic);
         process::exit(101);
     }));

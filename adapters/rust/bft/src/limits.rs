@@ -1,4 +1,5 @@
-//! Tells bft what the false clock can't run, and at which line. docs/engines/adapters.md has the words that bft looks for.
+//! Tells bft what the virtual clock can't run, and at which line.
+//! docs/reference/adapter-protocol.md has the words that bft looks for.
 
 use libc::{c_int, pid_t};
 use std::backtrace::Backtrace;
@@ -7,12 +8,14 @@ use std::sync::atomic::{AtomicBool, AtomicI32, Ordering::Relaxed};
 use std::sync::{Mutex, OnceLock};
 use std::{fs, process};
 
-const TIMER_IN_THREAD: &str = "bft cannot run this: a further thread sleeps or has a timeout, and the false clock wakes no threads; \
+const TIMER_IN_THREAD: &str = "bft cannot run this: a further thread sleeps or has a timeout, and the virtual clock wakes no threads; \
     use node.start_timer, or start that thread before bft::serve if the engine doesn't depend on it";
 const NO_ANSWER: &str = "bft gets no answer: the replica computes or waits, \
     and bft delivers no message and fires no timer until it calls node.next()";
 
 static REPLICA_THREAD: AtomicI32 = AtomicI32::new(0);
+/// The latest thread that has answered `show` or `forge`. Linux can still list a thread just after it was joined.
+static FIELDS_THREAD: AtomicI32 = AtomicI32::new(0);
 static BETWEEN_EVENTS: AtomicBool = AtomicBool::new(false);
 /// The threads from before `serve`, such as a logger's. They may wait in real time.
 static EARLY_THREADS: OnceLock<Vec<pid_t>> = OnceLock::new();
@@ -29,6 +32,10 @@ pub fn enter_replica_thread() {
     REPLICA_THREAD.store(this_thread(), Relaxed);
 }
 
+pub fn enter_fields_thread() {
+    FIELDS_THREAD.store(this_thread(), Relaxed);
+}
+
 fn this_thread() -> pid_t {
     // SAFETY: this call has no arguments, and can't fail.
     unsafe { libc::syscall(libc::SYS_gettid) as pid_t }
@@ -42,7 +49,9 @@ fn threads() -> Vec<pid_t> {
 }
 
 fn is_further(thread: pid_t) -> bool {
-    thread != REPLICA_THREAD.load(Relaxed) && thread != process::id() as pid_t
+    thread != REPLICA_THREAD.load(Relaxed)
+        && thread != FIELDS_THREAD.load(Relaxed)
+        && thread != process::id() as pid_t
 }
 
 fn is_early(thread: pid_t) -> bool {

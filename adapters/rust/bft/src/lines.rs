@@ -1,5 +1,6 @@
-//! The lines of JSON that bft and a replica exchange, as docs/engines/adapters.md describes them.
+//! The lines of JSON that bft and a replica exchange, as docs/reference/adapter-protocol.md describes them.
 
+use crate::fields::{self, Forgery};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
@@ -49,13 +50,16 @@ impl Declaration {
             "tolerates": "lies",
             "uses": uses,
             "signs": true,
-        "stakes": self.weighs_stakes,
+            "stakes": self.weighs_stakes,
             "restarts": self.survives_restarts,
             "resets": self.reuses_process,
             "lies": BTreeMap::from_iter(self.lies.iter().copied()),
         });
         if !self.phases.is_empty() {
             action["phases"] = json!(self.phases);
+        }
+        if fields::are_declared() {
+            action["fields"] = json!(true);
         }
         if let Some(list) = NOT_TESTED.get() {
             action["notTested"] = json!(list);
@@ -82,6 +86,39 @@ pub struct Message {
     /// The engine's own bytes.
     #[serde(serialize_with = "to_base64", deserialize_with = "from_base64")]
     pub data: Vec<u8>,
+}
+
+impl Message {
+    /// The message as bft reads it.
+    pub(crate) fn body(&self) -> Value {
+        let mut body = json!(self);
+        let links = LINKS_OF.get().and_then(|links_of| links_of(self));
+        let ChainLinks { parent, certifies } = links.unwrap_or_default();
+        for (name, hash) in [("parent", parent), ("certifies", certifies)] {
+            if let Some(hash) = hash {
+                body[name] = json!(hash);
+            }
+        }
+        body
+    }
+}
+
+/// The earlier blocks that a message names. Write both, and `Message::vote`, as the whole hash in lower-case
+/// hexadecimal digits, so that bft finds them among the fields.
+#[derive(Clone, Debug, Default)]
+pub struct ChainLinks {
+    /// The parent of the proposed block.
+    pub parent: Option<String>,
+    /// The block whose certificate the message carries.
+    pub certifies: Option<String>,
+}
+
+static LINKS_OF: OnceLock<fn(&Message) -> Option<ChainLinks>> = OnceLock::new();
+
+/// Lets bft attack a chain of blocks (docs/engines/chains.md). `links_of` gets each message that the replica sends,
+/// including lies. Call this once, before `serve`.
+pub fn declare_chain(links_of: fn(&Message) -> Option<ChainLinks>) {
+    LINKS_OF.set(links_of).expect("the chain is declared twice");
 }
 
 /// A decided block.
@@ -143,6 +180,14 @@ pub enum Input {
         name: String,
     },
     Block(Decision),
+    Show {
+        body: Message,
+    },
+    Forge {
+        body: Message,
+        #[serde(flatten)]
+        forgery: Forgery,
+    },
     Lie {
         name: String,
         to: Value,
@@ -193,6 +238,11 @@ impl Pipe {
         if let Some(actions) = &mut self.actions {
             actions.push(action);
         }
+    }
+
+    /// Discards whatever else the replica has done for the current line.
+    pub fn answer_only(&mut self, action: Option<Value>) {
+        self.actions = Some(Vec::from_iter(action));
     }
 
     pub fn read_init(&mut self, declaration: &Declaration) -> Init {

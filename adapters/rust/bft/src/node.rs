@@ -1,5 +1,6 @@
 //! What a replica hears, and what it can do.
 
+use crate::fields::{self, Forgery};
 use crate::lines::{Decision, Entry, Init, Input, Message, Pipe};
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
@@ -78,6 +79,14 @@ impl Node {
                     *self.deceived.lock().unwrap() = Some(to);
                     Event::Lie { name, honest: body }
                 }
+                Input::Show { body } => {
+                    self.answer_about_fields(&body, None);
+                    continue;
+                }
+                Input::Forge { body, forgery } => {
+                    self.answer_about_fields(&body, Some(forgery));
+                    continue;
+                }
                 Input::Init(_) => unreachable!("an init ends the run"),
             });
         }
@@ -117,7 +126,7 @@ impl Node {
     pub fn lie(&self, message: &Message) {
         let to = self.deceived.lock().unwrap().clone();
         let to = to.expect("node.lie is only for answering Event::Lie");
-        self.act(json!({"do": "send", "to": to, "body": message}));
+        self.act(json!({"do": "send", "to": to, "body": message.body()}));
     }
 
     /// Starts a timer that fires once, after 1 ms to one day. It replaces one with the same name.
@@ -177,13 +186,18 @@ impl Node {
         replica < self.n && signed == signature(replica, data)
     }
 
+    fn answer_about_fields(&self, message: &Message, forgery: Option<Forgery>) {
+        let action = fields::answer(self, message, forgery);
+        self.pipe.lock().unwrap().answer_only(action);
+    }
+
     fn has_decided(&self, height: u64) -> bool {
         let last = self.last.lock().unwrap();
         last.as_ref().is_some_and(|last| last.height >= height)
     }
 
     fn send_to(&self, to: Value, message: &Message) {
-        self.act(json!({"do": "send", "to": to, "body": message}));
+        self.act(json!({"do": "send", "to": to, "body": message.body()}));
         if let Some(value) = &message.vote {
             self.act(json!({
                 "do": "vote",

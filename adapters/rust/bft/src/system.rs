@@ -13,6 +13,14 @@ pub fn seed(seed: u64) {
     DRAWS.store(0, Relaxed);
 }
 
+/// Gives `work` the same numbers each time, from a part of the sequence that the engine never reaches.
+pub fn with_separate_draws<T>(work: impl FnOnce() -> T) -> T {
+    let draws = DRAWS.swap(1 << 63, Relaxed);
+    let result = work();
+    DRAWS.store(draws, Relaxed);
+    result
+}
+
 /// The source of `HashMap`'s keys, and of the crate getrandom from 0.3 on.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn getrandom(buffer: *mut u8, length: usize, _flags: c_uint) -> isize {
@@ -27,7 +35,7 @@ unsafe extern "C" fn getrandom(buffer: *mut u8, length: usize, _flags: c_uint) -
     length as isize
 }
 
-/// The source of the crate getrandom up to 0.2, and so of rand 0.8. A wait with a timeout gets the false clock.
+/// The source of the crate getrandom up to 0.2, and so of rand 0.8. A wait with a timeout gets the virtual clock.
 /// Other system calls pass through.
 ///
 /// The original is variadic. On these processors, such arguments travel like fixed ones.
