@@ -160,7 +160,7 @@ func (known abbreviations) shorten(data []byte) []byte {
 	if len(data) <= sha256.Size {
 		return data
 	}
-	hash := sha256.Sum256(data)
+	hash := sha256.Sum224(data) // SHA-256 could equal a hash that a block really contains
 	known[string(hash[:])] = data
 	return hash[:]
 }

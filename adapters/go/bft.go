@@ -410,10 +410,10 @@ func serve(bft *bftPipe) {
 			seedRuntime(node.Seed)
 		} else {
 			seedRuntime(seeds.Uint64())
+			// This fires the engine's timers that are due.
+			moveClock(time.Until(began.Add(time.Duration(in.Now) * time.Millisecond)))
+			synctest.Wait()
 		}
-		// This fires the engine's timers that are due.
-		moveClock(time.Until(began.Add(time.Duration(in.Now) * time.Millisecond)))
-		synctest.Wait()
 		if in.Type == "init" {
 			node.do(searchHints.declare())
 			engine = start(node)

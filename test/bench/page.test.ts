@@ -55,9 +55,7 @@ describe("the comparison with etcd and CometBFT", () => {
 
   it("prints the ratios to another clone, but keeps that clone out of the page", () => {
     const section = peersSection([...cluster("PBFT", 50, 40, 60).map((each) => ({ ...each, isEarlier: true })), ...withEtcd]);
-    expect(sectionText(section)).to.contain(
-      "200 open calls: PBFT: writes/s × 5 (4.00 to 6.00), a server's CPU time × 0.2 ",
-    );
+    expect(sectionText(section)).to.contain("200 open calls: PBFT: writes/s × 5 (4.00 to 6.00), a server's CPU time × 0.2 ");
     expect(page(ORIGIN, [section])).to.equal(page(ORIGIN, [peersSection(withEtcd)]));
   });
 });

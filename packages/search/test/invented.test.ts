@@ -71,6 +71,16 @@ describe("the search with invented lies", () => {
     expect(deaths).to.be.above(0);
   });
 
+  it("doesn't claim invented lies if the adapter forges none", () => {
+    const search = programSearchFor(
+      pinger("unable", ({ type }) => type === "forge" && []),
+      { without: ["liveness"] },
+      { seed: 1, attack: "fields" },
+    );
+    while (search.target.runs < 10) search.next();
+    expect(search.target.counts.program.lies).to.have.all.keys("twice");
+  });
+
   it("skips the requests that no client has sent, if a false message has led to their decision", () => {
     let decisions = 0;
     const decision = { do: "decide", height: 1, value: "a", requests: ["c0.1 set y 7", ""] };

@@ -210,7 +210,7 @@ describe("the search view by view", () => {
         accepts: ({ kind, seq, batch, voted }) =>
           kind !== "decided" || (voted.seq === seq && (rules.believes === true || voted.digest === batch.digest)),
         onMessage({ kind, view }) {
-          if (rules.follows === true && kind === "skip" && view >= my.view) my.view = view + 1;
+          if (rules.follows === true && kind === "skip" && view === my.view) my.view += 1;
         },
         advance() {
           const [seq, { view }] = [replica.executed + 1, my];
@@ -261,7 +261,9 @@ describe("the search view by view", () => {
 
   it("confirms a livelock as a loop of a few moves, in a timely network @long", () => {
     // With a third request, the toy's replicas don't agree on the order, and simply stall.
-    const { found } = searched(added("following", toy({ follows: true })), 30_000, { withoutIdeas: ["later-heights"] });
+    let { found, search } = searched(added("following", toy({ follows: true })), 30_000, { withoutIdeas: ["later-heights"] });
+    // The liar can also drive a single replica ever further ahead. That is a stall too, but the memory never repeats.
+    while (found?.violation.witness?.kind !== "loop" && search.views < 30_000) found = search.next();
     expect(found?.violation.checker).to.equal("liveness");
     const { heal, actions } = (found as Finding).plan;
     expect(found?.violation.witness?.kind, found?.violation.what).to.equal("loop");

@@ -117,7 +117,8 @@ export class ChainReport {
     const carriers = letters.filter(({ program }) => program?.blocks.certifies === hash);
     // Nobody can have voted for a block in the step in which a liar invents it.
     if (!letter.isHonest && carriers.some(({ tick }) => tick === letter.tick)) return "false certificate";
-    return carriers.some(({ from, taken }) => correct.some((id) => id === from || taken.has(id))) && "certified";
+    if (!carriers.some(({ from, taken }) => correct.some((id) => id === from || taken.has(id)))) return false;
+    return carriers.some(({ isHonest }) => isHonest) ? "certified" : "a liar claims a certificate";
   }
 
   #decisionOf({ decision: { replica, digest, tick, reaction } }: ChainBranch): BeatDraft {

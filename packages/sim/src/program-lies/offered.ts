@@ -5,7 +5,7 @@ import { INVENTED, isInvented } from "../program/invention.js";
 import { ON_CUE, VERSATILE } from "../program/lie-effects.js";
 import type { ProgramMessage, Said } from "../program/lines.js";
 import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
-import { Forger, TWICE } from "./invented/forger.js";
+import { Forger } from "./invented/forger.js";
 
 /** A liar that always lies is soon ignored, so some liars tell the truth in between. */
 const SHARES = [1, 1, 0.7, 0.4];
@@ -39,7 +39,7 @@ function forgerFor({ journal }: Deceiver, signed: Signed): Forger | undefined {
 function toldInvented(liar: Deceiver, signed: Signed, name: string, deceived: readonly ReplicaId[]): Effects<ProgramMessage> {
   const { journal } = liar;
   const effects = (forgerFor(liar, signed)?.tell(name) ?? []).flatMap((body) => liar.say(deceived, body));
-  if (name === TWICE) journal.effects.repeat(name);
+  if (liar.ownIn(effects).some((each) => journal.originOf(each) !== undefined)) journal.effects.repeat(name);
   for (const id of liar.ownIn(effects).map(messageIdOf)) {
     // Two lies can give the same message, which keeps its first name.
     if (journal.inventions.has(id)) continue;

@@ -63,6 +63,7 @@ export function readDeclaration(action: JsonObject): Declaration | string {
     return `there can be ${LIES_MAX} lies, with names of small letters, digits and hyphens, other than ${TAKEN.join(", ")}`;
   const hints = readHints(action);
   if (typeof hints === "string") return hints;
+  if (hints.fields && names.includes(INVENTED)) return `with "fields", no lie can have the name ${INVENTED}`;
   const omissions = readNotTested(action);
   if (typeof omissions === "string") return omissions;
   return { ...hints, ...omissions, tolerates, uses, signs, restarts, stakes, lies: lies as Declaration["lies"] };

@@ -1,7 +1,7 @@
 import { getOrCreate, isObject } from "@bft/core";
 import type { FieldAdapter } from "./invention.js";
 import type { Json } from "./lines.js";
-import type { Action } from "./program.js";
+import { type Action, isShallow } from "./program.js";
 
 /** A search asks more of these questions than its replay, so they are no part of a run that must repeat. */
 export function isAboutFields(line: string): boolean {
@@ -16,7 +16,7 @@ export function fieldAdapter(ask: (line: string) => readonly Action[]): FieldAda
     show: (body) => getOrCreate(trees, body, () => treeOf(body) ?? null),
     forge(body, fields, sign) {
       const forged = ask(JSON.stringify({ type: "forge", body, fields, sign })).find((action) => action.do === "send")?.body;
-      return forged === undefined ? null : withExactPlace(forged, body);
+      return forged === undefined || !isShallow(forged) ? null : withExactPlace(forged, body);
     },
   };
 }

@@ -10,7 +10,12 @@ export function isInvented(lie: string): boolean {
   return lie.includes("(");
 }
 
+/** Sends the true message once more. */
+export const TWICE = "twice()";
+
+/** A repetition works even if the adapter can forge nothing, so it must not count as a test with invented lies. */
 export function familyOf(lie: string): string {
+  if (lie === TWICE) return "twice";
   return isInvented(lie) ? INVENTED : lie;
 }
 

@@ -171,6 +171,7 @@ export function programMachine(
       case "send":
         return send(action.to, action.body);
       case "execute":
+        if (journal.genuineRequests?.has(`${idOf(action)} ${action.op}`) === false) return;
         journal.actionsBefore = effects.length;
         persist({ execute: action });
         effects.push(...execute(action));

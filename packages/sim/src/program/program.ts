@@ -97,7 +97,7 @@ const ONE_DAY_MS = 86_400_000;
 
 const TREE_DEPTH_MAX = 64;
 
-function isShallow(tree: Json, depth = TREE_DEPTH_MAX): boolean {
+export function isShallow(tree: Json, depth = TREE_DEPTH_MAX): boolean {
   return depth > 0 && partsOf(tree).every((part) => isShallow(part, depth - 1));
 }
 

@@ -1,3 +1,4 @@
+import { isInvented } from "../program/invention.js";
 import { messageIdOf } from "@bft/core";
 import { invariantIn } from "@bft/observe";
 import type { UntimedAction } from "../plan/plan.js";
@@ -100,16 +101,23 @@ export function missedLines({ report, watcher }: Observed): readonly Misfit[] {
   });
 }
 
+/** A stall's course ends with the faults, but a lie can come later. So the course can't show that its field is gone. */
+function isInventedCue(action: UntimedAction | undefined): boolean {
+  return action?.kind === "cue" && isInvented(action.behaviour);
+}
+
 function offCourse(course: Course, { report: { plan }, watcher }: Observed, missed: readonly Misfit[]): Misfit | null {
   const { actions } = plan;
   const { marks } = course;
   const failed = marks.findIndex((mark) => !watcher.hasPassed(mark));
   const goodUntil = marks[failed - 1]?.at ?? -1;
   const until = marks.at(failed)?.at ?? 0;
-  // Other lines than `deliver` and `tell` can have been idle in the finding too, so only the course judges them.
+  // Lines other than these can have been idle in the finding too, so only the course judges them.
   const line = missed.find(({ action }) => {
     const { at = 0, kind } = actions[action] ?? {};
-    return at <= until && (kind === "deliver" || kind === "tell" || (failed >= 0 && at > goodUntil));
+    return (
+      at <= until && (isInventedCue(actions[action]) || kind === "deliver" || kind === "tell" || (failed >= 0 && at > goodUntil))
+    );
   });
   const changed = watcher.changedTimeout(course);
   const timeout = changed && `a timer of ${changed.beforeMs} ms now takes ${changed.nowMs} ms`;

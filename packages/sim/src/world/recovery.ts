@@ -20,10 +20,10 @@ export function recover(world: World): void {
   const { deaf = [], trials = [] } = plan.heal;
   if (plan.heal.core.length === 0) return world.end();
   // A replica can have failed while the checker `broke` is left out. If it can't restart, the core can't be judged.
-  // A script that itself stops replicas has asked for their restarts.
-  const needsRestart = [...plan.heal.core, ...deaf].some((id) => replicas[id]?.up === false);
-  const hasStops = plan.actions.some(({ kind }) => ["crash", "power-cut", "wipe", "ambush", "strike"].includes(kind));
-  if (needsRestart && !hasStops && world.protocol.forbidsRestarts) return world.end();
+  // A script that itself stops a replica has asked for its restart.
+  const isScripted = (id: number) => plan.actions.some((action) => "replica" in action && action.replica === id);
+  const hasFailed = (id: number) => replicas[id]?.up === false && !isScripted(id);
+  if (world.protocol.forbidsRestarts && [...plan.heal.core, ...deaf].some(hasFailed)) return world.end();
   const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
   world.ambushes.length = 0;
   world.strikes.clear();

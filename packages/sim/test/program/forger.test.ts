@@ -76,6 +76,7 @@ describe("an invented lie", () => {
     "drop(nothing)",
     "constructor(block)",
     "shift(x)",
+    "shift(9007199254740991)+invent(8,old-votes)",
     "invent(99999999,own-vote)",
     "(",
     "unsigned()",

@@ -11,7 +11,7 @@ import { countText, type ReportNames } from "../names.js";
 /** Each lie that a report tells takes a run to test. */
 const LIES_MAX = 4;
 /** These lies can send a message that a program has really written, which then isn't marked as a lie. */
-const REPEATS = /^(twice|echo)\(/;
+const REPEATS = /^(?:twice|echo)\([^+]*$/;
 
 /** One message of a lie. `topic` is that of the true message. */
 type Telling = Readonly<{ letter: Letter; lie: string; topic: Place }>;

@@ -24,10 +24,8 @@ export class FieldFuzzer extends Interceptor {
   protected liesAbout({ type, height, round }: Topic, draft: LieDraft, strategy: Strategy): readonly string[] {
     const { inventor, setting } = this.stage;
     const random = strategy.choice(`lies about ${type}`);
-    if (setting.attack === "lasting-lie") {
-      const isFirst = this.cues.every(({ message }) => message !== type);
-      return isFirst ? inventor.liesFor(strategy, { type, draft, count: random.pick(this.#tuning.lastingLies) }) : [];
-    }
+    if (setting.attack === "lasting-lie")
+      return inventor.liesFor(strategy, { type, draft, count: random.pick(this.#tuning.lastingLies) });
     const { phases } = setting.habits;
     const hasFalseProposal = this.cues.some((cue) => cue.message === phases[0] && cue.height === height && cue.round === round);
     if (hasFalseProposal && phases.indexOf(type) > 0 && random.chance(this.#tuning.support)) return [SUPPORT];

@@ -17,6 +17,7 @@ export abstract class Interceptor implements ReactiveOpponent {
   readonly #held = new Set<Intercepted>();
   readonly #speakers = new Map<string, Set<number>>();
   readonly #answers = new Map<string, readonly string[]>();
+  readonly #spokenTypes = new Set<string>();
   #isOver = false;
 
   constructor(stage: Stage) {
@@ -66,7 +67,10 @@ export abstract class Interceptor implements ReactiveOpponent {
     const { setting, script } = this.stage;
     return getOrCreate(this.#answers, `${replica} ${height} ${round} ${message}`, () => {
       const isLasting = setting.attack === "lasting-lie";
-      const mayLie = !this.#isCalm && draft !== undefined && setting.lies.areInvented;
+      // A lasting lie begins with the first message of its type. Otherwise, it might cover one that was already sent.
+      const isTooLate = isLasting && this.#spokenTypes.has(`${replica} ${message}`);
+      this.#spokenTypes.add(`${replica} ${message}`);
+      const mayLie = !this.#isCalm && !isTooLate && draft !== undefined && setting.lies.areInvented;
       for (const behaviour of mayLie ? this.liesAbout(topic, draft, this.stage.strategyFor(this.#roundOf(topic))) : []) {
         const cue: LieCue = { kind: "cue", replica, behaviour, message, height, round, ...(isLasting && { onward: true }) };
         this.cues.push(cue);

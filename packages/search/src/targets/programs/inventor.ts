@@ -5,7 +5,7 @@
 // one, so no weight falls to zero.
 import { distinct, getOrCreate, groupBy, range } from "@bft/core";
 import type { Step } from "@bft/sim";
-import { type Journal, type LieDraft, UNSIGNED } from "@bft/sim/program";
+import { type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
 import { pickWeighted } from "../../driver/archive.js";
 import type { Strategy } from "../../driver/strategy.js";
 
@@ -22,6 +22,11 @@ export interface LieOrder {
   readonly count: number;
   /** If true, each lie begins with a change that replicas have accepted. In a proposal, that gives a rival block. */
   readonly wantsRival?: boolean;
+}
+
+/** `twice` and `echo` replace the whole message, so they don't combine with other steps. */
+export function lieOf(steps: readonly string[]): string {
+  return steps.find((step) => step === TWICE || step.startsWith("echo(")) ?? steps.join("+");
 }
 
 export class Inventor {
@@ -55,7 +60,7 @@ export class Inventor {
       const isPair = random.chance(wantsRival ? tuning.pair.rival : tuning.pair.otherwise);
       const first = wantsRival || isPair ? draw(accepted) : [];
       const second = isPair || first.length === 0 ? draw(kinds) : [];
-      return [...first, ...second, ...(random.chance(tuning.unsigned) ? [UNSIGNED] : [])].join("+");
+      return lieOf([...first, ...second, ...(random.chance(tuning.unsigned) ? [UNSIGNED] : [])]);
     });
     return distinct(lies).filter((lie) => lie !== "");
   }

@@ -21,7 +21,7 @@ import { LOCKSTEP } from "../../tuning/course.js";
 import type { Tuning } from "../../tuning/table.js";
 import { drawTemptation, type Temptation } from "./promises.js";
 
-/** Which adversary plays against an engine: that of adversary.ts, of chains/, or in two ways that of field-fuzzer.ts. */
+/** The adversary of an engine: that of adversary.ts, of chains/, or in two ways that of field-fuzzer.ts. */
 export type ProgramAttack = "rounds" | "chain" | "fields" | "lasting-lie";
 
 /** What the search for programs is told. */
@@ -162,7 +162,7 @@ export function drawSetting(
     twins,
     quorum: core.quorums(replicas, faults, stakes).quorum,
     focus,
-    calmDecisions: audience === "all" && attack !== "chain" ? random.pick(tuning.calmDecisions) : 0,
+    calmDecisions: audience === "all" && (attack === "rounds" || attack === "fields") ? random.pick(tuning.calmDecisions) : 0,
     lies,
     rates,
   };

@@ -71,7 +71,7 @@ export function withInventedAncestors(adapter: FieldAdapter, proposal: ShownMess
   const rounds = roundFieldsOf(proposal.tree);
   const lastRound = Number(rounds[0]?.value ?? 0);
   let { parent } = proposal.blocks;
-  if (certificate === undefined || parent === undefined || lastRound < count) return null;
+  if (certificate === undefined || parent === undefined || lastRound < count || !Number.isSafeInteger(lastRound)) return null;
   const ancestors: Json[] = [];
   let tree = shifted(proposal.tree, -count);
   for (let round = lastRound - count; round < lastRound; round++) {

@@ -11,16 +11,14 @@ const TIME = /^\d{4}-\d\d-\d\dT/;
 const BYTES = /^0x[0-9a-f]*$/;
 /** An integer above 2^53. */
 const LARGE = /^-?\d{16,40}$/;
-const DAY_MS = 86_400_000;
 
-/** A time moves by days. */
+/** A time moves by years. */
 function adding(amount: number): FieldChange {
   return (value) => {
     if (typeof value === "number") return value + amount;
     if (typeof value !== "string") return undefined;
     if (LARGE.test(value)) return String(BigInt(value) + BigInt(amount));
-    const ms = TIME.test(value) ? Date.parse(value) : Number.NaN;
-    return Number.isNaN(ms) ? undefined : new Date(ms + amount * DAY_MS).toISOString();
+    return TIME.test(value) ? value.replace(/^\d{4}/, (year) => String(Number(year) + amount).padStart(4, "0")) : undefined;
   };
 }
 
@@ -42,7 +40,7 @@ function zero(value: Json): Json | undefined {
 function flip(value: Json): Json | undefined {
   if (typeof value === "boolean") return !value;
   if (typeof value !== "string" || TIME.test(value)) return undefined;
-  return value === "0x" ? "0x01" : `${value.slice(0, -1)}${value.endsWith("0") ? "1" : "0"}`;
+  return value === "0x" ? "0x01" : `${value.replace(/.$/su, "")}${value.endsWith("0") ? "1" : "0"}`;
 }
 
 export const FIELD_CHANGES: ReadonlyMap<string, FieldChange> = new Map<string, FieldChange>([

@@ -1,21 +1,20 @@
 // Turns the name of an invented lie into messages. A name is a list of steps, such as
-// `branch(proposal/1/3/from-0)+plus-1(Block.QC.View)`, which docs/engines/lies.md explains. The steps change the tree of
-// a true message, and the liar's adapter signs the result. A name says everything, so a replay needs no random numbers.
-import { getOrCreate, groupBy } from "@bft/core";
-import { blocksIn, type FieldAdapter, type LiarMemory, type LieDraft } from "../../program/invention.js";
+// `branch(proposal/1/3/from-0)+plus-1(Block.QC.View)`, which docs/engines/lies.md explains. The steps change the tree
+// of a true message, and the liar's adapter signs the result. So a replay needs only the name, and no random numbers.
+import { getOrCreate, groupBy, isObject } from "@bft/core";
+import { blocksIn, type FieldAdapter, type LiarMemory, type LieDraft, TWICE } from "../../program/invention.js";
 import { changedAt } from "../../program/json.js";
 import { canonical, type Json } from "../../program/lines.js";
 import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
 import { FIELD_CHANGES } from "./changes.js";
 import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField } from "./tree.js";
 
-/** Sends the true message once more. */
-export const TWICE = "twice()";
 /** Votes for the false versions of the block that the true vote is for. */
 export const SUPPORT = "support()";
 /** A last step, which leaves hashes and signatures as they were. */
 export const UNSIGNED = "unsigned()";
 
+const HASH = /^0x.|^\S{16}/;
 const STEP = /^([\w-]+)\((.*)\)$/;
 /** A transcript has room for a lie with a few steps of this length. */
 const STEP_LENGTH_MAX = 400;
@@ -52,7 +51,7 @@ export class Forger implements LieDraft {
 
   changes(): readonly string[] {
     const tree = this.#adapter.show(this.#body);
-    if (tree === null) return [TWICE];
+    if (tree === null) return [];
     const fields = changeableIn(tree);
     const byType = groupBy([...this.#memory.messages], ([, { type }]) => type);
     const donors = [...byType.values()].flatMap(([first, ...rest]) => [first, ...rest.slice(-RECENT_DONORS)]).reverse();
@@ -79,10 +78,12 @@ export class Forger implements LieDraft {
     if (lie === SUPPORT) return this.#support(truth);
     let forgery: Forgery | null = { ...truth, changed: [], ancestors: [] };
     for (const step of lie.split("+")) forgery = forgery && this.#after(step, forgery);
-    if (forgery === null || canonical(forgery.tree) === canonical(truth.tree)) return [];
+    if (forgery === null) return [];
+    const isEcho = forgery.body !== truth.body;
+    if (!isEcho && canonical(forgery.tree) === canonical(truth.tree)) return [];
     const forged = lie.endsWith(UNSIGNED) ? this.#forged(forgery, false) : this.#signed(forgery);
     if (forged === null || canonical(forged.body) === canonical(this.#body)) return [];
-    this.#noteRival(truth, forged);
+    if (!isEcho) this.#noteRival(truth, forged);
     return [...forgery.ancestors, forged.body];
   }
 
@@ -90,16 +91,20 @@ export class Forger implements LieDraft {
     const [, verb = "", list = ""] = STEP.exec(step) ?? [];
     const [first, second, third] = list.split(",");
     const { tree } = forgery;
-    const valueOf = (name: string | undefined, from = tree) => fieldNamed(from, name)?.value;
+    const valueAt = (name: string | undefined, from = tree) => fieldNamed(from, name)?.value;
     switch (verb) {
       case "unsigned":
         return forgery;
       case "shift":
         return Number.isSafeInteger(Number(first)) ? { ...forgery, tree: shifted(tree, Number(first)) } : null;
-      case "copy":
-        return withField(forgery, first, valueOf(third, this.#donor(second)?.tree ?? null));
+      case "copy": {
+        const value = valueAt(third, this.#donor(second)?.tree ?? null);
+        const copied = withField(forgery, first, value);
+        // A copied vote or block can have the message's signature inside it, which signing must be free to replace.
+        return copied && isObject(value) ? { ...copied, changed: forgery.changed } : copied;
+      }
       case "swap":
-        return withField(withField(forgery, first, valueOf(second)), second, valueOf(first));
+        return withField(withField(forgery, first, valueAt(second)), second, valueAt(first));
       case "echo":
       case "branch": {
         const donor = this.#donor(first);
@@ -109,7 +114,7 @@ export class Forger implements LieDraft {
       case "invent":
         return this.#invent(forgery, Number(first), second);
       default:
-        return withField(forgery, first, FIELD_CHANGES.get(verb)?.(valueOf(first) ?? null));
+        return withField(forgery, first, FIELD_CHANGES.get(verb)?.(valueAt(first) ?? null));
     }
   }
 
@@ -122,7 +127,7 @@ export class Forger implements LieDraft {
     return chain && { ...forgery, ...chain.proposal, ancestors: chain.ancestors };
   }
 
-  /** Signing overwrites signatures, hashes and senders. If the lie is about such a field, it is set again afterwards. */
+  /** Signing overwrites signatures, hashes and senders. So a lie about such a field sets it again afterwards. */
   #signed(forgery: Forgery): ShownMessage | null {
     const signed = this.#forged(forgery, true);
     if (signed === null) return null;
@@ -152,7 +157,7 @@ export class Forger implements LieDraft {
     const hashes = new Map(renaming(block, rival));
     for (const { name, value } of fieldsOf(forged.tree)) {
       const old = before.get(name);
-      if (typeof old === "string" && typeof value === "string" && old !== value && digitsOf(old) !== "")
+      if (typeof old === "string" && typeof value === "string" && old !== value && HASH.test(old))
         hashes.set(digitsOf(old), digitsOf(value));
     }
     getOrCreate(this.#memory.rivals, block, () => new Map()).set(rival, hashes);

@@ -46,7 +46,7 @@ export function phrasesOfLie(lie: string): readonly string[] {
 }
 
 function unitOf(field: string): string {
-  return /time(stamp)?$/i.test(field) ? " (in days, if it is a date)" : "";
+  return /time(stamp)?$/i.test(field) ? " (in years, if it is a date)" : "";
 }
 
 /** @param donor such as `vote/1/4/from-2`, or `vote/1/4/from-2/2` for a further version */

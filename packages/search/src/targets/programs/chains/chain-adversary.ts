@@ -14,6 +14,7 @@ import { blocksIn, FALSE_PROOFS, type LieDraft, type Said, SUPPORT, type Topic }
 import { pickWeighted, type Score } from "../../../driver/archive.js";
 import type { Strategy } from "../../../driver/strategy.js";
 import { type Intercepted, Interceptor } from "../interceptor.js";
+import { lieOf } from "../inventor.js";
 import { HOP_MS, powerOf } from "../setting.js";
 import { BlockTree } from "./block-tree.js";
 
@@ -129,7 +130,7 @@ export class ChainAdversary extends Interceptor {
     return isDark || this.#isUnwanted(certifies);
   }
 
-  /** Until a decision, the run's `dark` processes learn nothing from the others. A too small quorum doesn't need them. */
+  /** Until a decision, the `dark` processes hear only each other. If quorums are too small, they are one. */
   #isInDark({ from, to }: Intercepted): boolean {
     const { dark } = this.stage.setting;
     return this.#goal.kind !== "overturn" && dark.includes(to) && !dark.includes(from);
@@ -168,7 +169,7 @@ export class ChainAdversary extends Interceptor {
       if (random.chance(tuning.nextTurn)) steps.push(`shift(${setting.plan.replicas})`);
       steps.push(`invent(${random.pick(tuning.inventedBlocks)},${random.pick(FALSE_PROOFS)})`);
     } else if (random.chance(tuning.changedField)) steps.push(...inventor.liesFor(strategy, { type, draft, count: 1 }));
-    return steps.length === 0 ? [] : [steps.join("+")];
+    return steps.length === 0 ? [] : [lieOf(steps)];
   }
 
   /** The name of a message whose certificate suits the goal better than the true one. */
