@@ -1,8 +1,8 @@
-import { isInvented } from "../program/invention.js";
 import { messageIdOf } from "@bft/core";
 import { invariantIn } from "@bft/observe";
 import type { UntimedAction } from "../plan/plan.js";
 import { HASH } from "../plan/wording.js";
+import { isInvented } from "../program/invention.js";
 import { invariantsOf } from "../run/invariants.js";
 import type { SimulationReport } from "../run/simulate.js";
 import { contentOf } from "../world/script/content.js";
