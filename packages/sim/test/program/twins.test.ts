@@ -84,6 +84,7 @@ describe("an engine with its own bytes and signatures, in an ordinary search", (
       namesValues: true,
       hasRoundsPerHeight: true,
       firstHeight: 1,
+      isChained: false,
     });
   });
 
