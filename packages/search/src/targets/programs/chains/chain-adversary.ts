@@ -130,7 +130,7 @@ export class ChainAdversary extends Interceptor {
     return isDark || this.#isUnwanted(certifies);
   }
 
-  /** Until a decision, the `dark` processes hear only each other. If quorums are too small, they are one. */
+  /** Until a decision, the `dark` processes hear only each other. Too small a quorum lets them go on alone. */
   #isInDark({ from, to }: Intercepted): boolean {
     const { dark } = this.stage.setting;
     return this.#goal.kind !== "overturn" && dark.includes(to) && !dark.includes(from);
