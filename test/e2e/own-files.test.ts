@@ -90,7 +90,7 @@ const SESSION: readonly Step[] = [
   step("sim slowdown --out .", { until: /./ }),
   step("test oral-messages --replicas 3 --folder . --shard 1/1", { code: 1 }),
   step("test merge .", { code: 1 }),
-  step("test ./mine.ts --mutants --folder mutated", { until: /copies/ }),
+  step("test ./mine.ts --mutants --folder mutated", { until: /\d+ mutants/ }),
   step("grade --starter javascript"),
   step("experiment run small.yaml --out ."),
   step("experiment merge ."),
