@@ -90,12 +90,12 @@ function searchPublished(): Promise<Result> {
   return searchModule(module, only === "safety" ? { without: ["liveness"] } : {}, { mayGrow: true });
 }
 
-/** Without the options that test/mutants pins for some bugs. */
-async function searchPlanted(): Promise<Result> {
+/** Ignores the options that test/mutants pins for some bugs. Returns null if the checkout lacks this bug. */
+async function searchPlanted(): Promise<Result | null> {
   const { Modules } = await load<typeof import("../mutants/modules.js")>("build/test/test/mutants/modules.js");
   const { MUTANTS } = await load<typeof import("../mutants/catalogue/index.js")>("build/test/test/mutants/catalogue/index.js");
   const mutant = MUTANTS.find(({ name }) => name === subject.name);
-  if (mutant === undefined) throw new RangeError(`${contender.checkout} has no planted bug ${subject.name}`);
+  if (mutant === undefined) return null;
   return (await Modules.read()).with(mutant, (simulator) => search(simulator, { protocol: mutant.protocol }, { mayGrow: true }));
 }
 
@@ -109,7 +109,7 @@ function searchFlawed(): Promise<Result> {
 // V8 gets the flags that the checkout's own command gives it.
 const command = join(contender.checkout, "packages/cli/src/explore/searching.ts");
 if (hasTesting || readFileSync(command, "utf8").includes("compileLess()")) compileLess();
-const searches: Partial<Record<Case["kind"], () => Promise<Result>>> = {
+const searches: Partial<Record<Case["kind"], () => Promise<Result | null>>> = {
   published: searchPublished,
   programs: searchProgram,
   planted: searchPlanted,

@@ -78,7 +78,7 @@ function chosenContenders(): readonly Contender[] {
   ];
 }
 
-async function resultOf(trial: Trial): Promise<Result> {
+async function resultOf(trial: Trial): Promise<Result | null> {
   const child = fileURLToPath(new URL("child.js", import.meta.url));
   try {
     const { stdout } = await promisify(execFile)(process.execPath, [child, JSON.stringify(trial)], {
@@ -94,8 +94,8 @@ async function resultOf(trial: Trial): Promise<Result> {
 }
 
 /** Begins the trials in their order, and runs `--jobs` of them at a time. */
-async function resultsOf(trials: readonly Trial[]): Promise<readonly Result[]> {
-  const results: Result[] = [];
+async function resultsOf(trials: readonly Trial[]): Promise<readonly (Result | null)[]> {
+  const results: (Result | null)[] = [];
   const waiting = trials.entries();
   await Promise.all(
     range(whole("jobs", 1)).map(async () => {
@@ -123,6 +123,10 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
     const results = await resultsOf(
       seeds.flatMap((seed) => contenders.map((contender) => ({ subject, contender, seed, limitMs, untilHarm, explores }))),
     );
+    if (!results.every((result) => result !== null)) {
+      print(`  ${subject.name} is left out, because a checkout lacks this planted bug`);
+      continue;
+    }
     const columns = contenders.map((_, i) => results.filter((_, index) => index % contenders.length === i));
     rows.push({ name: subject.name, columns });
     const leads = columns[0]?.flatMap(({ leadMs }) =>
@@ -144,6 +148,7 @@ for (const [i, { title }] of contenders.entries()) {
 type Row = Readonly<{ name: string; columns: readonly (readonly Result[])[] }>;
 
 function printSum(title: string, rows: readonly Row[]): void {
+  if (rows.length === 0) return;
   const totals = contenders.map((_, i) => rows.flatMap(({ columns }) => columns[i] ?? []));
   print(rowOf(title, totals.map(cellOf)));
   for (const [i, { title: other }] of [...contenders.entries()].slice(1)) {
