@@ -25,6 +25,7 @@ describe("the table of engines", () => {
     );
     const table = tableOf([{ engine: { folder: "go-ibft", name: "x", version: "v1" }, pinned: search(null), bugs: [] }]);
     expect(table).to.include(`README.md#not-tested)) | ${texts.join("").match(/\n/g)?.length} | 50 |  | v1: nothing in 2 s |`);
+    expect(readFileSync(inManual("engines"), "utf8")).to.include(/\[not tested\]\S+/.exec(table)?.[0]);
   });
 
   for (const [afterFix, finding, text] of [
