@@ -21,17 +21,24 @@ const DECLARATION = {
 };
 
 /** Sends a ping in each round, and decides nothing. `read` can fail, or return actions. */
-function pinger(name: string, read: (line: Parsed) => unknown) {
+function pinger(name: string, read: (line: Parsed, hasRestarted: boolean) => unknown, declaration: object = DECLARATION) {
   return protocolOf(name, () => {
     let round = 0;
+    let hasRestarted = false;
     const answer = (line: Parsed) => {
       if (line.type === "show") return [{ do: "fields", fields: line.body.data }];
       if (line.type === "forge") return [{ do: "send", to: "all", body: { ...line.body, data: line.fields } }];
       if (line.type !== "init" && line.type !== "timer") return [];
+      hasRestarted ||= line.saved === true;
       const body = { type: "ping", height: 1, round: round++, data: { proof: { votes: [1, 2] }, note: "hello" } };
-      return [DECLARATION, { do: "send", to: "all", body }, { do: "timer", name: "round", ms: 100 * 2 ** round }];
+      return [
+        declaration,
+        { do: "save", state: true },
+        { do: "send", to: "all", body },
+        { do: "timer", name: "round", ms: 100 * 2 ** round },
+      ];
     };
-    return { ask: (text) => JSON.stringify(read(JSON.parse(text)) || answer(JSON.parse(text))), end() {} };
+    return { ask: (text) => JSON.stringify(read(JSON.parse(text), hasRestarted) || answer(JSON.parse(text))), end() {} };
   });
 }
 
@@ -39,8 +46,8 @@ function die(): never {
   throw new ProgramError("ended instead of answering");
 }
 
-function searched(program: ProgramProtocol, runs: number, options: Partial<ProgramOptions> = {}) {
-  const search = programSearchFor(program, { without: ["liveness"] }, { seed: 1, ...options });
+function searched(program: ProgramProtocol, runs: number, options: Partial<ProgramOptions> = {}, pins = {}) {
+  const search = programSearchFor(program, { without: ["liveness"], ...pins }, { seed: 1, ...options });
   let found: Finding | null = null;
   while (found === null && search.target.runs < runs) found = search.next();
   expect(search.unconfirmed).to.equal(0);
@@ -59,6 +66,28 @@ describe("the search with invented lies", () => {
       const parsed = parseTranscript(text);
       expect(parsed.ok && simulate(parsed.transcript.plan).violation?.what).to.equal(violation.what);
     });
+
+  it("finds a check that is missing only after a restart", () => {
+    const program = pinger(
+      "careless after a restart",
+      ({ type, body }, hasRestarted) => hasRestarted && type === "message" && body.data.note !== "hello" && die(),
+      { ...DECLARATION, restarts: true },
+    );
+    const { plan, violation } = searched(program, 300, { attack: "rounds" }) ?? expect.fail("nothing was found");
+    expect(plan.actions.map(({ kind }) => kind)).to.include.members(["cue", "restart"]);
+    expect(simulate(plan).violation?.what).to.equal(violation.what);
+  });
+
+  it("asks only replicas with less than a third of the stake to forge", () => {
+    const forgers = new Set<number>();
+    const program = pinger(
+      "weighted",
+      ({ type, from, body }) => void (type === "message" && body.data.note !== "hello" && forgers.add(from)),
+      { ...DECLARATION, stakes: true },
+    );
+    expect(searched(program, 30, { attack: "fields" }, { stakes: [3, 2, 1, 1] })).to.equal(null);
+    expect([...forgers]).to.have.members([1, 2, 3]);
+  });
 
   it("reports nothing if the liar's adapter dies while it encodes a lie", () => {
     let deaths = 0;
