@@ -23,6 +23,10 @@ export class Stall {
   #decision: EventOf<"decided"> | null = null;
   #rounds: EventOf<"round-entered">[] = [];
   #highest = -1;
+  /** The heights at which replicas have entered rounds. */
+  readonly #roundHeights = new Set<number>();
+  /** A chained engine reports all rounds, locks and votes at one height, and they outlast its decisions. */
+  #isChained = false;
 
   /** Pass these to `checkerOf`. */
   readonly observers = {
@@ -32,18 +36,20 @@ export class Stall {
       [this.#highest, this.#decision, this.#rounds] = [event.height, event, []];
     },
     "round-entered": (event: EventOf<"round-entered">): void => {
-      const { replica, height, round } = event;
+      const { replica, round } = event;
+      this.#detectChain(event);
+      const height = this.#heightOf(event);
       this.#positions.set(replica, { ...this.#reach(replica, height), height, round, votes: [] });
       this.#rounds.push(event);
     },
     locked: (event: EventOf<"locked">): void => {
       const position = this.#reach(event.replica, event.height);
-      if (position.height === event.height)
+      if (position.height === this.#heightOf(event))
         this.#positions.set(event.replica, { ...position, lock: event.value === null ? null : event });
     },
     voted: (event: EventOf<"voted">): void => {
       const position = this.#reach(event.replica, event.height);
-      const isCurrent = position.height === event.height && position.round === event.round;
+      const isCurrent = position.height === this.#heightOf(event) && position.round === event.round;
       if (isCurrent) this.#positions.set(event.replica, { ...position, votes: [...position.votes, event] });
     },
   };
@@ -80,10 +86,23 @@ export class Stall {
     return `Nothing new was decided since ${since}. ${rounds} at ${Math.round(last.at)} ms.`;
   }
 
-  /** A replica's round, lock and votes belong to one height. */
+  #detectChain({ replica, height, round }: EventOf<"round-entered">): void {
+    const isDecided = height < (this.#positions.get(replica)?.height ?? height);
+    this.#roundHeights.add(height);
+    if (this.#roundHeights.size > 1) this.#isChained = false;
+    else if (isDecided && round > 0) this.#isChained = true;
+  }
+
+  /** In a chain, every event counts for the height that its replica has to decide next. */
+  #heightOf({ replica, height }: EventOf<"round-entered" | "locked" | "voted">): number {
+    return this.#isChained ? (this.#positions.get(replica)?.height ?? height) : height;
+  }
+
+  /** Except in a chain, a replica's round, lock and votes belong to one height. */
   #reach(replica: number, height: number): Position {
     const known = this.#positions.get(replica);
-    const position = known !== undefined && (known.height ?? -1) >= height ? known : { ...UNKNOWN, height };
+    const kept = this.#isChained ? (known ?? UNKNOWN) : UNKNOWN;
+    const position = known !== undefined && (known.height ?? -1) >= height ? known : { ...kept, height };
     this.#positions.set(replica, position);
     return position;
   }

@@ -37,6 +37,14 @@ describe("the report of a stall", () => {
     );
   });
 
+  it("takes the height from the decisions if a chained engine reports all rounds at height 1", () => {
+    const vote: UntimedEvent = { kind: "voted", replica: 2, height: 1, round: 8, phase: "vote", value: "a" };
+    const events = [decides(0, 4), enters(0, 1, 8), enters(1, 1, 8), decides(1, 4), enters(2, 1, 8), decides(2, 3), vote];
+    expect(explained(...events)).to.include(
+      "replicas 0 and 1: at height 5 in round 8; replica 2: at height 4 in round 8, sent vote for a.",
+    );
+  });
+
   it("says if the replicas still decide, so that only a request is left out", () => {
     const decisions = Array.from({ length: 100 }, (_, height) => decides(0, height));
     expect(explained(...decisions)).to.match(
