@@ -26,7 +26,7 @@ export {
 export { addService, examplesOf, serviceOf } from "./plan/service.js";
 export { areLiarsToTry, sampleLiars, sampleWithin, unevenStakes } from "./plan/stakes.js";
 export { HASH, NAME, type Wording } from "./plan/wording.js";
-export { type BlockNames, blocksIn, familyOf } from "./program/invention.js";
+export { type BlockNames, blocksIn, escaped, familyOf } from "./program/invention.js";
 export { isCueFor, type LieCue } from "./program/journal.js";
 export { ON_CUE } from "./program/lie-effects.js";
 export type { Said } from "./program/lines.js";

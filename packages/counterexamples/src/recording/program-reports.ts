@@ -65,6 +65,13 @@ export class ProgramReports {
   }
 }
 
+/** A chained program labels all messages with one height, although its blocks have parents or it decides several heights. */
+export function isChainedProgram(letters: readonly Letter[], decisions: readonly RecordedExecution[]): boolean {
+  const truths = letters.flatMap(({ program, isHonest }) => (isHonest ? (program ?? []) : []));
+  if (distinct(truths.map(({ height }) => height)).length !== 1) return false;
+  return truths.some(({ blocks }) => blocks.parent !== undefined) || distinct(decisions.map(({ seq }) => seq)).length > 1;
+}
+
 /** Returns a reader for the messages of programs, in a report about the height `seq`. */
 export function sayingsOf(
   protocol: SimProtocol,

@@ -20,7 +20,7 @@ import { lyingReplicas, type Plan, simProtocolNamed } from "@bft/sim";
 import { ownersOf } from "./evidence.js";
 import { memoryIn } from "./memory-in.js";
 import type { Letter, MessageFields, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
-import { sayingsOf } from "./program-reports.js";
+import { isChainedProgram, sayingsOf } from "./program-reports.js";
 import { MessageReader, operationsOf, type Saying } from "./reading.js";
 import type { RunRecording } from "./recording.js";
 
@@ -55,6 +55,11 @@ export class TraceSlice {
   readonly needed: VotesToDecide;
   /** True if a leader casts no first vote, because its proposal counts as one. */
   readonly isProposalVote: boolean;
+  /**
+   * If true, only decisions have a meaningful height. Also, a report can't know whether a replica has a quorum in time,
+   * because such a program can count the votes of rounds that it has left, or get a certificate instead.
+   */
+  readonly isChainedProgram: boolean;
   readonly seq: number;
   /** The highest epoch in which a correct replica has said or executed anything. */
   readonly lastEpoch: number;
@@ -139,6 +144,7 @@ export class TraceSlice {
     this.reader = new MessageReader(this.protocol, replicas);
     const before = executions.find(({ seq }) => seq === this.seq - 1)?.tick ?? 0;
     this.letters = until(recording.letters);
+    this.isChainedProgram = isChainedProgram(this.letters, decisions);
     this.lastSteps = recording.lastSteps;
     // Any block of a DAG can have a part in any later decision.
     this.messages = this.#joined(this.#select(this.letters, protocol.hasLinks ? 0 : before));

@@ -28,6 +28,7 @@ import { fatalOf } from "./fatal.js";
 import { glossaryOf } from "./glossary.js";
 import { pictureOf, type ReportPicture } from "./grid.js";
 import { headlineOf, needsVerdict } from "./headline.js";
+import { restartsOf } from "./incidents.js";
 import { Locks } from "./locks.js";
 import { ids, ReportNames } from "./names.js";
 import { quotesOf } from "./quotes.js";
@@ -232,7 +233,9 @@ function opening(
   const { protocol, replicas } = slice;
   const stakes = slice.plan.stakes ? ` with stakes ${slice.plan.stakes}` : "";
   const sizes = truthy([sizesText(slice), pathsText(slice)]).join("; ");
-  const cluster = `${protocol.title}, ${names.seq()}: ${replicas} replicas${stakes}, ${sizes}.`;
+  // The rounds of a chain belong to no single height. The headline names that of a fork or stall.
+  const subject = slice.isChainedProgram ? protocol.title : `${protocol.title}, ${names.seq()}`;
+  const cluster = `${subject}: ${replicas} replicas${stakes}, ${sizes}.`;
   const tick = slice.beginning - 1;
   const down = range(replicas).filter((id) => slice.isDown(id, tick));
   const told = scenes.flatMap(({ drafts }) => drafts);
@@ -244,13 +247,14 @@ function opening(
     draft(liarsText(slice), slice.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
     slice.plan.network.fastLiars && draft("The links of liars are faster than the others.", "lie", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
+    ...(slice.isChainedProgram ? restartsOf(slice) : []),
     ...definitionsOf(names, told),
     notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
     fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
   ]);
 }
 
-function liarsText({ plan, liars }: TraceSlice): string {
+function liarsText({ plan, liars, letters }: TraceSlice): string {
   const later = plan.actions.flatMap((each) => (each.kind === "behave" && each.behaviour !== null ? each : []));
   const waysOf = (id: number) => {
     const named = [...plan.liars, ...later].flatMap(({ replica, behaviour }) => (replica === id ? (behaviour ?? []) : []));
@@ -259,7 +263,11 @@ function liarsText({ plan, liars }: TraceSlice): string {
       plan.actions.some((each) => each.kind === "tell" && each.replica === id) ||
       plan.heal.moves?.some((each) => each.kind === "lie" && each.liars.includes(id));
     const twin = plan.twins.includes(id) && "it runs as two copies with one key";
-    return distinct(truthy([twin, ...named.filter((name) => name !== ON_CUE && (!isScripted || name !== "silent"))])).join(", ");
+    const ways = distinct(truthy([twin, ...named.filter((name) => name !== ON_CUE && (!isScripted || name !== "silent"))])).join(
+      ", ",
+    );
+    const hasLied = letters.some(({ from, program }) => from === id && (program?.lie ?? program?.invention) !== undefined);
+    return ways === "silent" && hasLied ? "silent for a part of the run" : ways;
   };
   const groups = runsOf(
     liars.toSorted((a, b) => a - b),

@@ -245,14 +245,16 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
   const [[, letter = "a"] = []] = batches;
   const reports = distinct(steps.flatMap(({ marks, kind }) => (marks?.length && kind) || []));
   const uses = (term: GridMark["term"]) => cells.some((each) => each.term === term);
+  // A chain has many blocks, whose letters the opening already defines.
+  const defined = slice.isChainedProgram && names.hasLetters ? [] : batches;
   return truthy([
-    ...batches.map(([digest, sign]) => `${sign} = ${names.content(digest)}`).sort(),
+    ...defined.map(([digest, sign]) => `${sign} = ${names.content(digest)}`).sort(),
     claims.some(({ view }) => view !== null) && `${letter}@2 = ${letter} of ${names.view(2)}`,
     later.some((each) => names.root(each) !== null) && `${letter}+1 = a block on top of ${letter}`,
     later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
     ...kinds.map(({ verb, kind }, phase) => cells.some((each) => each.phase === phase) && `${verb} = sends ${kind}`),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
-    uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 in time`,
+    uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 ${slice.isChainedProgram ? "at some time" : "in time"}`,
     uses("signed") && `${TERMS.signed} 1,2 = a certificate of their votes, sent or not`,
     uses("leftOut") && `${TERMS.leftOut} = the liar sends it no proposal`,
     uses("late") && `${TERMS.late} = after it speaks of a later ${slice.protocol.words.view}`,

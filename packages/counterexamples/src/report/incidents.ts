@@ -1,4 +1,4 @@
-import { distinct, groupBy, range, runsOf, truthy } from "@bft/core";
+import { distinct, groupBy, listed, range, runsOf, truthy } from "@bft/core";
 import type { Noted } from "../recording/notes.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { type BeatDraft, draft, type PlacedDraft, WEIGHTS } from "./drafts.js";
@@ -53,6 +53,22 @@ export function incidentsOf(slice: TraceSlice): readonly PlacedDraft[] {
   });
   const weight = slice.violation.checker === "liveness" ? WEIGHTS.vital : WEIGHTS.routine;
   return truthy([...stops, ...isolations, healed && place(healedText(slice, healed), weight, healed)]);
+}
+
+/** Of more restarts than this, a sentence gives only the last time. */
+const RESTART_TIMES_MAX = 3;
+
+/** A sentence for each replica that restarts. A chain has so many rounds that a short report omits those with the restarts. */
+export function restartsOf(slice: TraceSlice): readonly BeatDraft[] {
+  return range(slice.replicas).flatMap((replica) => {
+    const own = slice.events.filter((each) => "replica" in each && each.replica === replica);
+    const firstCrash = own.findIndex(({ kind }) => kind === "crashed");
+    const restarts = firstCrash < 0 ? [] : own.slice(firstCrash).filter(({ kind }) => kind === "started");
+    const times = restarts.map(({ at }) => `${Math.round(at)} ms`);
+    if (times.length === 0) return [];
+    const when = times.length > RESTART_TIMES_MAX ? `${times.length} times, last at ${times.at(-1)}` : `at ${listed(times)}`;
+    return draft(`Replica ${replica} restarts ${when}.`, "fault", WEIGHTS.vital, 0);
+  });
 }
 
 function hasCrashed(slice: TraceSlice, replica: number, until: number): boolean {

@@ -168,7 +168,9 @@ function votesHeard({ slice, names, first, messages, inView, collector }: Talk, 
   const hasLeft = slice.leaving(replica, first.view) !== undefined;
   const isAsked = inView.some((each) => each.phase === 0 && each.from !== replica && slice.isInTime(each, replica));
   if (first.phase === 1 && isAsked && own === undefined && hasLeft) return { text: "doesn't vote" };
-  const got = messages.filter((each) => each.digest !== NIL && slice.isInTime(each, replica));
+  const isHeard = (vote: SliceMessage) =>
+    slice.isChainedProgram ? slice.arrival(vote, replica) !== undefined : slice.isInTime(vote, replica);
+  const got = messages.filter((each) => each.digest !== NIL && isHeard(each));
   const [best] = [...groupBy(got, (each) => slice.ballotOf(each)).values()].sort(
     (a, b) => slice.stakeBehind(b) - slice.stakeBehind(a),
   );
@@ -177,7 +179,9 @@ function votesHeard({ slice, names, first, messages, inView, collector }: Talk, 
   const enough = thresholdOf(slice, first).stake;
   const isOther = own?.digest !== digest && digest !== null && messages.some((each) => each.digest !== digest);
   const what = isOther && `${names.sign({ ...best[0], digest })} from`;
-  if (slice.stakeBehind(best) >= enough) return { text: truthy([TERMS.hears, what, idsText(senders)]).join(" "), term: "hears" };
+  const hears: Line = { text: truthy([TERMS.hears, what, idsText(senders)]).join(" "), term: "hears" };
+  if (slice.isChainedProgram) return senders.some((id) => id !== replica) ? hears : null;
+  if (slice.stakeBehind(best) >= enough) return hears;
   const isLate = messages.some((each) => each.digest !== NIL && slice.stakeBehind(slice.had(each, replica, slice.end)) >= enough);
   if (isLate) return { text: `${TERMS.hears} ${TERMS.late}`, term: "late" };
   const until = slice.leaving(replica, first.view)?.tick ?? slice.end;

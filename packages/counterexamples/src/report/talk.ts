@@ -237,6 +237,7 @@ function reachText(slice: TraceSlice, proposals: readonly SliceMessage[]): strin
 
 /** Who gets a quorum of the votes for each batch that could have one. Empty if all get all. */
 function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly SliceMessage[]): string {
+  if (slice.isChainedProgram) return "";
   if (messages.some((each) => isOnItsWay(slice, each) || each.digest === UNKNOWN)) return "";
   const ballots = [...groupBy(messages, (each) => slice.ballotOf(each)).values()];
   const texts = ballots.map((votes) => {

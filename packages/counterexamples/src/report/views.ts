@@ -191,6 +191,7 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   const ofCorrect = messages.filter(({ from }) => !slice.lies(from));
   const votes = ofCorrect.filter((each) => slice.isVote(each) && ![null, NIL, UNKNOWN].includes(each.digest));
   const kinds = distinct(ofCorrect.map((each) => (each.digest === NIL ? names.kindFor(each) : each.kind)));
+  if (kinds.length === 0 && slice.isChainedProgram) return "No correct replica proposes or votes.";
   if (kinds.length === 0) return `No correct replica sends a message that names ${names.seq()}.`;
   if (votes.length === 0) return `Correct replicas send ${listed(kinds)}.`;
   const correctIn = (vote: SliceMessage) => slice.stakeBehind(slice.alike(vote).filter(({ from }) => !slice.lies(from)));

@@ -54,8 +54,55 @@ describe("the report of an invented lie", () => {
     for (const donor of [1, 2]) expect(symptomOf(copying(donor))?.symptom).to.equal("panic: no data");
   });
 
+  it("tells an echo only if the liar had the message to copy", () => {
+    const echoing = (round: number) => sentencesOf(reportOf(planWith(`echo(vote/1/${round}/from-1)`, null))).join();
+    expect(echoing(0)).to.include("sends a copy");
+    expect(echoing(7)).not.to.include("sends a copy");
+  });
+
+  it("doesn't call a replica merely silent if it has lied before", () => {
+    const plan = planWith("drop(data)", null);
+    const silence = { at: 100, kind: "behave", replica: 3, behaviour: "silent", accomplices: [] } as const;
+    const report = reportOf({ ...plan, actions: [...plan.actions, silence].sort((a, b) => a.at - b.at) });
+    expect(sentencesOf(report)).to.include("Replica 3 lies (silent for a part of the run).");
+  });
+
   it("has words for every change of a field", () => {
     for (const verb of FIELD_CHANGES.keys()) expect(phrasesOfLie(`${verb}(a%20;b.0)`).join()).to.match(/the (field|list) a b\.0/);
+  });
+});
+
+describe("the report of a crash in a chained program", () => {
+  let report: Counterexample;
+  before(() => {
+    // Replicas 0 and 1 enter round 1 as they vote, so the others' votes reach them only there.
+    const { core } = scripted("moves on early", ({ type, name, body }, id) => {
+      if (type === "init") return id === 0 ? [timer(10, "propose"), timer(100, "fetch")] : [];
+      if (name === "propose") return [sending("proposal", 0, { vote: "aa", parent: "00" }), sending("vote", 0, { vote: "aa" })];
+      if (name === "fetch") return [sending("fetch", 1, {}, 1)];
+      if (body?.type === "fetch") throw new ProgramError("ended instead of answering\npanic: no block");
+      if (body?.type !== "proposal") return [];
+      return [sending("vote", 0, { vote: "aa" }), ...(id < 2 ? [sending("new-view", 1)] : [])];
+    });
+    const happens = [
+      { at: 50, kind: "crash", replica: 2, effects: 0, torn: 0 },
+      { at: 60, kind: "restart", replica: 2 },
+    ] as const;
+    report = reportOf(worldOf(core.name, 1, { network: STEADY, happens }));
+  });
+
+  it("says whose votes arrive, but not whether they are a quorum in time", () => {
+    const cells = report.grid.rows.flatMap((row) => row.cells?.flat() ?? []).map(({ text }) => text);
+    expect(cells.filter((text) => text === "hears 0,1,2,3")).to.have.length(4);
+    expect([...cells, ...sentencesOf(report)].join()).not.to.match(/in time|no quorum|late/);
+  });
+
+  it("omits the height with which all messages are labelled", () => {
+    expect(sentencesOf(report).join()).to.include("is fetch for round 1, from replica 0").and.not.include("height");
+  });
+
+  it("names the restarts in the opening, which a short report keeps", () => {
+    expect(report.scenes[0]?.beats.map(({ text }) => text)).to.include("Replica 2 restarts at 60 ms.");
   });
 });
 

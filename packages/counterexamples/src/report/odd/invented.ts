@@ -1,7 +1,7 @@
 // The lies that bft has invented from the fields of a program's messages. Their names say exactly what was changed, so
 // a report tells them even where no further run can show that they matter, as for a hang.
 import { distinct, groupBy, listed, truthy, without } from "@bft/core";
-import { isCueFor, type LieCue, type Place, phrasesOfLie } from "@bft/sim";
+import { escaped, isCueFor, type LieCue, type Place, phrasesOfLie } from "@bft/sim";
 import type { Letter } from "../../recording/notes.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { dependsOnChance, harmName, isHarmless, needsMessages } from "../counterfactual.js";
@@ -51,8 +51,18 @@ function tellingsIn(slice: TraceSlice): readonly Telling[] {
     const { program, from, taken } = letter;
     if (program === undefined || !slice.correct.some((id) => taken.has(id))) return [];
     if (program.invention !== undefined) return { letter, ...program.invention };
-    return repeats.filter((cue) => isCueFor(cue, from, program)).map((cue) => ({ letter, lie: cue.behaviour, topic: program }));
+    const told = repeats.filter((cue) => isCueFor(cue, from, program) && !isUnsentEcho(slice, cue.behaviour, letter));
+    return told.map((cue) => ({ letter, lie: cue.behaviour, topic: program }));
   });
+}
+
+/** An echo has no effect if the liar doesn't have the message to copy. Then the liar sends no such message with `truth`. */
+function isUnsentEcho({ letters }: TraceSlice, lie: string, truth: Letter): boolean {
+  const isCopy = ({ from, tick, lastSent, program }: Letter) => {
+    if (program === undefined || from !== truth.from || lastSent < truth.tick || tick > truth.lastSent) return false;
+    return lie.startsWith(`echo(${escaped(program.type)}/${program.height}/${program.round}/`);
+  };
+  return lie.startsWith("echo(") && !letters.some((each) => each !== truth && isCopy(each));
 }
 
 function cuesOf(slice: TraceSlice, tellings: InventedLie) {

@@ -103,7 +103,10 @@ export function contentDraft(slice: TraceSlice, names: ReportNames, { signed, ti
 
 /** Such as `vote for "set x a" in view 2`. */
 export function subjectOf(slice: TraceSlice, names: ReportNames, { program, signed }: Letter): string {
-  if (program !== undefined) return `${program.type} for ${names.seq(program.height)}, ${names.view(program.round)}`;
+  if (program !== undefined) {
+    const height = slice.isChainedProgram ? "" : `${names.seq(program.height)}, `;
+    return `${program.type} for ${height}${names.view(program.round)}`;
+  }
   const said = slice.reader.read(signed, slice.seq);
   return said === null ? signed.kind : names.dated(said);
 }
