@@ -31,6 +31,8 @@ export function absentText({ state }: AbsentFinding): string {
   return "no run has shown it, but no transcript shows that it is fixed";
 }
 
+const NOT_DESCRIBED = "The test ended before it had explained this finding; bft sim replay prints the report.";
+
 /** The counterexample of one finding, and how to see more. */
 export function entryLines(
   { protocol, live, singleShot, folder, shards }: TestVerdict,
@@ -48,7 +50,14 @@ export function entryLines(
   }
   const subject = BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
   const play = singleShot === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
-  return [...told, ...play, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
+  const excuse = counterexample.length > 0 ? [] : [[span(NOT_DESCRIBED, "dim")]];
+  return [
+    ...told,
+    ...excuse,
+    ...play,
+    [span(`  watch it   bft dashboard ${subject}`)],
+    [span(`  replay it  bft sim replay ${subject}`)],
+  ];
 }
 
 /** The report of a shard is a file, so it can have any tone. */

@@ -6,13 +6,18 @@ import { expect } from "chai";
 import { CLEAN, ID, NOTHING, STALL, type StoredFinding } from "../../../testing/test/report/examples.js";
 import { lineText } from "../../src/terminal/line.js";
 import { junitOf } from "../../src/testing/junit.js";
-import { summaryLines } from "../../src/testing/lines.js";
+import { summaryLines, verdictLines } from "../../src/testing/lines.js";
 
 const judged = (report: Partial<StoredReport>, ...known: readonly string[]) =>
   verdictOf({ reports: [fromStored({ ...CLEAN, ...report })], missing: [] }, new Map(known.map((id) => [id, "why"])), "folder");
 const replayedAs = (outcome: ReplayResult["outcome"]) => ({ replays: [{ file: STALL.file, outcome, reason: null }] });
 
 describe("the verdict of bft test", () => {
+  it("says why a finding has no counterexample", () => {
+    const lines = verdictLines(judged({ findings: [STALL] }), 120).map(lineText);
+    expect(lines.join()).to.include("ended before it had explained this finding");
+  });
+
   it("fails for a finding, unless that very one is known", () => {
     expect(judged({ findings: [STALL] }, "stall-ffffffff").outcome).to.equal("failed");
     expect(judged({ findings: [STALL] }, ID).outcome).to.equal("passed");

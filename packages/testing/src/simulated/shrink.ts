@@ -26,6 +26,8 @@ export interface ShrinkListener {
   /** The same for the runs that check the result. Those are still wanted after `stopped`. */
   checking<T>(work: () => T): T | null;
   onProgress?(text: () => string): void;
+  /** Called if `shrunkFinding` was stopped or cut short. */
+  onUnfinished?(): void;
 }
 
 /**
@@ -65,16 +67,21 @@ const RUNS_FOR_A_FINDING = 500;
 export async function shrunkFinding(finding: SimulatedFinding, listener: ShrinkListener): Promise<SimulatedFinding | null> {
   const { id, plan, violation, symptom, route } = finding;
   const delivered = listener.trying(() => simulate(plan).stats.delivered);
-  if (delivered === null) return null;
+  if (delivered === null) {
+    listener.onUnfinished?.();
+    return null;
+  }
   const small = await shrunk(plan, violation, RUNS_FOR_A_FINDING, listener, (candidate) => {
     const other = unlessRefused(() => symptomOf(candidate, latestCrashIn, delivered));
     return other?.symptom === symptom ? other.violation : null;
   });
+  if (small.interrupted) listener.onUnfinished?.();
   if (small.plan === plan) return null;
   const smaller = listener.checking(() => {
     const last = simulate(small.plan).violation;
     return last && identified({ plan: small.plan, violation: last, route });
   });
+  if (smaller === null) listener.onUnfinished?.();
   return smaller?.id === id ? smaller : null;
 }
 

@@ -1,5 +1,5 @@
 import { asMisuse } from "@bft/basics/cli-error";
-import { range, sum, truthy } from "@bft/core";
+import { listed, range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
 import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
@@ -45,6 +45,8 @@ export class ProtocolSubject extends SimulatedSubject {
   #isStuck = false;
   /** The runs that there was no time for, and that are like a finding. */
   #unexamined = 0;
+  /** The ids of the new findings whose shrinking was skipped or cut short. */
+  readonly #unshrunk = new Set<string>();
 
   /** The protocol must be loaded. @throws CliError if no such cluster is possible */
   constructor(protocol: string, cluster: SearchedCluster, writeCounterexample: CounterexampleWriter) {
@@ -116,9 +118,15 @@ export class ProtocolSubject extends SimulatedSubject {
     const explainingMs = EXPLAINING_FACTOR * sum(groups, ({ finding }) => this.repeatingMs(finding));
     const endMs = Math.min(timetable.deadlineOf("shrinking"), timetable.deadlineOf("reporting") - explainingMs);
     await withinBudget(allMs + GRACE_MS, async () => {
-      for (const [index, { finding }] of groups.entries()) {
+      for (const [index, { finding, isKnown }] of groups.entries()) {
+        const onUnfinished = () => {
+          if (!isKnown) this.#unshrunk.add(finding.id);
+        };
         const beganMs = timetable.elapsedMs;
-        if (timetable.stopped() || beganMs >= endMs) return;
+        if (timetable.stopped() || beganMs >= endMs) {
+          onUnfinished();
+          continue;
+        }
         // The last third of a finding's turn is for checking the result.
         const turnMs = (endMs - beganMs) / (groups.length - index);
         const triesUntilMs = beganMs + Math.min(allMs / groups.length, (2 / 3) * turnMs);
@@ -128,6 +136,7 @@ export class ProtocolSubject extends SimulatedSubject {
           trying: (work) => timetable.within("shrinking", work, triesUntilMs),
           checking: (work) => timetable.within("reporting", work, endMs),
           onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
+          onUnfinished,
         });
         if (smaller !== null) findings.replace(smaller);
       }
@@ -158,7 +167,12 @@ export class ProtocolSubject extends SimulatedSubject {
         statistics.excusedWaits > 0 && EXCUSED_WAIT,
       ]),
       unusedCode: threads.flatMap(({ unusedCode }) => (unusedCode === null ? [] : relativeToProtocol(this.name, unusedCode))),
+      notes: this.#unshrunk.size > 0 ? [unshrunkText([...this.#unshrunk])] : [],
       obstacles: this.#isStuck ? [STUCK] : [],
     };
   }
+}
+
+function unshrunkText(ids: readonly string[]): string {
+  return `there was no time to finish shrinking ${listed(ids)}; to continue, run bft sim shrink with the arguments of bft sim replay`;
 }
