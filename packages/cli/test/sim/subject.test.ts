@@ -97,6 +97,18 @@ describe("a run to replay or shrink", () => {
     }
   });
 
+  it("suggests --protocol if the program of a transcript is not at its path", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "bft-pins-"));
+    const file = join(folder, "run.txt");
+    const plan = { ...drawPlan(1, {}), protocol: "./moved" };
+    writeFileSync(file, writeTranscript({ purpose: "moved", plan, violated: null, trace: null }));
+    try {
+      expect(await refusal(() => subjectOf(file, {}))).to.match(/there is none at \.\/moved; .* add: --protocol/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   it("is rejected if its options are incompatible or its file is unreadable", async () => {
     expect(await refusal(() => subjectOf(undefined, { seed: 7, f: "2", set: ["replicas=4"] }))).to.match(
       /seed 7: n must be an integer >= 3f\+1 = 7, got 4/,
