@@ -217,7 +217,7 @@ export function statsLine(stats: SimulationStats, isOfProgram = false, knowsView
     counted(crashes, "crash", "crashes"),
     !isOfProgram && counted(transfers, "state transfer"),
     // Each step in which a liar withholds its messages counts, too.
-    isOfProgram || lies === 0 ? counted(lies, "lie") : counted(lies, "lie or omission", "lies or omissions"),
+    lies === 0 ? counted(lies, "lie") : counted(lies, "lie or omission", "lies or omissions"),
   ]);
   return [span(parts.join(", "), "dim")];
 }
