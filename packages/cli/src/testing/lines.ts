@@ -31,7 +31,7 @@ export function absentText({ state }: AbsentFinding): string {
   return "no run has shown it, but no transcript shows that it is fixed";
 }
 
-const NOT_DESCRIBED = "The test ended before it had explained this finding; bft sim replay prints the report.";
+const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay prints the report.";
 
 /** The counterexample of one finding, and how to see more. */
 export function entryLines(

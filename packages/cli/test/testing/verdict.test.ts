@@ -15,7 +15,7 @@ const replayedAs = (outcome: ReplayResult["outcome"]) => ({ replays: [{ file: ST
 describe("the verdict of bft test", () => {
   it("says why a finding has no counterexample", () => {
     const lines = verdictLines(judged({ findings: [STALL] }), 120).map(lineText);
-    expect(lines.join()).to.include("ended before it had explained this finding");
+    expect(lines.join()).to.include("has not explained this finding");
   });
 
   it("fails for a finding, unless that very one is known", () => {
