@@ -85,7 +85,7 @@ describe("the search with invented lies", () => {
       ({ type, from, body }) => void (type === "message" && body.data.note !== "hello" && forgers.add(from)),
       { ...DECLARATION, stakes: true },
     );
-    expect(searched(program, 30, { attack: "fields" }, { stakes: [3, 2, 1, 1] })).to.equal(null);
+    expect(searched(program, 150, { attack: "fields" }, { stakes: [3, 2, 1, 1] })).to.equal(null);
     expect([...forgers]).to.have.members([1, 2, 3]);
   });
 

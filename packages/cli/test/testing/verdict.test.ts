@@ -13,7 +13,7 @@ const judged = (report: Partial<StoredReport>, ...known: readonly string[]) =>
 const replayedAs = (outcome: ReplayResult["outcome"]) => ({ replays: [{ file: STALL.file, outcome, reason: null }] });
 
 describe("the verdict of bft test", () => {
-  it("says why a finding has no counterexample", () => {
+  it("says that a finding has no counterexample yet", () => {
     const lines = verdictLines(judged({ findings: [STALL] }), 120).map(lineText);
     expect(lines.join()).to.include("has not explained this finding");
   });

@@ -65,7 +65,7 @@ export class ProgramReports {
   }
 }
 
-/** A chained program labels all messages with one height, although its blocks have parents or it decides several heights. */
+/** A chained program labels all messages with one height, although it names parents or decides several heights. */
 export function isChainedProgram(letters: readonly Letter[], decisions: readonly RecordedExecution[]): boolean {
   const truths = letters.flatMap(({ program, isHonest }) => (isHonest ? (program ?? []) : []));
   if (distinct(truths.map(({ height }) => height)).length !== 1) return false;

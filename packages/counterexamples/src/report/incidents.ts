@@ -58,7 +58,7 @@ export function incidentsOf(slice: TraceSlice): readonly PlacedDraft[] {
 /** Of more restarts than this, a sentence gives only the last time. */
 const RESTART_TIMES_MAX = 3;
 
-/** A sentence for each replica that restarts. A chain has so many rounds that a short report omits those with the restarts. */
+/** A sentence for each replica that restarts. The short report of a chain often omits the rounds with restarts. */
 export function restartsOf(slice: TraceSlice): readonly BeatDraft[] {
   return range(slice.replicas).flatMap((replica) => {
     const own = slice.events.filter((each) => "replica" in each && each.replica === replica);

@@ -56,7 +56,7 @@ function tellingsIn(slice: TraceSlice): readonly Telling[] {
   });
 }
 
-/** An echo has no effect if the liar doesn't have the message to copy. Then the liar sends no such message with `truth`. */
+/** If the liar lacks the message to copy, it sends no copy along with `truth`, and the echo has no effect. */
 function isUnsentEcho({ letters }: TraceSlice, lie: string, truth: Letter): boolean {
   const isCopy = ({ from, tick, lastSent, program }: Letter) => {
     if (program === undefined || from !== truth.from || lastSent < truth.tick || tick > truth.lastSent) return false;
