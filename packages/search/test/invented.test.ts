@@ -67,7 +67,7 @@ describe("the search with invented lies", () => {
       expect(parsed.ok && simulate(parsed.transcript.plan).violation?.what).to.equal(violation.what);
     });
 
-  it("finds a check that is missing only after a restart", () => {
+  it("finds a check that is missing only after a restart @long", () => {
     const program = pinger(
       "careless after a restart",
       ({ type, body }, hasRestarted) => hasRestarted && type === "message" && body.data.note !== "hello" && die(),
@@ -78,7 +78,7 @@ describe("the search with invented lies", () => {
     expect(simulate(plan).violation?.what).to.equal(violation.what);
   });
 
-  it("asks only replicas with less than a third of the stake to forge", () => {
+  it("asks only replicas with less than a third of the stake to forge @long", () => {
     const forgers = new Set<number>();
     const program = pinger(
       "weighted",
