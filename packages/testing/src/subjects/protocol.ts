@@ -174,5 +174,5 @@ export class ProtocolSubject extends SimulatedSubject {
 }
 
 function unshrunkText(ids: readonly string[]): string {
-  return `there was no time to finish shrinking ${listed(ids)}; to continue, run bft sim shrink with the arguments of bft sim replay`;
+  return `there was no time to finish shrinking ${listed(ids)}; for a smaller copy, run bft sim shrink with the arguments of "replay it"`;
 }
