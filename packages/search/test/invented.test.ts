@@ -1,7 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
-import { ProgramError, type ProgramProtocol } from "@bft/sim/program";
+import { ProgramError, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { protocolOf } from "../../sim/test/program/support.js";
 import { Strategy } from "../src/driver/strategy.js";
@@ -97,6 +97,14 @@ describe("the search with invented lies", () => {
         10,
       ),
     ).to.equal(null);
+    expect(deaths).to.be.above(0);
+  });
+
+  it("reports nothing either if that adapter dies in a whole run", () => {
+    let deaths = 0;
+    const { core } = pinger("clumsy in a whole run", ({ type }) => type === "forge" && ++deaths && die());
+    const plan = worldOf(core.name, 1, { liars: [{ replica: 3, behaviour: "invented" }] });
+    expect(simulate({ ...plan, without: ["liveness"] }).violation).to.equal(null);
     expect(deaths).to.be.above(0);
   });
 
