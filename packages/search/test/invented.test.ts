@@ -104,7 +104,9 @@ describe("the search with invented lies", () => {
     let deaths = 0;
     const { core } = pinger("clumsy in a whole run", ({ type }) => type === "forge" && ++deaths && die());
     const plan = worldOf(core.name, 1, { liars: [{ replica: 3, behaviour: "invented" }] });
-    expect(simulate({ ...plan, without: ["liveness"] }).violation).to.equal(null);
+    const events: string[] = [];
+    expect(simulate({ ...plan, without: ["liveness"] }, ({ kind }) => events.push(kind)).violation).to.equal(null);
+    expect(events).not.to.include("broke");
     expect(deaths).to.be.above(0);
   });
 
