@@ -1,6 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { loadCluster } from "@bft/replica";
 import { expect } from "chai";
+import { running } from "../../packages/cli/src/running/running.js";
 import { Lab, until } from "../support/lab.js";
 
 /** Writes Tendermint into `mine.ts`, with `declaration` in place of its stakes. */
@@ -23,7 +25,10 @@ describe("a real cluster with one liar and one crash in its budgets @long", () =
 
   it("can wipe one replica while another is down, but not two", async () => {
     await lab.value("set y 1");
-    expect((await lab.run("restart", "2,3", "--wipe")).stderr).to.contain("would be without data, but f = 1");
+    // A scenario wipes both at once, like this. The command would wipe one after the other.
+    const cluster = running({ dir: lab.cluster, config: await loadCluster(lab.cluster) });
+    const refusal = await cluster.cause({ kind: "restart", replicas: [2, 3], wipe: true }).catch(String);
+    expect(refusal).to.contain("replicas 2 and 3 would be without data, but f = 1");
     await lab.ok("kill", "5");
     await lab.ok("restart", "3", "--wipe");
     await until("replica 3 votes again", async () => {
