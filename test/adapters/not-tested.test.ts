@@ -5,7 +5,7 @@ import { Lab } from "../support/lab.js";
 
 const ENGINE = new URL("../../packages/sim/test/program/small-engine.js", import.meta.url);
 const RUN = ["sim", "run", "--seeds", "1", "--f", "1", "--set", "mode=views", "--set", "trouble=10", "--set", "requests=1"];
-const EXPLORE = ["sim", "explore", "--budget", "1s"];
+const EXPLORE = ["sim", "explore", "--work", "1"];
 
 describe("a search that finds nothing in an adapter @long", function () {
   this.timeout(300_000);

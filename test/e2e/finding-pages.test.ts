@@ -76,7 +76,7 @@ describe("the pages about findings @long", () => {
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("transcripts", "write-a-transcript").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
+    const page = exampleOf("transcripts", "write-a-transcript").replace(/^bft test \.\/mine\.ts$/m, "$& --work 1 --seed 1");
     const commands = follow(planting + page);
     expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
     expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts --strict");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { linkProgram } from "../support/linked-program.js";
 import { inManual, inProject } from "../support/project.js";
-import { followTutorial } from "../support/tutorial.js";
+import { followTutorial, withWork } from "../support/tutorial.js";
 
 /** A block of code without the name of a file before it. */
 const QUOTATION = /(?<!`:\n\n)^```ts\n(.*?)\n```$/gms;
@@ -23,7 +23,7 @@ describe("the example in docs/protocols/from-a-paper.md", () => {
   it("stalls with one round, breaks an invariant with a slip, and passes without it @long", async function () {
     this.timeout(900_000);
     const dir = await mkdtemp(join(tmpdir(), "bft-protocols-"));
-    const steps = example.replace(QUOTATION, "").replaceAll("--budget 5s", "$& --jobs 1 --seed 1");
+    const steps = withWork(example.replace(QUOTATION, ""), 2);
     try {
       expect(followTutorial(steps, linkProgram(dir)).at(-1)).to.match(/^bft test /);
     } finally {

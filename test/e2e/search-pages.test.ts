@@ -6,7 +6,7 @@ import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { linkProgram } from "../support/linked-program.js";
 import { inManual, inProject } from "../support/project.js";
-import { followTutorial } from "../support/tutorial.js";
+import { followTutorial, withWork } from "../support/tutorial.js";
 
 const PBFT_FORK = `A fork at sequence number 1: replica 1 executed "set x a", but replica 2 executed "set x b".
 PBFT, sequence number 1: 3 replicas, a quorum is 2. Replica 0 lies.
@@ -28,10 +28,9 @@ const PBFT_PASS = `no violation found in …
 
 /** The example of a page, with short budgets, and without the lines that depend on them. */
 function exampleOf(page: PageName): string {
-  return readFileSync(inManual(page), "utf8")
+  return withWork(readFileSync(inManual(page), "utf8"), 2)
     .replace(/^## Reference.*/ms, "")
     .replace(/^```yaml\n.*?\n```$/gms, "")
-    .replace(/--budget (30s|10m)/g, "--budget 3s --jobs 1")
     .replace(/^passed: .*/gm, "$&…")
     .replace(/^ {2}searched .*?(?=\n```)/ms, "  searched …\n  never ran …\n  not tried …")
     .replace(/^ {2}depth +samples .*\n.*/m, "  depth …");
@@ -57,7 +56,7 @@ describe("the pages about the search @long", function () {
   });
 
   it("quorums of 2f+1 are safe within two views of four replicas, and fork with five", () => {
-    const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --budget 3s --jobs 1");
+    const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --work 1 --seed 1");
     expect(followTutorial(page, linkProgram(dir)).at(-1)).to.include("--views 3");
   });
 

@@ -7,7 +7,7 @@ import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { type Installation, installPackage } from "../support/package.js";
 import { inManual } from "../support/project.js";
-import { followTutorial } from "../support/tutorial.js";
+import { followTutorial, withWork } from "../support/tutorial.js";
 
 describe("the test of a tutorial", () => {
   let dir: string;
@@ -36,7 +36,7 @@ describe("the test of a tutorial", () => {
 describe("the tutorials, with the installed package @long", function () {
   this.timeout(1_200_000);
   let installation: Installation;
-  const follow = (page: PageName) => followTutorial(readFileSync(inManual(page), "utf8"), installation);
+  const follow = (page: PageName) => followTutorial(withWork(readFileSync(inManual(page), "utf8"), 2), installation);
 
   before(async () => {
     installation = await installPackage();

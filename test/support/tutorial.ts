@@ -50,6 +50,13 @@ export function followTutorial(page: string, { dir, env }: Installation): readon
   return commands;
 }
 
+/** Replaces the page's budgets of seconds and minutes by work with a fixed seed, so that a busy host tries the same runs. */
+export function withWork(page: string, units: number): string {
+  return page
+    .replace(/(?:--seed \d+ )?--budget \d+[sm]\b/g, `--work ${units} --seed 1`)
+    .replaceAll("a larger --budget", "a larger --work");
+}
+
 function patternOf(output: string): RegExp {
   const escaped = output.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   const lines = escaped.replace(/ +/g, " +").replaceAll("…", ".*").split("\n");
