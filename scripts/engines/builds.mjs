@@ -64,6 +64,17 @@ export async function buildEngine(engine, version) {
 }
 
 /**
+ * Clippy links nothing, so it needs no C library. These settings replace the scripts that would build the two slowest.
+ * Each begins with the `links` name of a crate. If that name changes, Cargo ignores the setting and builds the library.
+ */
+const WITHOUT_C_LIBRARIES = [
+  "zstd.rustc-link-lib=[]",
+  'aws_lc_0_48_0.rustc-cfg=["universal", "aws_lc_has_native_private_seed"]',
+  'aws_lc_0_48_0.include=""',
+  'aws_lc_0_48_0.libcrypto=""',
+];
+
+/**
  * Builds no program, and compiles the dependencies without optimization, because CI begins with empty caches.
  * @param {Engine} engine
  */
@@ -72,7 +83,18 @@ export async function lint(engine) {
   writeSources(folder, Object.entries(textsIn(inRoot("adapters", engine.folder))));
   if (engine.language === "rust") {
     await mustRun(folder, "cargo", "fmt", "--check");
-    await mustRun(folder, "cargo", "clippy", "--locked", "--config", "profile.dev.debug=false", "--", "-D", "warnings");
+    const host = (await mustRun(folder, "rustc", "--print", "host-tuple")).trim();
+    const settings = ["profile.dev.debug=false", ...WITHOUT_C_LIBRARIES.map((setting) => `target.${host}.${setting}`)];
+    await mustRun(
+      folder,
+      "cargo",
+      "clippy",
+      "--locked",
+      ...settings.flatMap((each) => ["--config", each]),
+      "--",
+      "-D",
+      "warnings",
+    );
     return;
   }
   const unformatted = await mustRun(folder, "gofmt", "-l", ".");
