@@ -87,7 +87,7 @@ const SESSION: readonly Step[] = [
   step("sim replay seed.txt"),
   step("sim shrink seed.txt --out .", { code: 1 }),
   step("sim explore --protocol oral-messages --replicas 3 --out .", { code: 1 }),
-  step("sim slowdown --out .", { until: /./ }),
+  step("sim slowdown --seeds 4 --jobs 1 --out ."),
   step("test oral-messages --replicas 3 --folder . --shard 1/1", { code: 1 }),
   step("test merge .", { code: 1 }),
   step("test ./mine.ts --mutants --folder mutated", { until: /\d+ mutants/ }),
