@@ -22,4 +22,4 @@ jobs:
           node-version: ${{ matrix.node }}
           package-manager-cache: false
       # Root can install what some tests need, and mount a small disk.
-      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH"' || '' }} bash .ci/run
+      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH"' || '' }} bash .ci/run --same-node

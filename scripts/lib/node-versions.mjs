@@ -5,13 +5,19 @@ import { run } from "./child.mjs";
 import { inRoot } from "./paths.mjs";
 import { mayInstall } from "./tools.mjs";
 
-/** The oldest version of Node.js that runs bft, and newer ones. The tests start a cluster with them. All other tests use the installed version. */
+/** The oldest version of Node.js that runs bft, and newer ones. The tests start a cluster with them. */
 const versions = ["20.19.0", "22.24.0", "24.24.0", "26.15.0"];
 
 /** These npm packages contain Node.js. For other systems, some of the versions are missing. */
 const packageName = `node-linux-${process.arch}`;
 
 const nodes = versions.map((version) => ({ version, program: inRoot("build", "node", version, "node") }));
+
+/**
+ * .ci/run uses this program for the long tests.
+ * @public
+ */
+export const newestNode = nodes.at(-1)?.program;
 
 /**
  * Downloads the versions that are missing. A test calls this.
