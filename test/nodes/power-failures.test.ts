@@ -82,6 +82,9 @@ steps:
 
 const TEST_FLAGS = ["--f", "0", "--faults", "power-failure", "--budget", "1ms", "--seed", "1", "--json"];
 
+/** From version 22 on, Node.js would write the tests' cache of compiled code, and bft would name those files too. */
+const WITHOUT_CACHE = { NODE_DISABLE_COMPILE_CACHE: "1" };
+
 describe("a power failure @long", function () {
   this.timeout(300_000);
   let lab: Lab;
@@ -98,7 +101,8 @@ describe("a power failure @long", function () {
   function runTracked(script: string): void {
     const disk = diskIn();
     const [program = "", ...words] = trackingWords(disk);
-    const { status, stderr } = spawnSync(program, [...words, process.execPath, "-e", script], { cwd: disk.folder });
+    const env = { ...process.env, ...WITHOUT_CACHE };
+    const { status, stderr } = spawnSync(program, [...words, process.execPath, "-e", script], { cwd: disk.folder, env });
     expect(status, String(stderr)).to.equal(0);
   }
 
@@ -115,6 +119,7 @@ describe("a power failure @long", function () {
 
   beforeEach(async () => {
     lab = await Lab.open();
+    Object.assign(lab.env, WITHOUT_CACHE);
     mkdirSync(join(lab.dir, "node"));
   });
   afterEach(async () => {
