@@ -83,7 +83,7 @@ export async function lint(engine) {
   writeSources(folder, Object.entries(textsIn(inRoot("adapters", engine.folder))));
   if (engine.language === "rust") {
     await mustRun(folder, "cargo", "fmt", "--check");
-    const host = (await mustRun(folder, "rustc", "--print", "host-tuple")).trim();
+    const host = /^host: (\S+)/m.exec(await mustRun(folder, "rustc", "--version", "--verbose"))?.[1];
     const settings = ["profile.dev.debug=false", ...WITHOUT_C_LIBRARIES.map((setting) => `target.${host}.${setting}`)];
     await mustRun(
       folder,

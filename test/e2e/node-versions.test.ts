@@ -44,4 +44,18 @@ describe("bft with other versions of Node.js @long", () => {
     expect(await lab.ok("submit", "--quiet", "incr x 1")).to.equal(`${nodes.length}\n`);
     await lab.ok("check");
   });
+
+  it("the oldest version finds a fork in a user's protocol, and the newest replays it", async () => {
+    async function findingsWith(...flags: readonly string[]) {
+      const { code, stdout, stderr } = await lab.run("test", "./mine.ts", "--json", ...flags);
+      expect(code, stdout + stderr).to.equal(1);
+      return JSON.parse(stdout).findings.map(({ id }: { id: string }) => id);
+    }
+    lab.runtime = nodes[0]?.program ?? "";
+    await lab.ok("new", "protocol", "mine.ts", "--like", "dbft");
+    const found = await findingsWith("--work", "2", "--seed", "5");
+    expect(found.join()).to.contain("fork-");
+    lab.runtime = nodes.at(-1)?.program ?? "";
+    expect(await findingsWith("--replay-only")).to.have.members(found);
+  });
 });

@@ -82,7 +82,7 @@ steps:
 
 const TEST_FLAGS = ["--f", "0", "--faults", "power-failure", "--budget", "1ms", "--seed", "1", "--json"];
 
-/** From version 22 on, Node.js would write the tests' cache of compiled code, and bft would name those files too. */
+/** From version 22 on, a traced Node.js writes compiled code, which would count as unsynced files outside its folder. */
 const WITHOUT_CACHE = { NODE_DISABLE_COMPILE_CACHE: "1" };
 
 describe("a power failure @long", function () {

@@ -53,7 +53,7 @@ export function followTutorial(page: string, { dir, env }: Installation): readon
 /** Replaces the page's budgets of seconds and minutes by work with a fixed seed, so that a busy host tries the same runs. */
 export function withWork(page: string, units: number): string {
   return page
-    .replace(/(?:--seed \d+ )?--budget \d+[sm]\b/g, `--work ${units} --seed 1`)
+    .replace(/(?:--seed (\d+) )?--budget \d+[sm]\b/g, (_, seed = "1") => `--work ${units} --seed ${seed}`)
     .replaceAll("a larger --budget", "a larger --work");
 }
 

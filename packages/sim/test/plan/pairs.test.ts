@@ -11,12 +11,12 @@ import type { World } from "../../src/world/world.js";
 import { fromRelease060 } from "../releases/releases.js";
 
 const SEEDS_MAX = 1_500;
-/** The plans of the first seeds are played even if they add no pair. */
+/** The plans of the first seeds are played even if they add no pair, because each run is also checked for violations. */
 const SEEDS_MIN = 15;
 
 /**
- * These plans have many pairs, or rare ones, so they come next. They only save time: if a change to the plans makes
- * them useless, the test goes through the other seeds.
+ * These plans have many pairs, or rare ones, so they follow the first seeds. They only save time: if a change to the
+ * plans makes them useless, the test goes through the other seeds.
  */
 const RICH_SEEDS: Readonly<Record<string, readonly number[]>> = {
   pbft: [26, 46, 65, 68, 75, 101, 140, 157, 165, 245],
