@@ -149,8 +149,8 @@ describe("a cluster on several machines @long", () => {
   it("shows its operator a lying host, and holds all its promises", async () => {
     await ok("byzantine", "1", "equivocate");
     expect(await submit("set x 2")).to.match(/^result +ok/);
-    // A busy replica may answer too late, and its state is unknown then.
-    await until("the lie in bft status", async () => /1 .*equivocate/.test(await ok("status")));
+    // A busy replica may answer too late, and its state is unknown then. A proven liar has a mark after its id.
+    await until("the lie in bft status", async () => /^ *1\b.*equivocate/m.test(await ok("status")));
     expect(JSON.parse(await ok("check", "--json"))).to.include({ verdict: "holds" });
     await ok("byzantine", "1", "--off");
   });
