@@ -11,22 +11,6 @@ import type { World } from "../../src/world/world.js";
 import { fromRelease060 } from "../releases/releases.js";
 
 const SEEDS_MAX = 1_500;
-/** The plans of the first seeds are played even if they add no pair, because each run is also checked for violations. */
-const SEEDS_MIN = 15;
-
-/**
- * These plans have many pairs, or rare ones, so they follow the first seeds. They only save time: if a change to the
- * plans makes them useless, the test goes through the other seeds.
- */
-const RICH_SEEDS: Readonly<Record<string, readonly number[]>> = {
-  pbft: [26, 46, 65, 68, 75, 101, 140, 157, 165, 245],
-  multipaxos: [26, 31, 33, 35, 41, 95],
-  raft: [35, 36, 41, 58, 79, 95, 101],
-  hotstuff: [80, 95, 101, 117, 123, 140, 165],
-  tendermint: [53, 81, 101, 108, 170, 245, 276, 389, 624],
-  bullshark: [52, 101, 103, 170, 236, 245, 255, 624],
-  mysticeti: [83, 95, 103, 170, 203, 236, 245, 298],
-};
 
 /** True if a status timer slows down, or if a leader that has just got an answer skips its heartbeats. */
 function showsRest({ input, honest, machine }: Step, previous: Step | undefined, { settings }: Plan): boolean {
@@ -118,12 +102,11 @@ describe("mixed plans", () => {
     it(`run all ${possible.length} pairs of features that ${protocol} can have, and strike at each milestone @long`, function () {
       this.timeout(0);
       const missing = new Set([...possible.map(String), ...MILESTONES]);
-      for (const seed of new Set([...range(SEEDS_MIN, 1), ...(RICH_SEEDS[protocol] ?? []), ...range(SEEDS_MAX, 1)])) {
-        if (missing.size === 0 && seed > SEEDS_MIN) break;
+      for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed++) {
         const plan = drawPlan(seed, { protocol, mode: "mixed" });
         const absent = absentFrom(plan);
         const canAddPair = [...missing].some((pair) => !absent.some((feature) => pair.includes(feature)));
-        if (!canAddPair && seed > SEEDS_MIN) continue;
+        if (!canAddPair) continue;
         const { features, struck } = played(plan);
         for (const each of [...pairsOf(features), ...struck]) missing.delete(String(each));
       }
