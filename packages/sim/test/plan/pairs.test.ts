@@ -2,7 +2,7 @@ import { range, stakeOf, type TraceEvent, truthy, without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import { canCombine, FEATURES, type Feature } from "../../src/plan/features.js";
-import { forgetful, lyingReplicas, MILESTONES, type Plan } from "../../src/plan/plan.js";
+import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { drawLoads, LOADS } from "../../src/random-plans/mixed.js";
 import { simulate } from "../../src/run/simulate.js";
@@ -77,22 +77,6 @@ function played(drawn: Plan) {
   return { features, struck };
 }
 
-/** Features that a run of this plan cannot show. */
-function absentFrom(plan: Plan): readonly Feature[] {
-  const has = (...kinds: readonly string[]) => plan.actions.some(({ kind }) => kinds.includes(kind));
-  return truthy<Feature>([
-    ...without(LOADS, ...drawLoads(plan.seed, {})),
-    plan.replicas <= protocolNamed(plan.protocol).replicasFor(1) && "more replicas",
-    plan.stakes === undefined && "stakes",
-    plan.settings.auth !== "macs" && "MACs",
-    plan.settings.reads !== "fast" && "fast reads",
-    lyingReplicas(plan).length + plan.lyingClients.length === 0 && "lies",
-    forgetful(plan).length === 0 && "a lost disk",
-    !has("replace", "grow", "shrink") && "changed members",
-    !has("upgrade") && "an upgrade",
-  ]);
-}
-
 const pairsOf = (features: readonly Feature[]) => features.flatMap((a, index) => features.slice(index + 1).map((b) => [a, b]));
 
 describe("mixed plans", () => {
@@ -103,11 +87,10 @@ describe("mixed plans", () => {
       this.timeout(0);
       const missing = new Set([...possible.map(String), ...MILESTONES]);
       for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed++) {
-        const plan = drawPlan(seed, { protocol, mode: "mixed" });
-        const absent = absentFrom(plan);
-        const canAddPair = [...missing].some((pair) => !absent.some((feature) => pair.includes(feature)));
+        const absent = without(LOADS, ...drawLoads(seed, {}));
+        const canAddPair = [...missing].some((pair) => !absent.some((load) => pair.includes(load)));
         if (!canAddPair) continue;
-        const { features, struck } = played(plan);
+        const { features, struck } = played(drawPlan(seed, { protocol, mode: "mixed" }));
         for (const each of [...pairsOf(features), ...struck]) missing.delete(String(each));
       }
       expect([...missing]).to.deep.equal([]);
