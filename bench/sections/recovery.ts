@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { protocolNamed } from "@bft/core/protocols";
-import { untilRecovered } from "../../test/soak/recovery.js";
+import { untilRecovered } from "../../test/campaigns/soak/recovery.js";
 import { bench, throughput, withCluster } from "../bench-command.js";
 import { runLoad, steadyLoad } from "../load.js";
 import { row, type Section } from "../report.js";

@@ -16,7 +16,7 @@ const forModules = /^runtime.(?:one-file|earlier-releases.first-runtime)/;
 /** @typedef {{ name: string, file: string, kind: string }} Declaration */
 
 /**
- * Planted bugs (test/mutants) replace functions and methods of the core by name, wherever they stand and whether or not they are
+ * Planted bugs (test/regression/mutants) replace functions and methods of the core by name, wherever they stand and whether or not they are
  * exported. So this function writes a copy of the core to build/rules in which everything is exported, and a list of the names
  * that each protocol can use.
  */

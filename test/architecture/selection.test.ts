@@ -12,7 +12,7 @@ function select(...args: readonly string[]): { kind: string; files: string[]; op
 describe("the choice of tests", () => {
   it("gives every test either to npm test or to npm run test:long", () => {
     const [quick, long] = [select(), select("--long")];
-    expect(quick.files).to.have.members(long.files).and.include("test/e2e/main-job.test.ts");
+    expect(quick.files).to.have.members(long.files).and.include("test/smoke/main-job.test.ts");
     expect(quick.options).to.deep.equal([...long.options, "--invert"]);
     expect(quick.files[0]).to.match(/^packages\/core\//);
   });

@@ -15,7 +15,7 @@ describe("the package testing", () => {
   });
 
   it("is all that the laws need: they import nothing from cli", () => {
-    expect(filesWith(/packages\/cli\/(src|test)/, "test/laws")).to.deep.equal([]);
+    expect(filesWith(/packages\/cli\/(src|test)/, "test/campaigns/properties")).to.deep.equal([]);
   });
 
   for (const command of ["status", "submit", "help"])

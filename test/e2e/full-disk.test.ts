@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { replicaProcess } from "@bft/replica";
 import { expect } from "chai";
-import { SmallDisk } from "../soak/small-disk.js";
+import { SmallDisk } from "../campaigns/soak/small-disk.js";
 import { CountingClients } from "../support/counting-clients.js";
 import { Lab, until } from "../support/lab.js";
 

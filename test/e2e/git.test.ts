@@ -89,8 +89,8 @@ describe("bft in a git repository @long", () => {
 
   it("the data of nodes, which contain their keys, are ignored even beside the user's .gitignore", async () => {
     new UserFiles(lab.dir).add(".bft/.gitignore");
-    const app = fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url));
-    await use("--node", inProject("test", "nodes", "stand-in.ts"), "--app", app);
+    const app = fileURLToPath(new URL("nodes/toy-node.js", import.meta.url));
+    await use("--node", inProject("test", "e2e", "nodes", "stand-in.ts"), "--app", app);
     new UserFiles(lab.dir).add(".bft/replica-0/node/key.json");
     expect(staged().filter((name) => name.includes("/node/"))).to.deep.equal([]);
   });

@@ -5,7 +5,7 @@ import { isAlive, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 /** If a test file is named, `npm test` skips the checks. */
-const INNER = ["test/soak/plan.test.ts", "build/test/test/support/endless-test.js", "--grep", "until it is interrupted"];
+const INNER = ["test/campaigns/soak/plan.test.ts", "build/test/test/support/endless-test.js", "--grep", "until it is interrupted"];
 
 describe("interrupting npm test @long", () => {
   let lab: Lab;

@@ -11,8 +11,8 @@ import { finished, isAlive, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 const NODES = [
-  ...["--node", inProject("test", "nodes", "stand-in.ts")],
-  ...["--app", fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url))],
+  ...["--node", inProject("test", "e2e", "nodes", "stand-in.ts")],
+  ...["--app", fileURLToPath(new URL("nodes/toy-node.js", import.meta.url))],
 ];
 
 function typedIn(cwd: string, ...args: string[]) {

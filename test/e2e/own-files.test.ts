@@ -17,7 +17,7 @@ const step = (line: string, more: Omit<Step, "args"> = {}): Step => ({
   args: line.split(/ +/).map((word) => word.replaceAll("_", " ")),
   ...more,
 });
-const NODES = `--node ${inProject("test", "nodes", "stand-in.ts")} --app ${fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url))}`;
+const NODES = `--node ${inProject("test", "e2e", "nodes", "stand-in.ts")} --app ${fileURLToPath(new URL("nodes/toy-node.js", import.meta.url))}`;
 
 /** Every command, with the folders that it writes to set to the project's. No file is named as an output. */
 const SESSION: readonly Step[] = [

@@ -96,7 +96,7 @@ describe("the search view by view", () => {
   // MonadBFT has one certificate twice in a message. Votor sends messages that differ only in their certificates.
   for (const name of ["monad", "votor", "jolteon"])
     it(`writes scripts for ${name} that real replicas follow, also after steps that it has taken back @long`, async () => {
-      const protocol = added(name, (await import(inProject(`test/yardstick/protocols/${name}.js`))).default);
+      const protocol = added(name, (await import(inProject(`test/fixtures/protocols/${name}.js`))).default);
       const setting = new Setting({ protocol, f: 1 });
       for (const play of [played, overturned])
         expect(sum(range(12, 1), (seed) => expectSameInSimulator(play(setting, seed), seed))).to.be.greaterThan(0);

@@ -92,7 +92,7 @@ describe("the story of a run that a search has found", () => {
   });
 
   it("draws a restart between the timeout that it forgets and the vote that follows, and marks no legal vote @long", () => {
-    const source = changed("test/yardstick/protocols/jolteon.js", "const ids = ", "let timedOut = 0;\n$&");
+    const source = changed("test/fixtures/protocols/jolteon.js", "const ids = ", "let timedOut = 0;\n$&");
     const { short, cells } = told("volatile-timeout", source.replaceAll("my.timedOut", "timedOut"));
     for (const replica of [0, 1]) {
       expect(cells(replica, "round 2")).to.match(/^shows nothing; .*starts again; \^ the cause; .*votes a\+1/);

@@ -12,7 +12,7 @@ import { lineText } from "../../src/terminal/line.js";
 describe("the search of bft test", () => {
   it("gives a finding the id of its transcript, even if a lie quotes votes that only a restart has caused @long", async () => {
     const protocol = "./forgets-its-lock.js";
-    const source = readFileSync(inProject("test", "yardstick", "protocols", "jolteon.js"), "utf8");
+    const source = readFileSync(inProject("test", "fixtures", "protocols", "jolteon.js"), "utf8");
     const forgetful = source.replaceAll("my.high", "high").replace("const my =", "let high = null; const my =");
     addProtocol(protocol, (await import(`data:text/javascript,${encodeURIComponent(forgetful)}`)).default);
     const search = new HarmSearch({ protocol, f: 1 }, { seed: 3, bound: null, mayGrow: true }, () => 0);

@@ -1,0 +1,61 @@
+import { readFileSync } from "node:fs";
+import type { Pins } from "@bft/sim";
+import { inProject } from "../../../support/project.js";
+import type { Ground } from "../hunt.js";
+import type { Mutant } from "../mutant.js";
+import { PAXOS_LOG } from "./multipaxos/log.js";
+import { PAXOS_PHASES } from "./multipaxos/phases.js";
+import { PAXOS_STORAGE } from "./multipaxos/storage.js";
+import { ONE_FILE } from "./one-file.js";
+import { PBFT_CATCH_UP } from "./pbft/catch-up.js";
+import { PBFT_CHECKPOINTS } from "./pbft/checkpoints.js";
+import { PBFT_CLIENTS } from "./pbft/clients.js";
+import { PBFT_LOST_DISKS } from "./pbft/lost-disks.js";
+import { PBFT_NEW_VIEW } from "./pbft/new-view.js";
+import { PBFT_NORMAL_CASE } from "./pbft/normal-case.js";
+import { PBFT_STORAGE } from "./pbft/storage.js";
+import { PBFT_TIMERS } from "./pbft/timers.js";
+import { PBFT_VIEW_CHANGE } from "./pbft/view-change.js";
+import { PINNED, SCRIPTED } from "./pinned.js";
+import { RAFT_ELECTIONS } from "./raft/elections.js";
+import { RAFT_LOG } from "./raft/log.js";
+import { RAFT_SNAPSHOTS } from "./raft/snapshots.js";
+import { RECONFIGURATION } from "./shared/reconfiguration.js";
+import { RUNTIME } from "./shared/runtime.js";
+import { START_UP } from "./shared/start-up.js";
+
+/** Each protocol has a folder or a JSON file here. `shared` has the bugs in code that several protocols use. */
+export const MUTANTS: readonly Mutant[] = [
+  ...PBFT_CLIENTS,
+  ...PBFT_NORMAL_CASE,
+  ...PBFT_CHECKPOINTS,
+  ...PBFT_VIEW_CHANGE,
+  ...PBFT_NEW_VIEW,
+  ...PBFT_TIMERS,
+  ...PBFT_STORAGE,
+  ...PBFT_CATCH_UP,
+  ...PBFT_LOST_DISKS,
+  ...PAXOS_PHASES,
+  ...PAXOS_STORAGE,
+  ...PAXOS_LOG,
+  ...RAFT_ELECTIONS,
+  ...RAFT_LOG,
+  ...RAFT_SNAPSHOTS,
+  ...START_UP,
+  ...RECONFIGURATION,
+  ...RUNTIME,
+  ...ONE_FILE,
+];
+
+/** The options of the runs in which a mutant is hunted. */
+export function pinsOf({ name, protocol }: Mutant): Pins {
+  return { ...(protocol === "pbft" ? {} : { protocol }), ...PINNED.get(name) };
+}
+
+/** The random plans with these seeds, unless the mutant has a scenario of its own. */
+export function groundOf(mutant: Mutant, seeds: readonly number[]): Ground {
+  const script = SCRIPTED.get(mutant.name);
+  // The seeds in seeds.json stand for runs without rest.
+  if (script === undefined) return { kind: "random-plans", seeds, pins: { rests: false, ...pinsOf(mutant) } };
+  return { kind: "scenario", text: readFileSync(inProject("packages", "sim", "test", "scenarios", `${script}.txt`), "utf8") };
+}

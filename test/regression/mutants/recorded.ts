@@ -1,0 +1,54 @@
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { groupBy } from "@bft/core";
+import { inProject } from "../../support/project.js";
+import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.js";
+import { SCRIPTED } from "./catalogue/pinned.js";
+import type { Catch, Ground } from "./hunt.js";
+import type { Mutant } from "./mutant.js";
+
+const seedsFile = inProject("test", "regression", "mutants", "seeds.json");
+const transcriptOf = (mutant: string) => inProject("test", "regression", "mutants", "transcripts", `${mutant}.txt`);
+
+/** The one run that has caught the mutant. */
+export function groundBy(mutant: Mutant, { seed, search, transcript }: Catch): Ground {
+  if (search === undefined) return groundOf(mutant, [seed]);
+  return { kind: "transcript", text: transcript ?? readFileSync(transcriptOf(mutant.name), "utf8") };
+}
+
+/** Returns the first run that catches each mutant, as found by the last hunt. */
+export function readCatches(): Map<string, Catch> {
+  return new Map(Object.entries(JSON.parse(readFileSync(seedsFile, "utf8")) as Record<string, Catch>));
+}
+
+/** Replaces the record of a mutant, or deletes it if `by` is null. Also removes mutants that have left the catalogue. */
+export function recordCatch(mutant: string, by: Catch | null): void {
+  const catches = readCatches();
+  if (by?.search === undefined) rmSync(transcriptOf(mutant), { force: true });
+  if (by?.transcript !== undefined) writeFileSync(transcriptOf(mutant), by.transcript);
+  if (by === null) catches.delete(mutant);
+  else {
+    const { seed, search, checker, what } = by;
+    catches.set(mutant, { seed, ...(search && { search }), checker, what });
+  }
+  // In the order of their names, so that the file stays the same if a mutant moves in the catalogue.
+  const known = [...catches].filter(([name]) => MUTANTS.some((each) => each.name === name)).sort(([a], [b]) => (a < b ? -1 : 1));
+  writeFileSync(seedsFile, `${JSON.stringify(Object.fromEntries(known), null, 2)}\n`);
+}
+
+export function describeMutant(mutant: Mutant, found: Catch | undefined): string {
+  const script = SCRIPTED.get(mutant.name);
+  const pinned = Object.entries(pinsOf(mutant)).map(([option, value]) => ` ${option}=${value}`);
+  const drawn = found?.search === undefined ? `seed ${found?.seed}` : `a transcript of the search ${found.search}`;
+  const how = script === undefined ? `${drawn}${pinned.join("")}` : `scenario ${script}`;
+  const result = found === undefined ? "survives" : `caught by ${found.checker}, ${how}`;
+  return `${mutant.name} (${mutant.section}): ${mutant.what}; ${result}`;
+}
+
+/** The table in docs/maintainers/negative-controls.md. */
+export function describeCatches(mutants: readonly Mutant[], catches: ReadonlyMap<string, Catch>): string {
+  const share = (some: readonly Mutant[]) => `${some.filter(({ name }) => catches.has(name)).length} of ${some.length}`;
+  const row = (title: string, some: readonly Mutant[]) =>
+    `| ${title} | ${share(some)} | ${share(some.filter(({ isBlind }) => isBlind === true))} |`;
+  const rows = [...groupBy(mutants, ({ protocol }) => protocol)].map(([protocol, some]) => row(`\`${protocol}\``, some));
+  return ["| protocol | caught | of the blind ones |", "| --- | ---: | ---: |", ...rows, row("all", mutants)].join("\n");
+}

@@ -1,0 +1,230 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
+import { Lab } from "../../support/lab.js";
+import { inProject } from "../../support/project.js";
+import { placeOf, searchWith } from "./habits.js";
+
+/** One version of each release that build.sh supports. */
+const VERSIONS = { "1.26": "go1.26.8", "1.27": "go1.27.1" };
+
+function installedRelease(): string | null {
+  const version = String(spawnSync("go", ["version"]).stdout);
+  return Object.keys(VERSIONS).find((release) => version.includes(` go${release}`)) ?? null;
+}
+
+/** Writes a skeleton whose `start` comes from the file with this name. */
+async function skeletonWith(lab: Lab, name: string): Promise<void> {
+  await lab.ok("new", "adapter", name);
+  const adapter = join(lab.dir, name, "adapter.go");
+  writeFileSync(adapter, readFileSync(adapter, "utf8").replace("func start(", "func standIn("));
+  copyFileSync(inProject(`test/toolchains/adapters/${name}.go`), join(lab.dir, name, `${name}.go`));
+}
+
+/** Starts one process, and in it one run for each seed. `sent` has the data of the messages of this type. */
+function runsOf(program: string, type: string, seeds: readonly number[], env = process.env) {
+  const lines = seeds.flatMap((seed) => [
+    { type: "init", id: 1, n: 4, f: 1, seed, now: 0 },
+    { type: "timer", name: "engine", now: 500 },
+  ]);
+  const input = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  const { stdout, stderr, status } = spawnSync(program, { input, env, encoding: "utf8", timeout: 60_000 });
+  expect(status, stderr).to.equal(0);
+  const messages = [...stdout.matchAll(new RegExp(`"type":"${type}".*?"data":"(.*?)"`, "g"))];
+  return { stdout, stderr, sent: messages.map(([, data = ""]) => JSON.parse(atob(data))) };
+}
+
+describe("the build of an adapter in Go", () => {
+  let lab: Lab;
+  before(async () => {
+    lab = await Lab.open();
+    mkdirSync(join(lab.dir, "other"));
+  });
+  after(() => lab.close());
+
+  for (const version of ["go1.25.3", "go1.28rc1"])
+    it(`refuses ${version} in one sentence`, () => {
+      writeFileSync(join(lab.dir, "other/go"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
+      const env = { PATH: `${join(lab.dir, "other")}:${process.env["PATH"]}` };
+      expect(spawnSync(inProject("adapters/go/build.sh"), { env, encoding: "utf8" })).to.include({
+        status: 1,
+        stderr: `This adapter needs Go 1.26 or 1.27, not ${version}; install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh.\n`,
+      });
+    });
+});
+
+describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
+  this.timeout(600_000);
+  let lab: Lab;
+  const inFolder = (folder: string, command: string, ...args: string[]) =>
+    execFileSync(command, args, { cwd: join(lab.dir, folder), encoding: "utf8" });
+
+  before(async function () {
+    lab = await Lab.open();
+    if (installedRelease() === null) this.skip();
+    await lab.ok("new", "adapter", "mine");
+    await skeletonWith(lab, "probe");
+    await skeletonWith(lab, "fields");
+    await lab.ok("new", "adapter", "chained", "--like", "go-chained");
+    for (const name of ["mine", "probe", "fields"]) inFolder(name, "./build.sh");
+  });
+  after(() => lab.close());
+
+  function probe(...seeds: number[]) {
+    const runs = runsOf(join(lab.dir, "probe/replica"), "probe", seeds);
+    return { ...runs, sent: runs.sent[0] };
+  }
+
+  it("passes go vet, and all adapters pass gofmt", () => {
+    inFolder("mine", "go", "vet", "-overlay", ".runtime/overlay.json", ".");
+    inFolder("chained", "go", "vet", "./...");
+    const files = readdirSync(inProject("adapters"), { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".go") && !file.includes(".runtime"))
+      .map((file) => inProject("adapters", file));
+    expect(files).to.include(inProject("adapters/cometbft/adapter.go"));
+    expect(inFolder("mine", "gofmt", "-l", ...files)).to.equal("");
+  });
+
+  for (const lie of ["twin", "other-value"])
+    it(`has no lock, so a search with the lie ${lie} finds a fork that repeats`, async () => {
+      const { stdout } = await lab.run("sim", "run", "--protocol", "mine/replica", "--behaviour", lie, "--jobs", "1");
+      expect(stdout).to.include("a fork at height").and.include(`took effect: ${lie}`).and.not.include("not always");
+    });
+
+  it("shows any struct as a tree, fills it from a changed tree, and survives the adapter's panics", () => {
+    const tree = {
+      ...{ View: "1152921504606846976", Hash: "0x01ff", Time: "1970-01-01T00:00:00.000000005Z", Stake: "9" },
+      ...{ Votes: { 2: { Bytes: "0x07" } }, OneOf: { $type: "*main.sampleCase", Bytes: "0x" }, Signed: false },
+    };
+    const changes = [{ Stake: null }, { Votes: null }, { View: -1, Hash: "0x02", OneOf: { ...tree.OneOf, Bytes: "0x00" } }];
+    const forgeries = changes.map((change) => ({ type: "forge", sign: true, fields: { ...tree, ...change } }));
+    const input = [{ type: "init", id: 1, n: 4, f: 1, seed: 1 }, { type: "show" }, ...forgeries]
+      .map((line) => `${JSON.stringify(line)}\n`)
+      .join("");
+    const { stdout } = spawnSync(join(lab.dir, "fields/replica"), { input, encoding: "utf8" });
+    const [, shown, unpacked, unsigned, changed] = stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    expect([shown, unpacked]).to.eql([[{ do: "fields", fields: tree }], []]);
+    expect(JSON.parse(unsigned[0].body.vote)).to.include({ Votes: null, Signed: false, Time: tree.Time });
+    expect(changed[0].body.vote)
+      .to.include('"View":18446744073709551615,"Hash":[2,0]')
+      .and.include('{"Bytes":"AA=="},"Signed":true');
+  });
+
+  describe("with chained blocks", () => {
+    const manual = readFileSync(inProject("docs/engines/chains.md"), "utf8");
+    const mistakes = [...manual.matchAll(/^\| (a [^|]+) \| `(.+)` \| `(.+)` \|$/gm)];
+
+    function build(correct = "", wrong = "") {
+      const source = readFileSync(inProject("adapters/go-chained/engine/engine.go"), "utf8");
+      writeFileSync(join(lab.dir, "chained/engine/engine.go"), source.replace(correct, wrong));
+      inFolder("chained", "./build.sh");
+    }
+
+    it("passes a short search, and has three mistakes to plant", async () => {
+      build();
+      await lab.ok("test", "chained/replica", "--work", "3", "--seed", "1", "--jobs", "1");
+      expect(mistakes).to.have.length(3);
+    });
+
+    for (const [, mistake, correct, wrong] of mistakes)
+      it(`forks with ${mistake}`, async () => {
+        build(correct, wrong);
+        const { stdout } = await lab.run(
+          "sim",
+          "explore",
+          "--protocol",
+          "chained/replica",
+          "--without=liveness",
+          "--jobs=1",
+          "--json",
+        );
+        expect(JSON.parse(stdout).violation?.what, stdout).to.include("a fork");
+      });
+  });
+
+  it("repeats signatures, maps, random numbers and times, even those from before main", () => {
+    expect(new Set(Array.from({ length: 50 }, () => probe(5).stdout)).size).to.equal(1);
+    expect(probe(5).sent.age).to.equal(0);
+  });
+
+  it("chooses differently with another seed", () => {
+    const [first, second] = [probe(5).sent, probe(6).sent];
+    for (const field of ["signature", "globalMap", "localMap", "number"]) expect(first[field], field).to.not.eql(second[field]);
+  });
+
+  it("answers after a further init exactly as a new process does", () => {
+    expect(probe(5, 6, 5).stdout).to.equal([5, 6, 5].map((seed) => probe(seed).stdout).join(""));
+  });
+
+  it("waits for a goroutine that was started before main", () => {
+    expect(probe(5).sent.worker).to.equal(42);
+  });
+
+  it("keeps what the engine prints out of its answers", () => {
+    const { stdout, stderr } = probe(5);
+    expect(stdout).to.not.include("printed");
+    expect(stderr).to.equal("printed before main\nprinted by a logger\nprinted to the descriptor\n");
+  });
+});
+
+for (const [release, version] of Object.entries(VERSIONS))
+  describe(`ordinary code in Go ${release}, which an installed Go can download @long`, function () {
+    this.timeout(600_000);
+    let lab: Lab;
+
+    before(async function () {
+      lab = await Lab.open();
+      const installed = installedRelease();
+      if (installed === null || (installed !== release && process.env["BFT_NO_INSTALL"] === "1")) this.skip();
+      await skeletonWith(lab, "habits");
+      const env = installed === release ? process.env : { ...process.env, GOTOOLCHAIN: version };
+      execFileSync(join(lab.dir, "habits/build.sh"), { env });
+    });
+    after(() => lab.close());
+
+    const runs = (habit: string, ...seeds: number[]) =>
+      runsOf(join(lab.dir, "habits/replica"), "habit", seeds, { ...process.env, HABIT: habit });
+
+    it("draws the order of each walk through a map from the seed, whatever the process has done before", () => {
+      const { sent } = runs("walks", ...Array(200).keys());
+      // In plain Go, two walks through four entries differ with a probability of 9/16.
+      expect(sent.filter(([first, second]) => first !== second).length).to.be.within(90, 135);
+      for (let seed = 0; seed < 20; seed++) expect(runs("walks", seed).sent).to.eql([sent[seed]]);
+    });
+
+    it("walks through a large map in the same order on a processor without AES", () => {
+      const env = { ...process.env, HABIT: "large-map", GODEBUG: "cpu.aes=off" };
+      const { sent } = runsOf(join(lab.dir, "habits/replica"), "habit", [5], env);
+      expect(sent[0]).to.have.length(40);
+      expect(sent).to.eql(runs("large-map", 5).sent);
+    });
+
+    for (const habit of [
+      ...["pooled-timer", "global-wait-group", "global-condition", "global-context", "global-ticker"],
+      ...["ticker-in-init", "sleep-in-init", "worker-in-init", "busy-clock", "busy-yield", "busy-select"],
+      ...["signals", "finalizer", "listener"],
+    ])
+      it(`runs ${habit} on the false clock, in a used process as in a new one`, () => {
+        const { stdout, sent } = runs(habit, 5, 6, 5);
+        expect(sent).to.eql([30, 30, 30]);
+        expect(stdout).to.equal([5, 6, 5].map((seed) => runs(habit, seed).stdout).join(""));
+      });
+
+    for (const [habit, words] of [
+      ["lazy-ticker", "set Resets to false"],
+      ["global-inbox", "set Resets to false"],
+      ["start-waits", "does not return"],
+      ["pipe", "waits for a socket"],
+      ["system-call", "waits for a socket"],
+      ["spin", "never waits"],
+    ] as const)
+      it(`names the limit of bft and the line for ${habit}`, async () => {
+        const { code, output, place } = await searchWith(lab, habit, "habits/replica");
+        expect(output).to.include("a limit of bft").and.include(words).and.not.include("because of a bug");
+        expect({ code, place }, output).to.eql({ code: 2, place: placeOf(habit, "habits.go") });
+      });
+  });
