@@ -80,6 +80,7 @@ export default folderCommand({
     if (replica.isWaiting)
       output.note(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`);
     void stopped.then((signal) => replica.stop(signal));
+    process.on("uncaughtExceptionMonitor", (error) => replica.noteCrash(error));
     const lost = new Promise<string>((resolve) => replica.watchFolder(resolve));
     const failure = await Promise.race([replica.ended, lost]);
     end();

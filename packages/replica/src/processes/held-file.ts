@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, statSync, writeSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, ftruncateSync, openSync, readFileSync, readSync, statSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { orNull, systemCode } from "@bft/basics/errors";
 
@@ -30,16 +30,35 @@ export class HeldFile {
     this.#fd = fd;
   }
 
-  /** Works even on a full disk, which has no room for a new file, and after the folder has moved. */
+  /**
+   * Works even on a full disk, which has no room for a new file, and after the folder has moved. If an identical copy
+   * has replaced the file, the copy still names this process, and commands read it. So the copy gets the text too.
+   */
   overwrite(text: string): void {
-    orNull(() => ftruncateSync(this.#fd, writeSync(this.#fd, text, 0)));
+    const writeTo = (fd: number) => ftruncateSync(fd, writeSync(fd, text, 0));
+    orNull(() => {
+      const named = openSync(this.#path, "r+");
+      try {
+        if (readFileSync(named).equals(this.#contents())) writeTo(named);
+      } finally {
+        closeSync(named);
+      }
+    });
+    orNull(() => writeTo(this.#fd));
+  }
+
+  #contents(): Buffer {
+    const bytes = Buffer.alloc(fstatSync(this.#fd).size);
+    readSync(this.#fd, bytes, { position: 0 });
+    return bytes;
   }
 
   /** Null while commands can find the file. */
   whyLost(): string | null {
     if (!this.#isComparable || this.#isInPlace()) return null;
-    const isDeleted = fstatSync(this.#fd).nlink === 0;
-    return isDeleted ? `its files in ${this.#dir} were deleted` : `its folder was moved from ${this.#dir} while it ran`;
+    if (fstatSync(this.#fd).nlink > 0) return `its folder was moved from ${this.#dir} while it ran`;
+    if (!existsSync(dirname(this.#path))) return `its files in ${this.#dir} were deleted`;
+    return `its lock file ${this.#path} was ${existsSync(this.#path) ? "replaced" : "deleted"} while it ran`;
   }
 
   /** A process whose file is lost must end at once. Even a clean shutdown could write into another cluster's folder. */

@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from "node:fs";
 import { ClusterError, dirFlag, orNull, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
 import { natural, readJson } from "@bft/modules";
@@ -10,6 +10,7 @@ import { HeldFile } from "./held-file.js";
 import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.js";
 
 const REPORT_EVERY_MS = 1000;
+const LAST_LINE_BYTES_MAX = 8_192;
 
 const phaseSchema = v.variant("kind", [
   /** Both numbers are 0 until the first report. */
@@ -77,7 +78,18 @@ export function otherUserText(dir: string, { pid, uid }: Pick<ClusterProcess, "p
 export function whyStopped(dir: string, id: number): string | null {
   const file = read(dir, id);
   if (file === "forbidden") return whyOthersOwn(new ClusterPaths(dir).process(id));
-  return file?.phase.kind === "failed" ? file.phase.why : null;
+  return file?.phase.kind === "failed" ? file.phase.why : lastWordsIn(new ClusterPaths(dir).textLog(id));
+}
+
+/** A replica that has lost its process file can leave the reason for its end only in the last line of its log. */
+function lastWordsIn(log: string): string | null {
+  const fd = orNull(() => openSync(log, "r"));
+  if (fd === null) return null;
+  const tail = Buffer.alloc(LAST_LINE_BYTES_MAX);
+  const length = orNull(() => readSync(fd, tail, { position: Math.max(0, fstatSync(fd).size - tail.length) })) ?? 0;
+  closeSync(fd);
+  const lastLine = tail.toString("utf8", 0, length).trimEnd().split("\n").at(-1) ?? "";
+  return readJson(v.object({ whyEnded: v.string() }), lastLine)?.whyEnded ?? null;
 }
 
 /** Returns null if the file is missing or damaged. */

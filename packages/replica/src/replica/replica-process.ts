@@ -390,7 +390,9 @@ export class ReplicaProcess {
     if (event === null) return;
     this.#events.add(event);
     this.#parts.onEvent?.(event);
-    if (event.kind !== "executed") this.#parts.text.info(event, event.kind);
+    // In each line of the log, the key `replica` already names the writer.
+    const fields = "replica" in event ? { ...event, replica: undefined, peer: event.replica } : event;
+    if (event.kind !== "executed") this.#parts.text.info(fields, event.kind);
   }
 
   #status(): ReplicaStatus {

@@ -44,6 +44,7 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
     const replica = await openReplica(options, textLog(process.stdout.fd));
     running = replica;
     replica.watchFolder(() => process.kill(process.pid, "SIGKILL"));
+    process.on("uncaughtExceptionMonitor", (error) => replica.noteCrash(error));
     process.on("SIGTERM", () => void replica.stop("SIGTERM"));
     // `bft down` sends SIGINT. It stops all replicas, so there is nobody to hand over to.
     process.on("SIGINT", () => void replica.close("SIGINT"));
@@ -122,7 +123,17 @@ class RunningReplica {
 
   /** Calls `end` if the replica's folder is moved or cleaned, because no command could then find the process. */
   watchFolder(end: (why: string) => void): void {
-    this.#parts.own.watch(end, () => this.#replica instanceof ReplicaProcess && this.#replica.renewSocket());
+    const onLost = (whyEnded: string) => {
+      this.#parts.text.fatal({ whyEnded }, "stopping, because commands can't find this process");
+      end(whyEnded);
+    };
+    this.#parts.own.watch(onLost, () => this.#replica instanceof ReplicaProcess && this.#replica.renewSocket());
+  }
+
+  /** Saves an error that nothing has caught, just before Node.js ends the process. */
+  noteCrash(error: unknown): void {
+    this.#parts.text.fatal({ err: error }, "stopping because of an error");
+    this.#parts.own.failed(whyDown(error));
   }
 
   /** Stops this replica while the others go on. */
