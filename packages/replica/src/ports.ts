@@ -33,28 +33,46 @@ const DISTANCE = 16;
  * listening on one lock port for each block. The lock ports follow `FREE_PORTS`, and end below 32768.
  */
 const BLOCK_SIZE = 40;
-const BLOCKS = FREE_PORTS.count / BLOCK_SIZE;
 const FIRST_LOCK_PORT = FREE_PORTS.first + FREE_PORTS.count;
 const RESERVED_MS = 20_000;
 
 type PortFlag = "--port" | "--metrics";
 
+/** Consecutive ports. */
+type PortRange = Readonly<{ first: number; count: number }>;
+
+/** The variable BFT_PORTS narrows the choice, so that clusters which stop and start beside each other share no port. */
+function allowedPorts(): PortRange {
+  const wish = process.env["BFT_PORTS"];
+  if (!wish) return FREE_PORTS;
+  const [first = 0, last = 0] = /^(\d+)-(\d+)$/.exec(wish)?.slice(1).map(Number) ?? [];
+  if (FREE_PORTS.first <= first && first <= last && last < FIRST_LOCK_PORT) return { first, count: last - first + 1 };
+  const all = `${FREE_PORTS.first}-${FIRST_LOCK_PORT - 1}`;
+  throw new ClusterError("refused", `BFT_PORTS must be a range within ${all}, such as 20000-20999, but it is ${wish}`);
+}
+
 export async function freePorts(count: number, taken: readonly number[] = [], flag: PortFlag = "--port"): Promise<number[]> {
   const avoided = new Set(taken);
-  const ports = (await reservedPorts(count, avoided)) ?? (await anyFreePorts(count, avoided));
+  const allowed = allowedPorts();
+  const ports = (await reservedPorts(count, allowed, avoided)) ?? (await anyFreePorts(count, allowed, avoided));
   if (ports !== null) return ports;
-  throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
+  const where = allowed === FREE_PORTS ? "" : " in the range of BFT_PORTS";
+  throw new ClusterError("port-busy", `there are no ${count} consecutive free ports${where}; choose some with ${flag}`);
 }
 
 /** Finds ports with free neighbours, and keeps other searches away from them for a while. */
-async function reservedPorts(count: number, avoided: ReadonlySet<number>): Promise<number[] | null> {
+async function reservedPorts(count: number, allowed: PortRange, avoided: ReadonlySet<number>): Promise<number[] | null> {
   const width = count + 2 * DISTANCE;
   const blockCount = Math.ceil(width / BLOCK_SIZE);
-  const start = randomInt(BLOCKS);
-  for (let i = 0; i < BLOCKS; i++) {
-    const block = (start + i) % BLOCKS;
+  const firstBlock = Math.ceil((allowed.first - FREE_PORTS.first) / BLOCK_SIZE);
+  const endBlock = Math.floor((allowed.first + allowed.count - FREE_PORTS.first) / BLOCK_SIZE);
+  const choices = endBlock - firstBlock - blockCount + 1;
+  if (choices < 1) return null;
+  const start = randomInt(choices);
+  for (let i = 0; i < choices; i++) {
+    const block = firstBlock + ((start + i) % choices);
     const ports = range(width, FREE_PORTS.first + block * BLOCK_SIZE);
-    if (block + blockCount > BLOCKS || ports.some((port) => avoided.has(port))) continue;
+    if (ports.some((port) => avoided.has(port))) continue;
     const locks = await Promise.all(range(blockCount, block).map(lock));
     const release = () => {
       for (const server of locks) server?.close();
@@ -85,12 +103,13 @@ async function areFree(ports: readonly number[]): Promise<boolean> {
   return true;
 }
 
-async function anyFreePorts(count: number, avoided: ReadonlySet<number>): Promise<number[] | null> {
-  const start = randomInt(FREE_PORTS.count);
+async function anyFreePorts(count: number, allowed: PortRange, avoided: ReadonlySet<number>): Promise<number[] | null> {
+  const start = randomInt(allowed.count);
   let inRow = 0;
-  for (let i = 0; i < FREE_PORTS.count; i++) {
-    const offset = (start + i) % FREE_PORTS.count;
-    const port = FREE_PORTS.first + offset;
+  // Go a little further than once around, because the only free ports might lie on both sides of the start.
+  for (let i = 0; i < allowed.count + count; i++) {
+    const offset = (start + i) % allowed.count;
+    const port = allowed.first + offset;
     // The search has wrapped around, so this port does not follow the previous one.
     if (offset === 0) inRow = 0;
     const isFree = !avoided.has(port) && (await whyTaken(port)) === null;
