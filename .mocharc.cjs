@@ -1,7 +1,27 @@
-// Mocha also finds this file from a package's folder, so the paths are absolute.
+// What all runs of Mocha share. The configurations in test/tiers add the files of each tier.
+const path = require("node:path");
+
+/**
+ * Makes V8 optimize functions much later than usual, because most tests call each function only a few times. The simulator's
+ * tests then need a third less CPU time. Forked processes inherit these options.
+ */
+const lateOptimization =
+  Number.parseInt(process.versions.node, 10) < 22
+    ? ["interrupt-budget=600000"]
+    : ["invocation-count-for-maglev=2000", "invocation-count-for-turbofan=12000"];
+
+const isCi = Boolean(process.env.CI);
+
 module.exports = {
   timeout: 600_000,
   slow: 200,
   extension: ["test.ts", "test.tsx", "test.js"],
-  require: [require.resolve("./scripts/lib/fixed-seed.mjs"), require.resolve("./scripts/lib/compile-first.mjs")],
+  // Some tests use mock timers, which Node.js 20 calls experimental.
+  "node-option": ["enable-source-maps", "disable-warning=ExperimentalWarning", ...lateOptimization],
+  "fail-zero": true,
+  "forbid-only": isCi,
+  // Some tests need Linux, root, or a program that .ci/setup installs. CI as root on Linux has all of that.
+  "forbid-pending": isCi && process.platform === "linux" && process.getuid() === 0,
+  // Mocha also finds this file from a package's folder, so the paths are absolute.
+  require: ["scripts/lib/compile-first.mjs", "build/test/test/support/hooks.js"].map((file) => path.join(__dirname, file)),
 };

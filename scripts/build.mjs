@@ -5,6 +5,7 @@ import { availableParallelism } from "node:os";
 import path from "node:path";
 import { bundle } from "./lib/bundle.mjs";
 import { runTool } from "./lib/child.mjs";
+import { compileTests } from "./lib/compile-tests.mjs";
 import { installIfNeeded } from "./lib/install.mjs";
 import { exclusively } from "./lib/lock.mjs";
 import { inRoot, isMain, packageNames } from "./lib/paths.mjs";
@@ -13,6 +14,9 @@ import { runMain, say, UserError } from "./lib/say.mjs";
 import { confirmUntouched, isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
 
 const oldestNode = /** @type {const} */ ([20, 19]);
+
+/** These refer to all other packages. */
+const PROJECTS = ["packages/play", "packages/cli"];
 
 export async function build() {
   await buildProgram();
@@ -28,13 +32,15 @@ export function keepThisBuild() {
   process.env.BFT_BUILT = bin;
 }
 
+export const isBuildKept = () => process.env.BFT_BUILT === bin;
+
 export async function buildTests() {
   await exclusively(lock, () =>
     ifChanged(tests, async () => {
+      // The tests import the compiled modules, which the bundle no longer needs, so somebody might have deleted them.
+      if (!packageNames.every((name) => existsSync(inRoot("packages", name, "dist")))) await compile(...PROJECTS);
       writeRules();
-      distrustTimes(["build/test", "build/scripts"]);
-      // Some tests import `bft-cli/client`. Its types are in the bundle.
-      await compile(".");
+      await compileTests();
     }),
   );
 }
@@ -57,7 +63,7 @@ export async function buildProgram() {
     await ifChanged(program, async () => {
       say("building bft ...");
       distrustTimes(packageNames.map((name) => `packages/${name}/dist`));
-      await compile("packages/play", "packages/cli");
+      await compile(...PROJECTS);
       await bundle();
     });
     confirmUntouched();

@@ -42,6 +42,7 @@ const checks = {
     }),
   // The cache keeps what Knip has read in files that have not changed.
   "unused code": () => runTool("knip/bin/knip.js", ["--no-progress", "--no-config-hints", "--cache"], { capture: true }),
+  "the types of the scripts": () => runTool("typescript/bin/tsc", ["-p", "scripts", "--checkers", "1"], { capture: true }),
   "the width of comments": async () => checkComments(),
   "the order of folders": async () => {
     const wrong = [

@@ -8,9 +8,8 @@ import { pathToFileURL } from "node:url";
 import { build } from "./build.mjs";
 import { run } from "./lib/child.mjs";
 import "./lib/leftovers.mjs";
-import { inRoot } from "./lib/paths.mjs";
+import { compiledPath, inRoot } from "./lib/paths.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
-import { findBrowser } from "./lib/tools.mjs";
 
 const home = mkdtempSync(path.join(tmpdir(), "bft-examples-"));
 const folder = inRoot("docs", "examples");
@@ -48,11 +47,10 @@ async function written(name, ...args) {
 
 /** Takes screenshots of `bft play`: during the first lie, and of the board. */
 async function pictureOfPlay() {
-  const executablePath = findBrowser();
-  if (executablePath === undefined)
-    throw new UserError("the picture of bft play needs Chromium; on Debian: apt-get install chromium");
-  const { launch } = await import("puppeteer-core");
-  const browser = await launch({ executablePath, args: process.getuid?.() === 0 ? ["--no-sandbox"] : [] });
+  const { openBrowser } = await import(pathToFileURL(compiledPath("test/support/browser.ts")).href);
+  /** @type {import("puppeteer-core").Browser | null} */
+  const browser = await openBrowser();
+  if (browser === null) throw new UserError("the picture of bft play needs Chromium");
   try {
     const page = await browser.newPage();
     await page.setViewport({ width: 1280, height: 760, deviceScaleFactor: 2 });

@@ -17,9 +17,16 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
+        with:
+          # The long tier compares the adapters with those of the last release.
+          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
           package-manager-cache: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
       # Root can install what some tests need, and mount a small disk.
       - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH"' || '' }} bash .ci/run --same-node

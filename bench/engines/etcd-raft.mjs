@@ -32,7 +32,8 @@ const VARIANTS = [
 ];
 
 await runMain(async () => {
-  if (process.argv[2] === "skeleton") return (await run(process.execPath, ["scripts/test.mjs", "test/toolchains/adapters/go.test.ts"])).code;
+  if (process.argv[2] === "skeleton")
+    return (await run(process.execPath, ["scripts/test.mjs", "test/toolchains/adapters/go.test.ts"])).code;
   if (!existsSync(path.join(SOURCES, "src", ENGINE)))
     throw new UserError("Go or the engine is missing; on Debian: apt-get install golang-go golang-etcd-server-dev");
   await build();

@@ -5,11 +5,11 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { buildProgram } from "../../scripts/build.mjs";
-import { buildEngine, lint } from "./builds.mjs";
-import { tableOf, verdictOf } from "./table.mjs";
 import { engines } from "../../scripts/lib/adapters.mjs";
 import { inRoot, root } from "../../scripts/lib/paths.mjs";
 import { runMain, say, UserError } from "../../scripts/lib/say.mjs";
+import { buildEngine, lint } from "./builds.mjs";
+import { tableOf, verdictOf } from "./table.mjs";
 
 const STEPS = ["lint", "pinned", "before", "after"];
 const BUDGET = "10m";

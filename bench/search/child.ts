@@ -92,8 +92,12 @@ function searchPublished(): Promise<Result> {
 
 /** Ignores the options that test/regression/mutants pins for some bugs. Returns null if the checkout lacks this bug. */
 async function searchPlanted(): Promise<Result | null> {
-  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>("build/test/test/mutants/modules.js");
-  const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.js")>("build/test/test/mutants/catalogue/index.js");
+  // Up to release 0.10.0, a checkout has the planted bugs in the second folder.
+  const folder = ["test/regression/mutants", "test/mutants"].find((each) => existsSync(join(contender.checkout, each)));
+  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>(`build/test/${folder}/modules.js`);
+  const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.js")>(
+    `build/test/${folder}/catalogue/index.js`,
+  );
   const mutant = MUTANTS.find(({ name }) => name === subject.name);
   if (mutant === undefined) return null;
   return (await Modules.read()).with(mutant, (simulator) => search(simulator, { protocol: mutant.protocol }, { mayGrow: true }));

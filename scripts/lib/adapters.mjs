@@ -26,7 +26,8 @@ import { inRoot } from "./paths.mjs";
 
 const NO_SOURCE = /^(\..*|engine\.json|versions|target|replica)$/;
 
-function adapterNames() {
+/** @public A test calls this. */
+export function adapterNames() {
   return readdirSync(inRoot("adapters")).filter((name) => existsSync(inRoot("adapters", name, "build.sh")));
 }
 

@@ -1,9 +1,9 @@
 // @ts-check
-// Lets `mocha some.test.ts` work, as an editor runs it: this builds the project, and Mocha then loads the compiled test.
+// Lets Mocha take the source of a test, such as `some.test.ts`: this builds the project, and Mocha then loads the compiled test.
 import { spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
 import Mocha from "mocha";
-import { keepThisBuild } from "../build.mjs";
+import { isBuildKept, keepThisBuild } from "../build.mjs";
 import { compiledPath, inRoot } from "./paths.mjs";
 import { say } from "./say.mjs";
 
@@ -12,12 +12,8 @@ if (process.argv.includes("--watch") || process.argv.includes("-w")) {
   process.exit(2);
 }
 
-process.setSourceMapsEnabled(true);
-
-const isSource = (/** @type {string} */ file) => /\.tsx?$/.test(file);
-
-/** Editors read Mocha's report from standard output, so the compiler must not write there. */
-function build() {
+if (!isBuildKept()) {
+  // Editors read Mocha's report from standard output, so the compiler must not write there.
   const { status } = spawnSync(process.execPath, [inRoot("scripts", "build.mjs")], { stdio: ["ignore", 2, 2] });
   if (status !== 0) process.exit(1);
   keepThisBuild();
@@ -25,7 +21,6 @@ function build() {
 
 const { loadFilesAsync } = Mocha.prototype;
 Mocha.prototype.loadFilesAsync = function (...args) {
-  if (this.files.some(isSource)) build();
-  this.files = this.files.map((file) => (isSource(file) ? compiledPath(realpathSync(file)) : file));
+  this.files = this.files.map((file) => (/\.tsx?$/.test(file) ? compiledPath(realpathSync(file)) : file));
   return loadFilesAsync.apply(this, args);
 };

@@ -35,12 +35,8 @@ export const program = {
 
 /** @type {Product} */
 export const tests = {
-  sources: [
-    ...program.sources,
-    ...["tsconfig.json", "tsconfig.rules.json", "tsconfig.test.json", "scripts", "test", "bench"],
-    ...inPackages("test"),
-  ],
-  needs: ["build/test/.tsbuildinfo", "build/rules/files.json", ...inPackages("dist/.tsbuildinfo")],
+  sources: [...program.sources, ...["tsconfig.test.json", "test", "bench"], ...inPackages("test")],
+  needs: ["build/test/test/support/hooks.js", "build/rules/files.json", ...inPackages("dist/.tsbuildinfo")],
   stamp: "packages/cli/bundle/test-sources.json",
 };
 

@@ -6,7 +6,7 @@ import { expect } from "chai";
 import type { CheckReport } from "../support/check-report.js";
 import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.js";
 
-describe("bft backup and bft restore @long", () => {
+describe("bft backup and bft restore", () => {
   let lab: Lab;
   /** The restored cluster. */
   let next: Lab;

@@ -19,7 +19,7 @@ interface BenchJson {
   readonly limit: { readonly limit: string; readonly sentence: string };
 }
 
-describe("bft bench @long", () => {
+describe("bft bench", () => {
   let lab: Lab;
   before(async () => {
     lab = await Lab.open();
@@ -27,9 +27,8 @@ describe("bft bench @long", () => {
   });
   after(() => lab.close());
 
-  /** Before a run is repeated, replica 3 restarts, because the run might have killed it. */
   async function measured(...args: readonly string[]): Promise<BenchJson> {
-    return JSON.parse(await lab.bench(args, () => lab.restart(3)));
+    return JSON.parse(await lab.bench(args));
   }
 
   it("lets the open calls of one client share requests, so that an operation needs less than one signature", async () => {
@@ -154,7 +153,7 @@ describe("bft bench @long", () => {
   });
 });
 
-describe("bft up --trace off @long", () => {
+describe("bft up --trace off", () => {
   it("records no requests, so bft check cannot judge them later", async () => {
     const lab = await Lab.open();
     try {

@@ -6,6 +6,8 @@ import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
 import { openBrowser } from "../support/browser.js";
 import { Lab, PATIENCE_MS } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
+import { expectSnapshot } from "../support/snapshot.js";
 
 /** A click on a message, or a lie: its view, kind, receivers, and the other choices that differ from the first. */
 type Step = Readonly<{ row: string; from: number; to: number } | { row: string; to: readonly number[]; choices: object }>;
@@ -41,7 +43,7 @@ const WINS: Readonly<Record<string, readonly Step[][]>> = {
   ],
 };
 
-describe("the board in a browser @long", () => {
+describe("the board in a browser", () => {
   let lab: Lab;
   let browser: Browser;
   let page: Page;
@@ -105,7 +107,9 @@ describe("the board in a browser @long", () => {
     await click(".tell");
   }
 
-  for (const [name, steps] of Object.entries(WINS))
+  for (const [name, steps] of matrix(Object.entries(WINS), ([name]) =>
+    ["no-signatures", "trust-new-primary", "zyzzyva"].includes(name),
+  ))
     it(`${name} is won by clicks, which fail once the rule is back`, async () => {
       await open("bft-play.html", `#board=${name}`);
       for (const step of steps.flat()) await carryOut(step);
@@ -172,9 +176,7 @@ describe("the board in a browser @long", () => {
     await open("bft-play.html", "#board=no-commit-phase");
     await click(".level-name");
     expect(await page.$$(".moves li")).to.have.lengthOf(0);
-    expect(await textOf(".level-list")).to.match(
-      /^1No commit phase[^2]*won2Empty view change[^✓]*\?3 moves3Three replicas[^✓]*$/,
-    );
+    expectSnapshot("levels", String(await page.evaluate("document.querySelector('.level-list').innerText")));
   });
 
   it("after Show me and a reload, Undo brings the player's own moves back, one by one", async () => {
@@ -238,7 +240,7 @@ describe("the board in a browser @long", () => {
         `((box) => box.top >= 0 && box.bottom <= innerHeight)(document.querySelector("${selector}").getBoundingClientRect())`,
       );
     await page.setViewport({ width: 390, height: 844 });
-    for (const name of Object.keys(WINS)) {
+    for (const name of matrix(Object.keys(WINS), (name) => ["trust-new-primary", "zyzzyva"].includes(name))) {
       await open("bft-play.html", `#board=${name}`);
       await click(".hint-button");
       for (const selector of [".task", ".outcome", ".tip", ".tools"])
@@ -272,7 +274,7 @@ describe("the board in a browser @long", () => {
     expect(await page.$$(".pointed")).not.to.be.empty;
     await click(`${cell("2 view-change", 3)} .lie`);
     const outcome = await textOf(".outcome");
-    expect(outcome).to.include("With your moves, there is no fork.");
+    expectSnapshot("finding with a move", String(outcome));
     await saved(".share", "shared.html");
     await open("shared.html");
     expect(await textOf(".outcome")).to.equal(outcome);
@@ -281,9 +283,7 @@ describe("the board in a browser @long", () => {
     const repaired = ["--protocol", "./.bft-sim/latest/zyzzyva-repaired.ts", "--output", "repaired.html", "--no-open"];
     expect(await lab.ok("play", ".bft-sim/latest/zyzzyva.txt", ...repaired)).to.include("no longer applies");
     await open("repaired.html");
-    expect(await textOf(".outcome")).to.match(
-      /^The fork is gone from this run\. .*no longer fits.*: bft test \S+zyzzyva-repaired\.ts$/,
-    );
+    expectSnapshot("fixed finding", String(await textOf(".outcome")));
     await lab.ok(
       "play",
       ".bft-sim/latest/zyzzyva.txt",
@@ -294,7 +294,7 @@ describe("the board in a browser @long", () => {
       "--no-open",
     );
     await open("same.html");
-    expect(await textOf(".outcome")).to.match(/^The fork is still there\./);
+    expectSnapshot("unfixed finding", String(await textOf(".outcome")));
   });
 
   it("a saved level opens without a copy of its protocol, also with the rule", async () => {
@@ -303,13 +303,10 @@ describe("the board in a browser @long", () => {
     await saved(".save", "without.txt");
     await click(".switch");
     await saved(".save", "with.txt");
-    for (const [name, outcome] of [
-      ["without", /^A fork: /],
-      ["with", /^Replicas 0, 2 and 3 execute Bob/],
-    ] as const) {
+    for (const name of ["without", "with"]) {
       expect(await lab.ok("play", `${name}.txt`, "--output", `${name}.html`, "--no-open")).to.include("uses a new copy");
       await open(`${name}.html`);
-      expect(await textOf(".outcome")).to.match(outcome);
+      expectSnapshot(`saved ${name} the rule`, String(await textOf(".outcome")));
     }
   });
 

@@ -14,7 +14,7 @@ async function labWith(declaration: string): Promise<Lab> {
   return lab;
 }
 
-describe("a real cluster with one liar and one crash in its budgets @long", () => {
+describe("a real cluster with one liar and one crash in its budgets", () => {
   let lab: Lab;
 
   before(async () => {
@@ -58,7 +58,7 @@ describe("a real cluster with one liar and one crash in its budgets @long", () =
   });
 });
 
-describe("a real cluster with 20% of the stake for liars and 20% for crashes @long", () => {
+describe("a real cluster with 20% of the stake for liars and 20% for crashes", () => {
   let lab: Lab;
 
   before(async () => {

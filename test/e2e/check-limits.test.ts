@@ -7,7 +7,7 @@ import type { CheckReport } from "../support/check-report.js";
 import { Lab, PATIENCE_MS } from "../support/lab.js";
 import { RELEASES } from "../support/releases.js";
 
-describe("bft check after many concurrent calls @long", () => {
+describe("bft check after many concurrent calls", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();

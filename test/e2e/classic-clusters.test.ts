@@ -15,7 +15,7 @@ const GULLIBLE = `export default {
   }),
 };`;
 
-describe("classics on real processes @long", () => {
+describe("classics on real processes", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();

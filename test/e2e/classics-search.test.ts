@@ -5,9 +5,10 @@ import { CLASSIC_NAMES } from "@bft/core/classics";
 import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 import { inManual, inProject } from "../support/project.js";
 
-describe("the commands that search a classic @long", () => {
+describe("the commands that search a classic", () => {
   let lab: Lab;
   const read = (file: string) => readFileSync(join(lab.dir, file), "utf8");
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
@@ -70,12 +71,12 @@ describe("the commands that search a classic @long", () => {
   });
 
   it("say in the first line of a pass that it is only a sample", async () => {
-    const output = await lab.ok("test", "phase-king", "--f", "3", "--budget", "1s");
+    const output = await lab.ok("test", "phase-king", "--f", "3", "--work", "1", "--seed", "1");
     expect(output).to.match(/^passed: 0 new findings, 0 known; (not every attack was tried|the search was too short)/m);
   });
 
   it("claim nothing after a sample, and never termination for Ben-Or", async () => {
-    expect((await json("test", "phase-king", "--f", "3", "--budget", "300ms")).classic).to.deep.include({
+    expect((await json("test", "phase-king", "--f", "3", "--work", "1", "--seed", "1")).classic).to.deep.include({
       isComplete: false,
       holds: [],
     });
@@ -122,7 +123,7 @@ describe("the commands that search a classic @long", () => {
     }
   });
 
-  for (const { name, title, breaks, attack } of MISTAKES) {
+  for (const { name, title, breaks, attack } of matrix(MISTAKES, (_, index) => index % 3 === 0)) {
     it(`teach that ${name} breaks ${breaks}`, async () => {
       expect(await lab.ok("flaws", name)).to.include(attack ? "General 1 hears the same in both runs" : `${breaks} is violated`);
       expect((await json("sim", "replay", `.bft-sim/latest/${name}.txt`)).violation.checker).to.equal(breaks);

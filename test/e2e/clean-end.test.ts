@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { freePorts } from "../../packages/replica/src/ports.js";
 import { isAlive, Lab, until } from "../support/lab.js";
 
-describe("stopping a cluster @long", () => {
+describe("stopping a cluster", () => {
   let lab: Lab;
 
   /** Each test starts this cluster of three replicas again. */

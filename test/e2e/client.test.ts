@@ -26,7 +26,7 @@ async function failure(call: Promise<unknown>): Promise<ClusterError> {
   return error as ClusterError;
 }
 
-describe("the client library @long", () => {
+describe("the client library", () => {
   let lab: Lab;
   let cluster: Cluster;
 
@@ -238,7 +238,7 @@ describe("the client library @long", () => {
   });
 });
 
-describe("the client library while primaries crash and lie @long", () => {
+describe("the client library while primaries crash and lie", () => {
   const PROGRAMS = 4;
   const CALLS = 8;
   let lab: Lab;

@@ -43,7 +43,7 @@ describe("bft compare", () => {
   });
   afterEach(() => lab.close());
 
-  it("shows that an equivocating primary breaks Multi-Paxos and Raft but not PBFT @long", async () => {
+  it("shows that an equivocating primary breaks Multi-Paxos and Raft but not PBFT", async () => {
     const { code, stdout, stderr } = await lab.run("compare", "equivocating-primary", "--json");
     expect(code, `${stdout}\n${stderr}`).to.equal(0);
     const { compared, ...rest } = JSON.parse(stdout) as Compared;

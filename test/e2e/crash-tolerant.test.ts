@@ -7,7 +7,7 @@ import { refusal } from "../../packages/cli/test/support/refusal.js";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
 for (const protocol of ["multipaxos", "raft"] as const) {
-  describe(`${protocol} on three real processes @long`, () => {
+  describe(`${protocol} on three real processes`, () => {
     let lab: Lab;
     /** The first leader. It crashes, and stays down until the others no longer have the requests that it missed. */
     let first: number;

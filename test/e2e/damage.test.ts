@@ -20,7 +20,7 @@ const DAMAGES = [
 
 /** For each protocol, these tests damage the files of replica 0 again and again while clients write. */
 for (const protocol of ["pbft", "multipaxos", "raft"] as const)
-  describe(`damaged files in a ${protocol} cluster @long`, () => {
+  describe(`damaged files in a ${protocol} cluster`, () => {
     let lab: Lab;
     let load: CountingClients;
 

@@ -30,7 +30,7 @@ describe("the durability of writes", () => {
     expect(lab.events(2)).to.not.include("abstaining");
   });
 
-  it("a crash of all replicas neither loses nor repeats a write @long", async () => {
+  it("a crash of all replicas neither loses nor repeats a write", async () => {
     const load = await CountingClients.start(lab.cluster, 2);
     for (const goal of [20, 40]) {
       await until(`${goal} operations are answered`, () => load.answered >= goal);

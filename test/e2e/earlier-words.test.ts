@@ -10,7 +10,7 @@ import { inProject } from "../support/project.js";
 /** For each earlier release, named by its file format, this contains what people wrote for it (see also upgrade.test.ts). */
 const RELEASES = inProject("test", "releases");
 
-describe("what people wrote for an earlier release @long", () => {
+describe("what people wrote for an earlier release", () => {
   for (const release of readdirSync(RELEASES).filter((name) => /^\d+$/.test(name))) {
     const folder = join(RELEASES, release);
 

@@ -15,7 +15,7 @@ describe("bft in an unusual environment", () => {
   });
   afterEach(() => lab.close());
 
-  it("ignores the variables with which its libraries debug themselves @long", async () => {
+  it("ignores the variables with which its libraries debug themselves", async () => {
     const scenarios = await lab.ok("scenario", "list");
     await lab.up();
     Object.assign(lab.env, { DEV: "true", LOG_TOKENS: "1", LOG_STREAM: "1", DEBUG: "*", ESBUILD_BINARY_PATH: "/bin/false" });
@@ -27,7 +27,7 @@ describe("bft in an unusual environment", () => {
     expect(stdout + stderr).to.not.match(/development mode|devtools|\bat /);
   });
 
-  it("says that a file system is read-only @long", function () {
+  it("says that a file system is read-only", function () {
     const folder = join(lab.dir, "mounted");
     mkdirSync(folder);
     const inside = (...command: readonly string[]) =>

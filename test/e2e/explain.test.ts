@@ -20,7 +20,7 @@ interface Unanswered {
   readonly explanation: Explained;
 }
 
-describe("bft explain @long", () => {
+describe("bft explain", () => {
   let lab: Lab;
 
   /** This cluster has frequent checkpoints but slow view changes, so a stuck request stays stuck while the test looks at it. */

@@ -22,7 +22,7 @@ function exampleOf(...pages: readonly PageName[]): string {
   return pages.map((page) => readFileSync(inManual(page), "utf8")).join("\n");
 }
 
-describe("the pages about findings @long", () => {
+describe("the pages about findings", () => {
   let dir: string;
 
   beforeEach(async () => {

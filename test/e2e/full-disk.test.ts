@@ -7,7 +7,7 @@ import { CountingClients } from "../support/counting-clients.js";
 import { Lab, until } from "../support/lab.js";
 
 /** This test needs a separate disk, which only root can mount. It is skipped for other users. */
-describe("a replica whose disk is full @long", () => {
+describe("a replica whose disk is full", () => {
   let lab: Lab;
   let disk: SmallDisk | null = null;
 

@@ -31,7 +31,7 @@ const canPython = (code: string) => spawnSync(PYTHON, ["-c", code]).status === 0
 const canPerl = (...modules: readonly string[]) =>
   spawnSync(PERL, [...modules.map((name) => `-M${name}`), "-e", "1"]).status === 0;
 
-describe("bft gateway @long", () => {
+describe("bft gateway", () => {
   let lab: Lab;
   let gateway: Gateway;
   let redis: Redis;

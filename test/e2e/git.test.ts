@@ -9,7 +9,7 @@ import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 import { filesIn, UserFiles } from "../support/user-files.js";
 
-describe("bft in a git repository @long", () => {
+describe("bft in a git repository", () => {
   let lab: Lab;
   const git = (...args: string[]) =>
     execFileSync("git", args, { cwd: lab.dir, env: { ...process.env, ...lab.env }, encoding: "utf8" });

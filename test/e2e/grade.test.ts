@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 
 /** What a student adds to each starter in the first stage. */
 const FIRST_STAGE = {
@@ -44,7 +45,7 @@ const FIRST_STAGE = {
   },
 } as const;
 
-describe("bft grade @long", () => {
+describe("bft grade", () => {
   let lab: Lab;
 
   before(async () => {
@@ -61,7 +62,7 @@ describe("bft grade @long", () => {
     expect(rules).to.deep.include({ stage: 4, test: 4, rule, worlds: [2, 6] });
   });
 
-  for (const [language, { file, needs, changes }] of Object.entries(FIRST_STAGE)) {
+  for (const [language, { file, needs, changes }] of matrix(Object.entries(FIRST_STAGE), ([language]) => language !== "go")) {
     if (needs !== null && !isInstalled(needs)) continue;
     it(`a few more lines let the starter in ${language} pass the first stage`, async () => {
       const starter = await lab.run("grade", "--starter", language);

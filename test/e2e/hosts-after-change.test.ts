@@ -17,7 +17,7 @@ function falsify(file: string, truth: string, lie: string): boolean {
 }
 
 /** The operator keeps the folders that each host got at first. After a lost disk, they are all that is left. */
-describe("a cluster on several machines, after a change of the members @long", () => {
+describe("a cluster on several machines, after a change of the members", () => {
   let lab: Lab;
   const started = new Map<string, number>();
   let newHosts: readonly string[];

@@ -12,7 +12,7 @@ import { inProject } from "../support/project.js";
 const REPLICAS = ["a", "b", "c", "d"];
 
 /** Four replicas and their operator, each on a host of its own. It needs root and Linux, and is skipped elsewhere. */
-describe("a cluster on several machines @long", () => {
+describe("a cluster on several machines", () => {
   let dir: string;
   let hosts: Hosts;
   const replicas = new Map<string, ChildProcess>();

@@ -5,9 +5,9 @@ import { isAlive, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 /** If a test file is named, `npm test` skips the checks. */
-const INNER = ["test/campaigns/soak/plan.test.ts", "build/test/test/support/endless-test.js", "--grep", "until it is interrupted"];
+const INNER = ["test/support/endless-test.ts"];
 
-describe("interrupting npm test @long", () => {
+describe("interrupting npm test", () => {
   let lab: Lab;
 
   beforeEach(async () => {

@@ -54,7 +54,7 @@ function squeezed(text: string): string {
 
 const blocks = blocksOf(readFileSync(FILE, "utf8"));
 
-describe("docs/learn/lecture.md @long", () => {
+describe("docs/learn/lecture.md", () => {
   let lab: Lab;
 
   // All sections run in the same folder, as they do for a reader.

@@ -14,7 +14,7 @@ interface LinkFaultOutput {
 
 type Counter = keyof ReplicaStatus["links"][number]["faultCounts"];
 
-describe("link faults on a running cluster @long", () => {
+describe("link faults on a running cluster", () => {
   let lab: Lab;
 
   /** These tests use one cluster. Each ends with four correct replicas and no link faults. */

@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from "node:child_process";
-import { chownSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/basics/errors";
@@ -8,6 +8,7 @@ import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";
 import { plainEnvironment } from "../support/environment.js";
 import { finished, isAlive, Lab, until } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
 const NODES = [
@@ -38,6 +39,16 @@ describe("a cluster's processes and its folder", () => {
   }
   const allEnd = () => until("all processes have ended", () => !pids.some(isAlive));
 
+  function logOf(id: number) {
+    const lines = readFileSync(new ClusterPaths(lab.cluster).textLog(id), "utf8").trimEnd().split("\n");
+    return lines.map((line) => JSON.parse(line));
+  }
+
+  async function whyDown() {
+    const { replicas } = JSON.parse((await lab.run("status", "--json")).stdout);
+    return replicas.map((replica: { whyDown: string | null }) => replica.whyDown);
+  }
+
   async function foregroundUp() {
     const child = lab.spawn("up");
     const ended = finished(child);
@@ -45,7 +56,7 @@ describe("a cluster's processes and its folder", () => {
     return { child, ended };
   }
 
-  it("in a subfolder, commands name the cluster above, and bft up leaves it alone @long", async () => {
+  it("in a subfolder, commands name the cluster above, and bft up leaves it alone", async () => {
     await up();
     const cwd = join(lab.dir, "src", "deep");
     mkdirSync(cwd, { recursive: true });
@@ -65,7 +76,7 @@ describe("a cluster's processes and its folder", () => {
     ["replicas", []],
     ["nodes", NODES],
   ] as const)
-    it(`after a move, the ${kind} stop, bft status says why, and bft up continues @long`, async () => {
+    it(`after a move, the ${kind} stop, bft status says why, and bft up continues`, async () => {
       await up(...flags);
       const moved = join(lab.dir, "moved");
       renameSync(lab.cluster, moved);
@@ -76,7 +87,41 @@ describe("a cluster's processes and its folder", () => {
       expect(await lab.ok("down", "--dir", moved)).to.match(/^stopped replicas 0/);
     });
 
-  it("after a project is renamed, its nodes run its application in the new place @long", async () => {
+  it("a replica whose lock file is replaced or deleted logs why it ends, and bft status shows that", async () => {
+    await up();
+    const paths = new ClusterPaths(lab.cluster);
+    copyFileSync(paths.process(1), join(lab.dir, "copy"));
+    renameSync(join(lab.dir, "copy"), paths.process(1));
+    rmSync(paths.process(2));
+    await until("two replicas have ended", () => pids.filter(isAlive).length === 2);
+    const reasons = [1, 2].map((id) => logOf(id).at(-1).whyEnded);
+    expect(reasons[0]).to.contain(`${paths.process(1)} was replaced`);
+    expect(reasons[1]).to.contain(`${paths.process(2)} was deleted`);
+    rmSync(paths.textLog(1));
+    expect(await whyDown()).to.deep.equal([null, ...reasons, null]);
+
+    await lab.restart(2);
+    await lab.kill(2);
+    expect((await whyDown())[2], "the reason for an earlier end").to.equal(null);
+  });
+
+  it("a replica that an uncaught error ends leaves that error for bft status", async () => {
+    writeFileSync(join(lab.dir, "bug.cjs"), 'process.on("SIGUSR2", () => { throw new Error("a planted bug"); });');
+    lab.env["NODE_OPTIONS"] = `--require ${JSON.stringify(join(lab.dir, "bug.cjs"))}`;
+    await up("--f", "0");
+    for (const pid of pids) process.kill(pid, "SIGUSR2");
+    await allEnd();
+    expect((await whyDown())[0]).to.contain("a planted bug");
+  });
+
+  it("each line of a replica's log names its writer, also if it is about a link", async () => {
+    await lab.up();
+    const lines = logOf(0);
+    expect(new Set(lines.map(({ replica }) => replica))).to.deep.equal(new Set([0]));
+    expect(lines.map(({ peer }) => peer)).to.include.members([1, 2, 3]);
+  });
+
+  it("after a project is renamed, its nodes run its application in the new place", async () => {
     const [before, after] = [join(lab.dir, "before"), join(lab.dir, "after")];
     mkdirSync(before);
     expect((await typedIn(before, "up", "--detach", ...NODES)).code).to.equal(0);
@@ -86,7 +131,7 @@ describe("a cluster's processes and its folder", () => {
     expect(nodesIn(join(after, ".bft"))?.config.cwd).to.equal(after);
   });
 
-  it("bft down ends a paused supervisor whose files are gone, and says so @long", async () => {
+  it("bft down ends a paused supervisor whose files are gone, and says so", async () => {
     await up(...NODES);
     for (const pid of pids) process.kill(pid, "SIGSTOP");
     rmSync(lab.cluster, { recursive: true, maxRetries: 5 });
@@ -94,7 +139,7 @@ describe("a cluster's processes and its folder", () => {
     expect(pids.filter(isAlive)).to.deep.equal([]);
   });
 
-  it("if the folder is emptied, the replicas end, and bft down ends a paused one @long", async () => {
+  it("if the folder is emptied, the replicas end, and bft down ends a paused one", async () => {
     await up();
     await lab.ok("pause", "2");
     for (const name of readdirSync(lab.cluster)) rmSync(join(lab.cluster, name), { recursive: true, maxRetries: 5 });
@@ -104,22 +149,22 @@ describe("a cluster's processes and its folder", () => {
     expect(pids.filter(isAlive)).to.deep.equal([]);
   });
 
-  it("bft down stops the replicas even if cluster.json is damaged @long", async () => {
+  it("bft down stops the replicas even if cluster.json is damaged", async () => {
     await up();
     writeFileSync(new ClusterPaths(lab.cluster).config, "{");
     expect(await lab.ok("down")).to.match(/^stopped replicas 0 to 3; /);
     expect(pids.filter(isAlive)).to.deep.equal([]);
   });
 
-  it("a replica whose socket was deleted answers again @long", async () => {
+  it("a replica whose socket was deleted answers again", async () => {
     await up();
     rmSync(new ClusterPaths(lab.cluster).adminSocket(1));
     await until("it answers", async () => (await lab.status(1)).id === 1);
     expect(lab.pids()).to.deep.equal(pids);
   });
 
-  for (const next of [["--detach"], []])
-    it(`a suspended bft up doesn't stop the cluster of a later bft up ${next.join("")} @long`, async () => {
+  for (const next of matrix([["--detach"], []], (_, index) => index === 0))
+    it(`a suspended bft up doesn't stop the cluster of a later bft up ${next.join("")}`, async () => {
       const old = await foregroundUp();
       old.child.kill("SIGSTOP");
       const down = await lab.run("down");
@@ -136,7 +181,7 @@ describe("a cluster's processes and its folder", () => {
       expect((await lab.run("down")).stderr, "a later bft up keeps its lifeline, and ends").to.equal("");
     });
 
-  it("a bft up whose replicas were all killed ends when another one takes over @long", async () => {
+  it("a bft up whose replicas were all killed ends when another one takes over", async () => {
     const old = await foregroundUp();
     await lab.ok("kill", "all");
     await up();
@@ -145,7 +190,7 @@ describe("a cluster's processes and its folder", () => {
   });
 
   /** Only root can become another user, and mount a disk. */
-  describe("on a shared machine @long", () => {
+  describe("on a shared machine", () => {
     before(function () {
       if (process.platform !== "linux" || process.getuid?.() !== 0) this.skip();
     });

@@ -6,7 +6,7 @@ import { Lab } from "../support/lab.js";
 
 const ALL = [0, 1, 2, 3];
 
-describe("bft check after the disks have lost acknowledged writes @long", () => {
+describe("bft check after the disks have lost acknowledged writes", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();

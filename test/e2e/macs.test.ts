@@ -6,7 +6,7 @@ import { Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 import { OCCASIONS } from "./lies/support/occasions.js";
 
-describe("bft up --auth macs @long", () => {
+describe("bft up --auth macs", () => {
   let lab: Lab;
 
   before(async () => {
@@ -90,7 +90,7 @@ describe("bft up --auth macs @long", () => {
   });
 });
 
-describe("bft init --auth macs @long", () => {
+describe("bft init --auth macs", () => {
   let lab: Lab;
   let folders: readonly string[];
 

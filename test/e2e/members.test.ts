@@ -26,7 +26,7 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
   hotstuff: [{ command: ["replace", "3"], replicas: 4 }],
 };
 
-describe("a cluster whose members change under load @long", () => {
+describe("a cluster whose members change under load", () => {
   let lab: Lab;
   let program: Cluster;
   beforeEach(async () => {

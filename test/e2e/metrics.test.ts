@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { parsePage } from "../../packages/replica/test/metrics/text-format.js";
 import { Lab } from "../support/lab.js";
 
-describe("metrics of a real cluster @long", () => {
+describe("metrics of a real cluster", () => {
   let lab: Lab;
 
   before(async () => {

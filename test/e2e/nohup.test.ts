@@ -3,6 +3,7 @@ import { expect } from "chai";
 import { Checkout, singleReplica } from "../support/checkout.js";
 import { plainEnvironment } from "../support/environment.js";
 import { finished, Lab } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
 /** The program itself hangs up on the job's process group, so the signal comes during the search. */
@@ -15,14 +16,14 @@ const STARTS = {
   "an installed bft": ['nohup "$@" 0>/dev/null', process.execPath, inProject("packages", "cli", "bin", "bft.js")],
 };
 
-describe("a hang-up under nohup @long", () => {
+describe("a hang-up under nohup", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();
   });
   afterEach(() => lab.close());
 
-  for (const [name, [script, ...program]] of Object.entries(STARTS))
+  for (const [name, [script, ...program]] of matrix(Object.entries(STARTS), (_, index) => index === 0))
     it(`ends neither the search of ${name} nor its programs`, async () => {
       const job = new Checkout(lab.dir);
       job.write("replica", singleReplica(HANG_UP));

@@ -2,12 +2,13 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 
 const ENGINE = new URL("../../packages/sim/test/program/small-engine.js", import.meta.url);
 const RUN = ["sim", "run", "--seeds", "1", "--f", "1", "--set", "mode=views", "--set", "trouble=10", "--set", "requests=1"];
 const EXPLORE = ["sim", "explore", "--work", "1"];
 
-describe("a search that finds nothing in an adapter @long", function () {
+describe("a search that finds nothing in an adapter", function () {
   this.timeout(300_000);
   let lab: Lab;
   beforeEach(async () => {
@@ -29,7 +30,7 @@ describe("a search that finds nothing in an adapter @long", function () {
     return lab.run(...words, "--protocol", "node engine.mjs", "--jobs", "1");
   }
 
-  for (const words of [RUN, EXPLORE])
+  for (const words of matrix([RUN, EXPLORE], (_, index) => index === 0))
     it(`prints the declared list in sim ${words[1]}, without control characters, and has it in JSON`, async () => {
       const list = ["the mempool", "torn writes\u001b[2J"];
       const { stdout } = await search(list, ...words);

@@ -24,7 +24,7 @@ import { inProject } from "../support/project.js";
 const HOSTS = ["a", "b", "c", "d"];
 const LIE = `export default (message) => message.kind === "reply" ? { ...message, results: [{ ok: true, value: "false" }] } : undefined;`;
 
-describe("the operator's folder of a cluster on several machines @long", () => {
+describe("the operator's folder of a cluster on several machines", () => {
   let lab: Lab;
   let operator: string;
   let cluster: Cluster;

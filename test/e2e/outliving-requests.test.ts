@@ -9,7 +9,7 @@ import { onFreePorts, RELEASES } from "../support/releases.js";
 
 const fateOf = (call: Promise<unknown>) => call.catch(({ code, mayHaveExecuted }: ClusterError) => `${code} ${mayHaveExecuted}`);
 
-describe("a request that outlives its call @long", function () {
+describe("a request that outlives its call", function () {
   this.timeout(4 * PATIENCE_MS);
   let lab: Lab;
   let cluster: Cluster;

@@ -183,13 +183,13 @@ describe("bft deletes and overwrites only what it has written", () => {
     }
   });
 
-  it("bft up builds a service after it has looked at its own socket, which confuses the resolver of Node.js @long", async () => {
+  it("bft up builds a service after it has looked at its own socket, which confuses the resolver of Node.js", async () => {
     lab.reusesProcesses = false;
     await lab.ok("new", "service", "votes");
     await lab.ok("up", "--detach", "--service", "./votes.js");
   });
 
-  it("an experiment keeps a file that the user has added to its folder of results @long", async () => {
+  it("an experiment keeps a file that the user has added to its folder of results", async () => {
     await lab.ok("experiment", "run", "small.yaml", "--shard", "1/1");
     const mine = new UserFiles(lab.dir).add("small/summary.md");
     expect((await lab.run("experiment", "merge", "small")).stderr).to.match(/^error: small\/summary\.md is in the way/);
@@ -218,7 +218,7 @@ describe("bft deletes and overwrites only what it has written", () => {
     expect([mine.harmed(), statSync(lab.dir).mode]).to.deep.equal([[], mode]);
   });
 
-  it("no command harms a file of the user that has one of bft's names @long", async function () {
+  it("no command harms a file of the user that has one of bft's names", async function () {
     this.timeout(1_200_000);
     const names = await namesOfSession();
     const mine = new UserFiles(lab.dir);

@@ -9,7 +9,7 @@ import { inProject } from "../support/project.js";
 const LIE = `export default (message: { kind: string }, to: number | "client") =>
   message.kind === "reply" ? { ...message, results: [{ ok: true, value: "a false answer" }] } : to === 3 ? null : undefined;`;
 
-describe("a lie or a service defined by a user @long", () => {
+describe("a lie or a service defined by a user", () => {
   let lab: Lab;
 
   before(async () => {

@@ -6,7 +6,7 @@ import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 import { inManual, inProject } from "../support/project.js";
 
-describe("a user's own protocol @long", () => {
+describe("a user's own protocol", () => {
   let lab: Lab;
 
   before(async () => {

@@ -18,7 +18,7 @@ function firstProgram(page: PageName): string {
   return /^```js\n(.*?)^```$/ms.exec(readFileSync(inManual(page), "utf8"))?.[1] ?? "";
 }
 
-describe("the npm package @long", () => {
+describe("the npm package", () => {
   let dir: string;
   let env: NodeJS.ProcessEnv;
 

@@ -7,6 +7,7 @@ import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
 import { openBrowser } from "../support/browser.js";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 import { UNSEEN } from "../support/sight.js";
 
 const PROTOCOLS = ["pbft", "multipaxos", "raft", "hotstuff", "tendermint"];
@@ -55,7 +56,7 @@ async function completeChapter(page: Page, chapter: number): Promise<void> {
   }
 }
 
-describe("bft play @long", () => {
+describe("bft play", () => {
   let lab: Lab;
   let browser: Browser;
   let url: string;
@@ -315,7 +316,7 @@ describe("bft play @long", () => {
         for (const [size, { size: count }] of places) expect(count, `positions of the picture at ${size}`).to.equal(1);
       });
 
-    for (const protocol of PROTOCOLS)
+    for (const protocol of matrix(PROTOCOLS, (_, index) => index === 0))
       it(`free play with ${protocol}`, async () => {
         const orders = ["4000.5 kill 1", "4050.5 submit 0 cas seat free Alice", "4063.5 submit 1 cas seat free Bob"];
         const run = new URLSearchParams({ protocol, f: "1", seed: "1", at: "99999" });

@@ -8,8 +8,9 @@ import { replayAll, replayExitCode, replayJson } from "../../packages/cli/src/re
 import { refusal } from "../../packages/cli/test/support/refusal.js";
 import { CountingClients } from "../support/counting-clients.js";
 import { Lab, until } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 
-describe("bft replay @long", () => {
+describe("bft replay", () => {
   let lab: Lab;
 
   beforeEach(async () => {
@@ -119,7 +120,7 @@ describe("bft replay @long", () => {
     expect(printed.lives, "the real command prints the same").to.deep.equal(all[2]?.lives);
   });
 
-  for (const protocol of ["multipaxos", "raft"] as const)
+  for (const protocol of matrix(["multipaxos", "raft"] as const, (_, index) => index === 0))
     it(`reproduces a ${protocol} run in which the leader was killed and restarted`, async () => {
       await lab.upTuned({ checkpointInterval: 4 }, { protocol, service: "counter" });
       let primary = -1;

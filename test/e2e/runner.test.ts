@@ -7,9 +7,10 @@ import { expect } from "chai";
 import { Checkout } from "../support/checkout.js";
 import { plainEnvironment } from "../support/environment.js";
 import { finished } from "../support/lab.js";
+import { matrix, scaled } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
-// packages/testing/test/runner/threads.test.ts has the rest of this contract: paused stalls, and workers that fail.
+// packages/testing/test/runner/threads.long.test.ts has the rest of this contract: paused stalls, and workers that fail.
 
 const BFT = inProject("packages", "cli", "bin", "bft.js");
 
@@ -33,7 +34,7 @@ setInterval(() => {
   process.uptime = () => uptime() + 7_200;
 }, 10).unref();`;
 
-describe("each kind of search @long", () => {
+describe("each kind of search", () => {
   let dir: string;
   before(() => {
     dir = mkdtempSync(join(tmpdir(), "bft-runner-"));
@@ -46,7 +47,7 @@ describe("each kind of search @long", () => {
     return checkout;
   }
 
-  for (const [name, mode] of Object.entries(MODES)) {
+  for (const [name, mode] of matrix(Object.entries(MODES), (_, index) => index === 0)) {
     it(`${name} goes on after a suspension that is longer than its budget, and gives its result at a signal`, async () => {
       const checkout = checkoutOf(mode.template);
       const counting = checkout.read("mine.ts").replace(/\bstart\(replica.*\{$/m, '$& appendFileSync("starts", ".");');
@@ -85,7 +86,7 @@ describe("each kind of search @long", () => {
     for (const preamble of ["", "let ms = 0; performance.now = () => (ms += Math.random() ** 64 * 40);"]) {
       const checkout = checkoutOf("dbft");
       checkout.write("clock.cjs", preamble);
-      const args = ["-r", "./clock.cjs", BFT, "test", "./mine.ts", "--work", "6", "--seed", "5"];
+      const args = ["-r", "./clock.cjs", BFT, "test", "./mine.ts", "--work", scaled("2", "6"), "--seed", "5"];
       const { stdout } = await finished(spawn(process.execPath, [...args, "--json"], { cwd: checkout.dir }));
       const { processorMs: _, ...verdict } = JSON.parse(stdout);
       expect(verdict.outcome).to.equal("failed");

@@ -4,7 +4,7 @@ import type { Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
 import { isAlive, Lab, pidsIn, until } from "../support/lab.js";
 
-describe("bft scenario @long", () => {
+describe("bft scenario", () => {
   let lab: Lab;
   let temporary: string;
 

@@ -3,7 +3,7 @@ import { Lab, until } from "../support/lab.js";
 
 const oneLine = (text: string) => text.replace(/\s+/g, " ");
 
-describe("what the commands say about one request in a real cluster @long", () => {
+describe("what the commands say about one request in a real cluster", () => {
   let lab: Lab;
 
   const saying = async (...command: string[]) => {

@@ -8,7 +8,7 @@ import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
 const fateOf = (call: Promise<unknown>) => call.catch(({ code, mayHaveExecuted }: ClusterError) => `${code} ${mayHaveExecuted}`);
 
-describe("calls that share a request, while a replica is down @long", () => {
+describe("calls that share a request, while a replica is down", () => {
   let lab: Lab;
   let cluster: Cluster;
 

@@ -21,7 +21,7 @@ const TOO_MANY = ["--f", "1", "--liars", "2", "--behaviour", "collude", "--set",
 
 const DIGEST = /[0-9a-f]{8}…/;
 
-describe("bft sim @long", () => {
+describe("bft sim", () => {
   let lab: Lab;
 
   before(async () => {

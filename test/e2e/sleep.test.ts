@@ -7,7 +7,7 @@ import { Lab, until } from "../support/lab.js";
 
 const HOURS = 8;
 
-describe("a cluster on a laptop that has slept @long", () => {
+describe("a cluster on a laptop that has slept", () => {
   let lab: Lab;
   before(async () => {
     lab = await Lab.open();

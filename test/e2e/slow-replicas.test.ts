@@ -10,7 +10,7 @@ import { Lab, until } from "../support/lab.js";
 /** Longer than a client waits for its links. */
 const HANDSHAKE_DELAY_MS = 500;
 
-describe("a cluster with a slow replica @long", () => {
+describe("a cluster with a slow replica", () => {
   let lab: Lab;
   const servers: Server[] = [];
 

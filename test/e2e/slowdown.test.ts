@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 
-describe("bft sim slowdown @long", () => {
+describe("bft sim slowdown", () => {
   let lab: Lab;
 
   before(async () => {

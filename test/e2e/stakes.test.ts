@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 
-describe("a real cluster with the stakes 4,3,2,1 @long", () => {
+describe("a real cluster with the stakes 4,3,2,1", () => {
   let lab: Lab;
 
   before(async () => {
@@ -31,7 +31,7 @@ describe("a real cluster with the stakes 4,3,2,1 @long", () => {
   });
 });
 
-describe("a real cluster with stakes of 15 digits @long", () => {
+describe("a real cluster with stakes of 15 digits", () => {
   const stakes = [4e14, 3e14, 2e14, 1e14 + 1];
   let lab: Lab;
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 
-describe("a cluster whose replicas are all up, but decide nothing @long", () => {
+describe("a cluster whose replicas are all up, but decide nothing", () => {
   let lab: Lab;
   before(async () => {
     lab = await Lab.open();

@@ -12,7 +12,7 @@ interface Up {
   readonly failed: readonly { readonly id: number; readonly why: string }[];
 }
 
-describe("bft up @long", () => {
+describe("bft up", () => {
   let lab: Lab;
 
   /** A stopped cluster with some data. Most tests damage a copy of it. */

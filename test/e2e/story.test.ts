@@ -104,7 +104,7 @@ function transcriptOf(liar: number, drop: number, lines: readonly string[], chec
   return [...settings, "script:", ...script, `expect: ${checker} violated\n`].join("\n");
 }
 
-describe("the story of a protocol with votes outside its phases @long", () => {
+describe("the story of a protocol with votes outside its phases", () => {
   const FINDINGS = "bft-test/slots.js/findings";
   let lab: Lab;
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Checkout, singleReplica, tendermintWith } from "../support/checkout.js";
 import { Lab } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 
 const PROTOCOL = {
   name: "mine.ts",
@@ -22,7 +23,7 @@ const PROGRAM = {
   build: (clone: Checkout) => clone.write("src/replica", clone.read("src/engine.py").replaceAll("\r", "")),
 };
 
-describe("a team's week with bft test @long", function () {
+describe("a team's week with bft test", function () {
   this.timeout(900_000);
   let lab: Lab;
   beforeEach(async () => {
@@ -30,7 +31,7 @@ describe("a team's week with bft test @long", function () {
   });
   afterEach(() => lab.close());
 
-  for (const { name, source, f, crashingIn, repaired, build } of [PROTOCOL, PROGRAM])
+  for (const { name, source, f, crashingIn, repaired, build } of matrix([PROTOCOL, PROGRAM], (_, index) => index === 0))
     it(`finds, commits, shards, loses a shard, merges, marks and repairs ${name}`, async () => {
       const [file, folder] = [`src/${name}`, `src/bft-test/${name}`];
       const flags = ["--f", f, "--jobs", "1", "--seed", "7"];

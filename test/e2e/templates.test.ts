@@ -4,9 +4,10 @@ import { CLASSIC_NAMES } from "@bft/core/classics";
 import { expect } from "chai";
 import { buildSync } from "esbuild";
 import { Lab } from "../support/lab.js";
+import { matrix } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
-describe("a protocol from bft new @long", () => {
+describe("a protocol from bft new", () => {
   let lab: Lab;
   before(async () => {
     lab = await Lab.open();
@@ -18,14 +19,17 @@ describe("a protocol from bft new @long", () => {
   const isClassic = (file: string) => CLASSIC_NAMES.some((name) => file.startsWith(`${name}.`));
 
   // A classic comes without a test of its own. The tests of the search try it with liars.
-  for (const file of files.filter(isClassic))
+  for (const file of matrix(files.filter(isClassic), (file) => ["phase-king.js", "dolev-strong.ts"].includes(file)))
     it(`passes bft test without liars, and loads without a warning (${file})`, async () => {
       await lab.ok("new", "protocol", file, "--like", file.slice(0, -".ts".length));
       expect(await lab.ok("test", `./${file}`, "--liars", "0", "--budget", "10m")).to.contain("exhaustive for");
       expect(await lab.run("byzantine", "--list", "--protocol", `./${file}`)).to.include({ code: 0, stderr: "" });
     });
 
-  for (const file of files.filter((each) => !isClassic(each)))
+  for (const file of matrix(
+    files.filter((each) => !isClassic(each)),
+    (_, index) => index % 5 === 0,
+  ))
     it(`passes its own test, and loads without a warning (${file})`, async () => {
       const [like = "", ending] = file.split(".");
       await lab.ok("new", "protocol", file, ...(like === "paxos" ? [] : ["--like", like]));

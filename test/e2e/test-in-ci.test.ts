@@ -11,7 +11,7 @@ const ALONE = ["./replica", "--f", "0", "--jobs", "1", "--seed", "1"];
 const once = (action: string) =>
   `if os.path.exists("bft-test/replica/known.txt") and not os.path.exists("done"): os.mkdir("done"); ${action}`;
 
-describe("bft test in a job of CI @long", function () {
+describe("bft test in a job of CI", function () {
   this.timeout(600_000);
   let lab: Lab;
   let job: Checkout;

@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
 import { finished, Lab, until } from "../support/lab.js";
+import { scaled } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
 /** Changes to Tendermint. A stall has one id without lies, and one with. Users keep ids, so they must not change. */
@@ -19,7 +20,7 @@ const ONE_PROPOSE_TIMER = {
 };
 const ANY_DECISION = { ids: ["fork-b5eef151"], from: " && message.commit.digest === batch.digest", to: "" };
 
-describe("bft test @long", function () {
+describe("bft test", function () {
   this.timeout(600_000);
   let lab: Lab;
   before(async () => {
@@ -44,10 +45,10 @@ describe("bft test @long", function () {
     );
   }
 
-  it("finds two stalls and a fork in one run, and fails until each is known or repaired", async () => {
-    const mistakes = [NO_PREVOTE_TIMER, ONE_PROPOSE_TIMER, ANY_DECISION];
+  it("finds stalls and a fork in one run, and fails until each is known or repaired", async () => {
+    const mistakes = scaled([ONE_PROPOSE_TIMER, ANY_DECISION], [NO_PREVOTE_TIMER, ONE_PROPOSE_TIMER, ANY_DECISION]);
     plant(...mistakes);
-    const search = lab.spawn("test", "./mine.ts", "--budget", "8m", "--jobs", "1", "--seed", "1", "--f", "1");
+    const search = lab.spawn("test", "./mine.ts", "--work", "480", "--jobs", "1", "--seed", "1", "--f", "1");
     const ended = finished(search);
     const isSaved = ({ ids }: typeof ANY_DECISION) => ids.some((id) => existsSync(inFolder("mine.ts", "findings", `${id}.txt`)));
     while (!mistakes.every(isSaved) && search.exitCode === null) await setTimeout(100);
@@ -64,7 +65,7 @@ describe("bft test @long", function () {
     );
 
     plant();
-    const repaired = await verdictOf(0, "./mine.ts", "--budget", "1s", "--jobs", "2");
+    const repaired = await verdictOf(0, "./mine.ts", "--work", "1", "--seed", "1", "--jobs", "2");
     expect(repaired.absent.map(({ id }) => id)).to.have.members(stalls.map(({ id }) => id));
     expect(repaired.replays).to.have.length(findings.length);
   });
@@ -73,7 +74,7 @@ describe("bft test @long", function () {
     const unlocked = "unlocked: (all) => all.every(({ memory }) => memory.lockedRound < 0)";
     plant({ ids: [], from: '  tolerates: "lies",', to: `  tolerates: "lies",\n  invariants: { ${unlocked} },` });
     const test = ["./mine.ts", "--folder", "invariants"];
-    const search = lab.spawn("test", ...test, "--budget", "8m", "--jobs", "1", "--seed", "1");
+    const search = lab.spawn("test", ...test, "--work", "480", "--jobs", "1", "--seed", "1");
     const ended = finished(search);
     const kept = join(lab.dir, "invariants", "findings");
     const isSaved = () => existsSync(kept) && readdirSync(kept).some((name) => name.endsWith(".txt"));

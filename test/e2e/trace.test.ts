@@ -43,7 +43,7 @@ interface Chart {
 
 const HOSTILE = "</script><img/src=x/onerror=document.title='taken'>";
 
-describe("bft trace @long", () => {
+describe("bft trace", () => {
   let lab: Lab;
 
   before(async () => {
@@ -171,7 +171,7 @@ describe("bft trace @long", () => {
   });
 });
 
-describe("bft trace after bft down @long", () => {
+describe("bft trace after bft down", () => {
   it("still shows which replica had crashed", async () => {
     const lab = await Lab.open();
     try {

@@ -8,7 +8,7 @@ import { openBrowser } from "../support/browser.js";
 import { Lab, PATIENCE_MS } from "../support/lab.js";
 import { UNSEEN } from "../support/sight.js";
 
-describe("the classics in a browser @long", () => {
+describe("the classics in a browser", () => {
   let lab: Lab;
   let browser: Browser;
   let page: Page;

@@ -32,7 +32,7 @@ script:
 expect: ${expected}
 `;
 
-describe("a run for which waiting longer might help @long", () => {
+describe("a run for which waiting longer might help", () => {
   let lab: Lab;
   let job: Checkout;
   beforeEach(async () => {

@@ -48,32 +48,32 @@ describe("A command that runs a user's code", () => {
     );
   });
 
-  it("ends at a promise that fails, as a real replica would @long", async () => {
+  it("ends at a promise that fails, as a real replica would", async () => {
     expect(await endOf(search(RUN, "", "(async () => null.a)();"))).to.match(
       /^2 warning: .*\nerror: a promise in \.\/mine\.js has failed, .*: TypeError: .* \(mine\.js:7:\d+\)\n$/,
     );
   });
 
-  it("names an endless loop, even if the code catches errors @long", async () => {
+  it("names an endless loop, even if the code catches errors", async () => {
     expect(await endOf(search(EXPLORE, "", "try { for (;;); } catch {}"))).to.match(
       /^2 error: the code at mine\.js:7:\d+ has not returned for 4 s; look for an endless loop there\n$/,
     );
   });
 
-  it("names the line that fills the memory @long", async () => {
+  it("names the line that fills the memory", async () => {
     expect(await endOf(search(RUN, "", "for (const all = []; ; ) all.push(new Array(1e6).fill(0));"))).to.match(
       /^2 error: the code at mine\.js:7:\d+ (uses more and more memory|has not returned)[^\n]*\n$/,
     );
   });
 
-  it("says in one sentence that Node.js has run out of memory @long", async () => {
+  it("says in one sentence that Node.js has run out of memory", async () => {
     lab.env["NODE_OPTIONS"] = "--max-old-space-size=100";
     expect(await endOf(search(EXPLORE, "", "new Array(3e7).fill(0.5).map(String);"))).to.equal(
       "2 error: bft ran out of memory while it ran the code of ./mine.js\n",
     );
   });
 
-  it("ends at its budget while the code blocks @long", async () => {
+  it("ends at its budget while the code blocks", async () => {
     // The first replica that starts blocks.
     const top = `import fs from "node:fs"; if (fs.existsSync("loaded")) { ${BLOCKS} } fs.writeFileSync("loaded", "");`;
     expect(await endOf(search([...EXPLORE, "--budget", "1s"], top, ""))).to.equal(
@@ -81,7 +81,7 @@ describe("A command that runs a user's code", () => {
     );
   });
 
-  it("ends at SIGTERM while the code blocks @long", async () => {
+  it("ends at SIGTERM while the code blocks", async () => {
     const child = search(EXPLORE, 'import fs from "node:fs";', BLOCKS);
     const end = endOf(child);
     await until("the rule blocks", async () => existsSync(join(lab.dir, "blocks")));
@@ -89,7 +89,7 @@ describe("A command that runs a user's code", () => {
     expect(await end).to.equal("130 error: interrupted without a result, because the code of ./mine.js blocks or is very slow\n");
   });
 
-  it("warns once of each thing that only a real cluster would do @long", async () => {
+  it("warns once of each thing that only a real cluster would do", async () => {
     const top = 'setInterval(() => { for (;;); }, 1); import("node:fs"); Math.seen = 0; console.error("loaded");';
     const lines = (await endOf(search([...RUN, "--set", "crashes=0"], top, ""))).slice(2).trimEnd().split("\n");
     const warnings = lines.filter((line) => line.startsWith("warning")).map((line) => line.split(",")[0]);
@@ -104,7 +104,7 @@ describe("A command that runs a user's code", () => {
     ).to.have.length(2);
   });
 
-  it("names the line of a protocol's error in a real cluster @long", async () => {
+  it("names the line of a protocol's error in a real cluster", async () => {
     writeFileSync(
       join(lab.dir, "mine.js"),
       protocolWith('import { check } from "./lib.ts"; setInterval(() => {}, 1000);', "check(null);"),
@@ -118,7 +118,7 @@ describe("A command that runs a user's code", () => {
     await until("the replica ends although it has a timer", () => replicaProcess(lab.cluster, 0) === null);
   });
 
-  it("names the line of a service's error in the simulator and in a real cluster @long", async () => {
+  it("names the line of a service's error in the simulator and in a real cluster", async () => {
     mkdirSync(join(lab.dir, "lib"));
     writeFileSync(join(lab.dir, "lib", "a.ts"), "type A = 1;\n\nexport const size = (a: any) => a.length;");
     const body = 'store.put("a", "1"); return store.get("a") === "1" ? size(store.get("b")) : null.b;';

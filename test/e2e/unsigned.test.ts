@@ -5,7 +5,7 @@ import { Lab } from "../support/lab.js";
 
 const WARNING = "NOT AUTHENTICATED";
 
-describe("message authentication @long", () => {
+describe("message authentication", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();

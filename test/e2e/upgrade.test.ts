@@ -17,6 +17,7 @@ import { expect } from "chai";
 import type { CheckReport } from "../support/check-report.js";
 import { Lab, until } from "../support/lab.js";
 import { OneProcess } from "../support/one-process.js";
+import { matrix } from "../support/profile.js";
 import { onFreePorts, RELEASES, unpack } from "../support/releases.js";
 
 /** In these clusters, a client also submitted "incr n 41", which was not an operation at that time. */
@@ -136,12 +137,21 @@ const CLUSTERS: Readonly<Record<string, Readonly<Record<string, string | null>>>
   "3/tendermint-kv": { "get grün": "äö", ...numbered(200) },
 };
 
+/** CI opens each cluster of format 2, and the oldest cluster of each kind in format 3. Of 0.7.0, it opens those with stakes. */
+function isInCi(name: string): boolean {
+  const kind = name.replace(/^3\/(?:[\da-f]{4}-)?/, "");
+  const oldest = ["", "8798-", "e946-", "74cc-", "f8cd-", "f817-"]
+    .map((release) => `3/${release}${kind}`)
+    .find((each) => each in CLUSTERS);
+  return [oldest ?? name, "3/f8cd-stakes", "3/f8cd-dag"].includes(name);
+}
+
 /** Many clusters contain the keys k1, k2, … with the values v1, v2, …, and the number 41. */
 function numbered(last: number): Readonly<Record<string, string>> {
   return { "get k1": "v1", [`get k${last}`]: `v${last}`, "incr n 1": "42" };
 }
 
-describe("a cluster of an earlier release @long", () => {
+describe("a cluster of an earlier release", () => {
   let lab: Lab;
   let replicas: OneProcess;
 
@@ -170,7 +180,7 @@ describe("a cluster of an earlier release @long", () => {
       expect(JSON.parse(stdout)).to.include({ instance });
     });
 
-  for (const [name, results] of Object.entries(CLUSTERS))
+  for (const [name, results] of matrix(Object.entries(CLUSTERS), ([name]) => isInCi(name)))
     it(`keeps its data and its clients' sessions (${name})`, async () => {
       unpack(lab.dir, name);
       await convertFormat2(lab.cluster);
@@ -212,18 +222,19 @@ describe("a cluster of an earlier release @long", () => {
       expect((await lab.submit(...Object.keys(results))).results.map(({ value }) => value)).to.deep.equal(Object.values(results));
     });
 
-  it("continues in a folder that it shares with the user's files, which --fresh keeps", async () => {
-    execFileSync("tar", ["xzf", join(RELEASES, "3", "folders", "f817-own-folder.tgz"), "-C", lab.dir]);
-    const notes = readFileSync(join(lab.dir, "notes.txt"));
-    await onFreePorts(join(lab.dir, "cluster.json"));
-    lab.env["BFT_DIR"] = ".";
-    const valueAfter = async (...flags: string[]) => {
-      await lab.ok("up", "--detach", ...flags);
-      return lab.ok("submit", "get k77", "--quiet").finally(() => lab.ok("down"));
-    };
-    expect([await valueAfter(), await valueAfter("--fresh")]).to.deep.equal(["v77\n", "\n"]);
-    expect(readFileSync(join(lab.dir, "notes.txt"))).to.deep.equal(notes);
-  });
+  for (const folder of readdirSync(join(RELEASES, "3", "folders")))
+    it(`continues in a folder that it shares with the user's files, which --fresh keeps (${folder})`, async () => {
+      execFileSync("tar", ["xzf", join(RELEASES, "3", "folders", folder), "-C", lab.dir]);
+      const notes = readFileSync(join(lab.dir, "notes.txt"));
+      await onFreePorts(join(lab.dir, "cluster.json"));
+      lab.env["BFT_DIR"] = ".";
+      const valueAfter = async (...flags: string[]) => {
+        await lab.ok("up", "--detach", ...flags);
+        return lab.ok("submit", "get k77", "--quiet").finally(() => lab.ok("down"));
+      };
+      expect([await valueAfter(), await valueAfter("--fresh")]).to.deep.equal(["v77\n", "\n"]);
+      expect(readFileSync(join(lab.dir, "notes.txt"))).to.deep.equal(notes);
+    });
 
   it("is converted by bft up if it comes from the first release, even after an interruption", async () => {
     unpack(lab.dir, "2/pbft-kv");

@@ -32,7 +32,7 @@ export default {
 };
 `;
 
-describe("a user's own service @long", () => {
+describe("a user's own service", () => {
   let lab: Lab;
 
   beforeEach(async () => {

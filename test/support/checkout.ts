@@ -54,7 +54,7 @@ export class Checkout {
 
   /** Searches until this folder has a transcript, and is then killed, as at the time limit of a job. */
   async testUntilFinding(folder: string, ...args: readonly string[]): Promise<void> {
-    const search = this.spawn("test", ...args, "--budget", "5m");
+    const search = this.spawn("test", ...args, "--work", "300");
     const ended = finished(search);
     while (this.transcriptsIn(folder).length === 0 && search.exitCode === null) await setTimeout(50);
     search.kill("SIGKILL");

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,6 +25,7 @@ import {
 } from "@bft/replica";
 import { expect } from "chai";
 import { plainEnvironment } from "./environment.js";
+import { keepOnFailure } from "./kept-folders.js";
 import { inProject } from "./project.js";
 import { canBeWarm, LATE_OPTIMIZATION, runWarm } from "./warm.js";
 import type { CommandResult } from "./warm-program.js";
@@ -32,7 +33,7 @@ import type { CommandResult } from "./warm-program.js";
 /** The maximum time that a test waits for a condition. Only a busy machine needs that long. */
 export const PATIENCE_MS = 45_000;
 
-/** A temporary folder in which tests run the real command line. `close` ends all processes and deletes the folder. */
+/** A temporary folder in which tests run the real command line. `close` ends all processes and deletes the folder, unless a test has failed. */
 export class Lab {
   readonly dir: string;
   /** Additional environment variables for all commands that start later, and for the replicas that they start. */
@@ -44,10 +45,12 @@ export class Lab {
   readonly #children = new Set<ChildProcess>();
   /** The folder of the command line package. */
   readonly #program: string;
+  readonly #releaseFolder: () => void;
 
   private constructor(dir: string, program: string) {
     this.dir = dir;
     this.#program = program;
+    this.#releaseFolder = keepOnFailure(dir);
   }
 
   static async open(program = inProject("packages", "cli")): Promise<Lab> {
@@ -109,19 +112,16 @@ export class Lab {
   /** Runs a command that must succeed, and returns its standard output. */
   async ok(...args: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.run(...args);
-    expect(code, `bft ${args.join(" ")}\n${stdout}\n${stderr}\n${this.logs()}`).to.equal(0);
+    // `bft up` succeeds with a quorum, but the test would then have a fault that it doesn't know about.
+    const lacksReplica = args[0] === "up" && /replica \d+ did not start/.test(stdout + stderr);
+    if (code !== 0 || lacksReplica)
+      expect.fail(`bft ${args.join(" ")} (exit code ${code})\n${stdout}\n${stderr}\n${this.logs()}`);
     return stdout;
   }
 
-  /** Runs `bft bench --json` briefly. A busy machine might answer nothing in that time, so it then measures again for longer. */
-  async bench(args: readonly string[], beforeRepeating: () => Promise<unknown> = async () => null): Promise<string> {
-    const run = (duration: string) => this.run("bench", "--json", "--duration", duration, "--warm-up", "100ms", ...args);
-    const brief = await run("800ms");
-    const isEmpty = brief.stdout !== "" && JSON.parse(brief.stdout).clients?.operations === 0;
-    if (isEmpty) await beforeRepeating();
-    const { code, stdout, stderr } = isEmpty ? await run("10s") : brief;
-    expect(code, stdout + stderr).to.equal(0);
-    return stdout;
+  /** Runs `bft bench --json` for long enough that even a busy host answers some requests. */
+  bench(args: readonly string[]): Promise<string> {
+    return this.ok("bench", "--json", "--duration", "4s", "--warm-up", "100ms", ...args);
   }
 
   /** Starts the existing cluster, or creates one. This is much faster than `bft up --detach`, which has its own tests. */
@@ -279,7 +279,7 @@ export class Lab {
       .join("\n");
   }
 
-  /** Ends all processes that are still running, and deletes the folder. */
+  /** Ends all processes that are still running, and gives up the folder. */
   async close(): Promise<void> {
     for (const child of this.#children) child.kill("SIGKILL");
     for (const id of this.#replicas()) {
@@ -288,7 +288,7 @@ export class Lab {
       process.kill(running.pid, "SIGKILL");
       await until(`replica ${id} has ended`, () => !isAlive(running.pid));
     }
-    rmSync(this.dir, { recursive: true, force: true });
+    this.#releaseFolder();
   }
 }
 

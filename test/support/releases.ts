@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import type { ClusterConfig } from "@bft/replica";
 import { freePorts } from "../../packages/replica/src/ports.js";
@@ -17,10 +16,7 @@ export function unpack(folder: string, name: string): void {
 /** Gives free ports to the cluster of this cluster.json. Returns the number of replicas. */
 export async function onFreePorts(file: string): Promise<number> {
   const config = JSON.parse(readFileSync(file, "utf8")) as ClusterConfig;
-  const servers = config.replicas.map(() => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.once("listening", resolve))));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  const ports = await freePorts(config.replicas.length);
   const replicas = config.replicas.map((replica, id) => ({ ...replica, port: ports[id] ?? 0 }));
   writeFileSync(file, JSON.stringify({ ...config, replicas }));
   return replicas.length;

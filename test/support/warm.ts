@@ -42,7 +42,7 @@ const SHORT = [
 ];
 
 /**
- * scripts/lib/mocha.mjs sets these options, so that V8 optimizes functions later. That helps the simulator, but slows down the start of a
+ * .mocharc.cjs sets these options, so that V8 optimizes functions later. That helps the simulator, but slows down the start of a
  * process, because Node.js then cannot use its own cached code.
  */
 export const LATE_OPTIMIZATION = process.execArgv.filter((arg) => /^--(?:interrupt-budget|invocation-count)/.test(arg));

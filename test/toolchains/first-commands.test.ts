@@ -19,7 +19,7 @@ import { inProject } from "../support/project.js";
 
 const BUILT = /(?:^|\/)(?:node_modules|dist|build|bundle|target|oclif\.manifest\.json|\.git|\.bft.*|\.runtime)$/;
 
-describe("the first commands in a copy without run bits, in which nothing is installed @long", function () {
+describe("the first commands in a copy without run bits, in which nothing is installed", function () {
   this.timeout(1_200_000);
   let dir: string;
   let env: NodeJS.ProcessEnv;

@@ -1,25 +1,17 @@
-import { pathToFileURL } from "node:url";
+import { existsSync } from "node:fs";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
-interface Node {
-  readonly version: string;
-  readonly program: string;
-}
+/** The oldest version that runs bft, and newer ones. `.ci/setup --nightly` downloads them. */
+const VERSIONS = ["20.19.0", "22.24.0", "24.24.0", "26.15.0"];
+const nodes = VERSIONS.map((version) => ({ version, program: inProject("build", "node", version, "node") }));
 
-const { otherNodes } = (await import(pathToFileURL(inProject("scripts", "lib", "node-versions.mjs")).href)) as {
-  otherNodes: () => Promise<readonly Node[] | null>;
-};
-
-describe("bft with other versions of Node.js @long", () => {
-  let nodes: readonly Node[];
+describe("bft with other versions of Node.js", () => {
   let lab: Lab;
 
   before(async function () {
-    const found = await otherNodes();
-    if (found === null) return this.skip();
-    nodes = found;
+    if (!nodes.every(({ program }) => existsSync(program))) return this.skip();
     lab = await Lab.open();
   });
   after(() => lab?.close());

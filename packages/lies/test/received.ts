@@ -100,7 +100,7 @@ export function survivesAnything(name: string): void {
     }
   };
   give({ kind: "start" }, []);
-  for (const [i, message] of fc.sample(anyMessage, { numRuns: INPUTS, seed: 7 }).entries()) {
+  for (const [i, message] of fc.sample(anyMessage, { numRuns: INPUTS }).entries()) {
     const payload = pbftCodec.encode(message);
     const of = (id: number) => {
       const signer = message.kind === "request" ? ({ role: "client", id: 0 } as const) : replicaPrincipal(id as ReplicaId);

@@ -70,7 +70,7 @@ describe("a cluster whose members change", () => {
   });
 
   for (const crash of CRASHES)
-    it(`survives a crash of ${WHAT[crash.kill]} when ${crash.when} @long`, async () => {
+    it(`survives a crash of ${WHAT[crash.kill]} when ${crash.when}`, async () => {
       const { crashes, problems } = (await outcomes.get(crash)) ?? { crashes: [], problems: [] };
       expect(crashes, "the crash happened").to.not.be.empty;
       expect(problems).to.deep.equal([]);

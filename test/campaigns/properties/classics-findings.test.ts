@@ -3,6 +3,7 @@ import { addClassic } from "@bft/core/protocols";
 import type { ClassicOptions } from "@bft/search/classics";
 import { expect } from "chai";
 import fc from "fast-check";
+import { matrix, scaled } from "../../support/profile.js";
 import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.js";
 import { generatedClassic } from "./classics/generated.js";
 import { weakenedCopiesOf } from "./classics/weakened.js";
@@ -45,14 +46,12 @@ function checkCopies(name: keyof typeof CLASSICS, count: number, steps: number):
 }
 
 describe("the law that a saved attack on a classic can be played, before and after shrinking", () => {
-  it("holds for a few generated protocols", () => checkGenerated(8));
-  it("holds for many generated protocols @long", () => checkGenerated(60));
+  it("holds for generated protocols", () => checkGenerated(scaled(8, 70)));
 });
 
 describe("the law that an attack on a weakened classic can be played, and passes on the original", () => {
   it("holds for a few copies of dolev-strong", () => checkCopies("dolev-strong", 2, 1_000));
   // Without rounds, the first attack takes many more steps.
-  for (const name of Object.keys(CLASSICS) as (keyof typeof CLASSICS)[])
-    it(`holds for copies of ${name} @long`, () =>
-      name === "bracha" ? checkCopies(name, 1, 20_000) : checkCopies(name, 4, 3_000));
+  for (const name of matrix(Object.keys(CLASSICS) as (keyof typeof CLASSICS)[], (name) => name === "phase-king"))
+    it(`holds for copies of ${name}`, () => (name === "bracha" ? checkCopies(name, 1, 20_000) : checkCopies(name, 4, 3_000)));
 });

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
+import { matrix } from "../../support/profile.js";
 
 /** The replicas for which `who` is true output their input in this phase. */
 const late = (problem: string, phase: number, who = "true") => `export default {
@@ -26,14 +27,14 @@ const CASES: Readonly<Record<string, readonly [string, string, number, string, s
   "a promise that is left out": [late("agreement", 1, "replica.id === 0"), "--without=agreement", 0, "validity", ""],
 };
 
-describe("the law that a promise of a classic holds only if a run has put it to the test @long", () => {
+describe("the law that a promise of a classic holds only if a run has put it to the test", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();
   });
   afterEach(() => lab.close());
 
-  for (const [title, [text, flag, code, holds, untested]] of Object.entries(CASES)) {
+  for (const [title, [text, flag, code, holds, untested]] of matrix(Object.entries(CASES), (_, index) => index % 2 === 0)) {
     it(`holds for ${title}`, async () => {
       writeFileSync(join(lab.dir, "mine.js"), text);
       const flags = ["./mine.js", "--budget=9m", ...(flag === "" ? [] : [flag])];

@@ -1,12 +1,12 @@
 import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import fc from "fast-check";
+import { matrix } from "../../support/profile.js";
 import { loaded, verdictOf } from "./classics/bench.js";
 import { HIDING_PLACES, type HidingPlace, hiding, TIMINGS } from "./classics/hiding-places.js";
 
 const OPTIONS = { replicas: 2, faults: 1, liars: [1], inputs: [1, null] };
 const LOST = "a variable that is lost after each step";
-const QUICK = ["a let in start", "a Map in the module", "a private field in start", "the rules", "an imported module"];
 
 function verdictWith(place: HidingPlace, timing: (typeof TIMINGS)[number], matters: boolean): string {
   try {
@@ -26,7 +26,7 @@ describe("the law that no search is complete if a classic relies on state outsid
   const timings = fc.sample(fc.constantFrom(...TIMINGS), places.length);
   for (const [index, [name, place]] of places.entries()) {
     const timing = timings[index] ?? "none";
-    it(`holds for ${name}, with the timing ${timing}${QUICK.includes(name) ? "" : " @long"}`, () => {
+    it(`holds for ${name}, with the timing ${timing}`, () => {
       expect(verdictWith(place, timing, true)).to.match(place.isShared ? /a sample|all runs share|is lost/ : new RegExp(LOST));
       expect(verdictWith(place, "synchronous", false), "without an effect").to.equal(place.isShared ? "a sample" : "complete");
     });
@@ -66,15 +66,15 @@ const SPELLINGS: Readonly<Record<string, (text: string) => string>> = {
 
 describe("the law that the style of a classic doesn't matter", () => {
   const SUBJECTS = [
-    ["dolev-strong", { replicas: 3 }, ""],
-    ["short-chain", { replicas: 3 }, " @long"],
-    ["oral-messages", { replicas: 4 }, " @long"],
-    ["king-too-few", { replicas: 4, inputs: [0, 0, 1, 1] }, " @long"],
-    ["bracha", { replicas: 2 }, " @long"],
-    ["no-coin", { replicas: 3, inputs: [0, 0, 1], phases: 2 }, " @long"],
+    ["dolev-strong", { replicas: 3 }],
+    ["short-chain", { replicas: 3 }],
+    ["oral-messages", { replicas: 4 }],
+    ["king-too-few", { replicas: 4, inputs: [0, 0, 1, 1] }],
+    ["bracha", { replicas: 2 }],
+    ["no-coin", { replicas: 3, inputs: [0, 0, 1], phases: 2 }],
   ] as const;
-  for (const [name, size, tag] of SUBJECTS) {
-    it(`holds for ${name}${tag}`, () => {
+  for (const [name, size] of matrix(SUBJECTS, (_, index) => index === 0)) {
+    it(`holds for ${name}`, () => {
       const verdict = (text: string) => verdictOf(loaded(text), { ...size, faults: 1, liars: [0] }, 20_000);
       const template = templateOf(name, "ts");
       const expected = verdict(template);
@@ -84,7 +84,7 @@ describe("the law that the style of a classic doesn't matter", () => {
     });
   }
 
-  it("holds for assertions, a switch in the environment and a generator function @long", () => {
+  it("holds for assertions, a switch in the environment and a generator function", () => {
     const code =
       "const tools = { *ids() {} }; const ask = (fields) => (assert(!process.env.NO_SUCH, tools), replica.heard(fields));";
     const text = `import assert from "node:assert";\n${asking(code)(templateOf("phase-king", "ts"))}`;

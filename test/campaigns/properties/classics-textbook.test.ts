@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
+import { matrix } from "../../support/profile.js";
 import { inProject } from "../../support/project.js";
 
 /** Dolev-Strong, but the sender also signs the other value as a decoy, which must convince nobody. */
@@ -58,7 +59,7 @@ const CASES = {
   },
 };
 
-describe("the law that a classic in a textbook's words passes, or is told what to write @long", () => {
+describe("the law that a classic in a textbook's words passes, or is told what to write", () => {
   let lab: Lab;
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
   beforeEach(async () => {
@@ -66,7 +67,7 @@ describe("the law that a classic in a textbook's words passes, or is told what t
   });
   afterEach(() => lab.close());
 
-  for (const [way, { right, naive, flags, inputs, lie }] of Object.entries(CASES)) {
+  for (const [way, { right, naive, flags, inputs, lie }] of matrix(Object.entries(CASES), (_, index) => index === 0)) {
     it(`holds for ${way}, in the search, a replay and real processes`, async () => {
       const hint = new RegExp(`hint: .*${way.replaceAll(" ", "\\s+")}`, "s");
       const test = ["test", "./mine.ts", "--budget=9m", ...flags];

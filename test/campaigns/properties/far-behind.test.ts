@@ -3,8 +3,9 @@ import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/proto
 import { planFor, withOutage } from "@bft/search";
 import { ask, at, lie, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import type { Replica } from "../../../packages/core/src/runtime/one-file/interface.js";
 import { moduleOf } from "../../../bench/search/cases.js";
+import type { Replica } from "../../../packages/core/src/runtime/one-file/interface.js";
+import { matrix } from "../../support/profile.js";
 
 /** The runtime keeps 128 certificates of one name, and 256 blocks. */
 const VIEWS = 300;
@@ -64,8 +65,10 @@ function outageOf(protocol: string, timeouts: number): Readonly<{ plan: Plan; be
 }
 
 describe("replicas that are far more views behind than any buffer holds", () => {
-  for (const [template, timeouts] of Object.entries(OUTAGES))
-    it(`catch up in ${template}, although the liar then falls silent @long`, () => {
+  for (const [template, timeouts] of matrix(Object.entries(OUTAGES), ([name]) =>
+    ["pbft", "tendermint", "paxos", "two-chain"].includes(name),
+  ))
+    it(`catch up in ${template}, although the liar then falls silent`, () => {
       const views = new Map<number, number>();
       const { plan, behind } = outageOf(loadImpatient(template, views), timeouts);
       let lead = 0;

@@ -12,11 +12,11 @@ import { startCampaign, type ThreadOrder } from "@bft/testing/simulated/searches
 import { shrunk } from "@bft/testing/simulated/shrink";
 import { expect } from "chai";
 import { GivenFindings, testIn } from "../../../packages/testing/test/subjects/support.js";
+import { matrix, SEED, scaled } from "../../support/profile.js";
 import { inProject } from "../../support/project.js";
 
-const SEED = Number(process.env["FAST_CHECK_SEED"] ?? 1);
-/** How many copies of each template must have a finding. `LAW_COPIES=20` tries nearly all. */
-const COPIES = Number(process.env["LAW_COPIES"] ?? 1);
+/** How many copies of each template must have a finding. */
+const COPIES = scaled(1, 2);
 const TEMPLATES = ["tendermint", "hotstuff", "pbft", "paxos", "simplex", "minimmit", "bullshark", "mysticeti"];
 const never = () => false;
 const work = (ms: number) => ({ unit: "work", ms }) as const;
@@ -108,25 +108,28 @@ describe("what is saved can be played, and a repair passes", () => {
     for (const seed of range(6, 6 * SEED)) expectReadableCandidates(drawPlan(seed, { size: "small" }), new Random(seed));
   });
 
-  it("for a fork", async () => {
-    const found = await tryCopy("tendermint", await tendermintCopy(/certificate commit/), 1, 200);
-    expect(found).to.not.equal(null);
-  });
+  // The livelock needs a chosen seed and a minute, so CI tries only the fork.
+  const FINDINGS = {
+    async "for a fork"() {
+      const found = await tryCopy("tendermint", await tendermintCopy(/certificate commit/), 1, 200);
+      expect(found).to.not.equal(null);
+    },
+    async "for a livelock, also after bft sim shrink"() {
+      const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000);
+      if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
+      const { plan } = await shrunk(found.plan, found.violation, 500, {
+        stopped: never,
+        trying: (work) => work(),
+        checking: (work) => work(),
+      });
+      const violation = simulate(plan).violation ?? expect.fail("the small plan passes");
+      await expectLawful(identified({ plan, violation }), join(dir, "tendermint.ts"), 0);
+    },
+  };
+  for (const [title, test] of matrix(Object.entries(FINDINGS), (_, index) => index === 0)) it(title, test);
 
-  it("for a livelock, also after bft sim shrink @long", async () => {
-    const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000);
-    if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
-    const { plan } = await shrunk(found.plan, found.violation, 500, {
-      stopped: never,
-      trying: (work) => work(),
-      checking: (work) => work(),
-    });
-    const violation = simulate(plan).violation ?? expect.fail("the small plan passes");
-    await expectLawful(identified({ plan, violation }), join(dir, "tendermint.ts"), 0);
-  });
-
-  for (const name of TEMPLATES)
-    it(`for random copies of ${name} @long`, async () => {
+  for (const name of matrix(TEMPLATES, (name) => name === "paxos"))
+    it(`for random copies of ${name}`, async () => {
       const random = new Random(SEED, name);
       const { recipes } = await template(name);
       using _ = toleratingLoops();

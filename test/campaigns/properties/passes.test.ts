@@ -2,9 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
+import { matrix } from "../../support/profile.js";
 import { inProject } from "../../support/project.js";
 
-describe("the law that a one-file protocol passes only if some replica has executed @long", () => {
+describe("the law that a one-file protocol passes only if some replica has executed", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();
@@ -20,10 +21,13 @@ describe("the law that a one-file protocol passes only if some replica has execu
   }
 
   // Tendermint skips its whole decision. If it went to the next height without executing, its rules would loop.
-  for (const [name, decision, skipped, work] of [
-    ["tendermint", "function decide(decision) {", "$& if (replica.id >= 0) return;", 3],
-    ["mysticeti", "replica.commit(", "if (replica.id < 0) $&", 6],
-  ] as const)
+  for (const [name, decision, skipped, work] of matrix(
+    [
+      ["tendermint", "function decide(decision) {", "$& if (replica.id >= 0) return;", 3],
+      ["mysticeti", "replica.commit(", "if (replica.id < 0) $&", 6],
+    ] as const,
+    (_, index) => index === 0,
+  ))
     it(`holds for ${name}`, async () => {
       const source = readFileSync(inProject("packages", "cli", "bundle", "protocols", `${name}.js`), "utf8");
       expect(await obstaclesOf(source, 0, work)).to.eql([]);

@@ -11,11 +11,11 @@ import fc from "fast-check";
 import { packSegments } from "../../../packages/replica/src/trace/segment-packer.js";
 import { storeThat } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
+import { scaled } from "../../support/profile.js";
 import { Broadcasts } from "./stays/classics.js";
 import { Chain } from "./stays/nodes.js";
 import { ReplicaTraces } from "./stays/replicas.js";
 
-const seed = Number(process.env["FAST_CHECK_SEED"] ?? 1);
 const REPLICA = fc.nat(3);
 /** More than the windows of requests and of evidence hold. */
 const MANY = 1_001;
@@ -68,143 +68,141 @@ const HARMS_OF_CLASSICS: Actions<Broadcasts> = {
   assumptions: (broadcasts, cutOff) => broadcasts.run({ outputOf: () => 1, cutOff }),
 };
 
-for (const [suffix, numRuns] of [
-  ["", 12],
-  [" @long", 60],
-] as const)
-  describe(`the laws of verdicts on generated records${suffix}`, () => {
-    let lab: Lab;
-    let config: ClusterConfig;
-    before(async () => {
-      lab = await Lab.open();
-      config = await lab.create();
+const numRuns = scaled(12, 60);
+
+describe(`the laws of verdicts on generated records`, () => {
+  let lab: Lab;
+  let config: ClusterConfig;
+  before(async () => {
+    lab = await Lab.open();
+    config = await lab.create();
+  });
+  after(() => lab.close());
+  const newCluster = (): Cluster => ({ dir: mkdtempSync(join(lab.dir, "records-")), config });
+
+  /** `harmed` makes a cluster in which one replica shows a harm. */
+  function expectToStay<World extends { check(): CheckReport }>(
+    name: string,
+    harmed: (witness: number) => World,
+    actions: Actions<World>,
+  ): void {
+    const sequels = fc.array(fc.tuple(fc.constantFrom(...Object.keys(actions)), REPLICA), { maxLength: 8 });
+    const law = fc.property(REPLICA, sequels, (witness, sequel) => {
+      const world = harmed(witness);
+      for (const [action, id] of sequel) actions[action]?.(world, id);
+      const report = world.check();
+      const wanted = name === "assumptions" ? "unknown" : "violated";
+      expect([report.verdict, wordOf(report, name)]).to.eql([wanted, wanted]);
     });
-    after(() => lab.close());
-    const newCluster = (): Cluster => ({ dir: mkdtempSync(join(lab.dir, "records-")), config });
+    fc.assert(law, { numRuns });
+  }
 
-    /** `harmed` makes a cluster in which one replica shows a harm. */
-    function expectToStay<World extends { check(): CheckReport }>(
-      name: string,
-      harmed: (witness: number) => World,
-      actions: Actions<World>,
-    ): void {
-      const sequels = fc.array(fc.tuple(fc.constantFrom(...Object.keys(actions)), REPLICA), { maxLength: 8 });
-      const law = fc.property(REPLICA, sequels, (witness, sequel) => {
-        const world = harmed(witness);
-        for (const [action, id] of sequel) actions[action]?.(world, id);
-        const report = world.check();
-        const wanted = name === "assumptions" ? "unknown" : "violated";
-        expect([report.verdict, wordOf(report, name)]).to.eql([wanted, wanted]);
-      });
-      fc.assert(law, { seed, numRuns });
-    }
+  function forked(witness: number, replies = true): ReplicaTraces {
+    const traces = new ReplicaTraces(newCluster());
+    traces.execute(witness, replies);
+    return traces;
+  }
 
-    function forked(witness: number, replies = true): ReplicaTraces {
-      const traces = new ReplicaTraces(newCluster());
-      traces.execute(witness, replies);
-      return traces;
-    }
+  describe("what was violated stays violated", () => {
+    it("on replicas, as long as their traces show it", () => expectToStay("agreement", forked, AFTER_REPLICAS));
 
-    describe("what was violated stays violated", () => {
-      it("on replicas, as long as their traces show it", () => expectToStay("agreement", forked, AFTER_REPLICAS));
+    it("on replicas that have sent nothing since", () =>
+      expectToStay("agreement", (witness) => forked(witness, false), AFTER_REPLICAS));
 
-      it("on replicas that have sent nothing since", () =>
-        expectToStay("agreement", (witness) => forked(witness, false), AFTER_REPLICAS));
-
-      it("on replicas, for ever once a check has seen it", () => {
-        function checked(witness: number): ReplicaTraces {
-          const traces = forked(witness);
-          traces.check();
-          return traces;
-        }
-        expectToStay("agreement", checked, { ...AFTER_REPLICAS, "roll over": (traces) => traces.rollOver() });
-      });
-
-      it("or is unknown, if the records of more than f liars are gone before any check", () => {
-        const law = fc.property(fc.subarray([0, 1, 2]), (liars) => {
-          const traces = new ReplicaTraces(newCluster());
-          for (const id of liars) traces.behave(id, "collude");
-          traces.rollOver();
-          expect(traces.check().verdict).to.equal(liars.length > 1 ? "unknown" : "holds");
-        });
-        fc.assert(law, { seed, numRuns });
-      });
-
-      for (const [name, harm] of Object.entries(HARMS_OF_CLASSICS))
-        it(`on a classic: ${name}`, () => {
-          function harmed(witness: number): Broadcasts {
-            const broadcasts = new Broadcasts(newCluster());
-            harm(broadcasts, witness);
-            broadcasts.check();
-            return broadcasts;
-          }
-          expectToStay(name, harmed, AFTER_CLASSICS);
-        });
-
-      for (const [name, harm] of Object.entries(HARMS_OF_NODES))
-        it(`on nodes: ${name}`, () => {
-          function harmed(witness: number): Chain {
-            const chain = new Chain();
-            harm(chain, witness);
-            return chain;
-          }
-          expectToStay(name, harmed, AFTER_NODES);
-        });
-
-      it("but a request that slow replicas lacked is cleared by a check that finds it", () => {
-        const cluster = newCluster();
-        const kept = line("durability", "");
-        remembering(cluster, [violated(kept, "lost", { seq: 5, mightRecover: true })]);
-        expect(remembering(cluster, [unlessEmpty(kept, 0)])[0]?.verdict).to.equal("unknown");
-        const verdicts = [6, 5, 6].map((firstSeq) => remembering(cluster, [kept], firstSeq)[0]?.verdict);
-        expect(verdicts).to.eql(["unknown", "holds", "holds"]);
-      });
-    });
-
-    describe("no empty pass", () => {
-      function expectTested(report: CheckReport, promises: Readonly<Record<string, boolean>>): void {
-        expect(report.verdict).to.equal("holds");
-        for (const [name, isTested] of Object.entries(promises))
-          expect(wordOf(report, name), name).to.equal(isTested ? "holds" : "not tested");
-        if (Object.values(promises).includes(false)) expect(report.summary).to.not.contain("all");
+    it("on replicas, for ever once a check has seen it", () => {
+      function checked(witness: number): ReplicaTraces {
+        const traces = forked(witness);
+        traces.check();
+        return traces;
       }
+      expectToStay("agreement", checked, { ...AFTER_REPLICAS, "roll over": (traces) => traces.rollOver() });
+    });
 
-      it("on replicas", () => {
-        const law = fc.property(fc.nat(2), (batches) => {
-          const traces = new ReplicaTraces(newCluster());
-          for (const _ of range(batches)) traces.execute();
-          expectTested(traces.check(), { agreement: batches > 0, validity: false });
-        });
-        fc.assert(law, { seed, numRuns });
+    it("or is unknown, if the records of more than f liars are gone before any check", () => {
+      const law = fc.property(fc.subarray([0, 1, 2]), (liars) => {
+        const traces = new ReplicaTraces(newCluster());
+        for (const id of liars) traces.behave(id, "collude");
+        traces.rollOver();
+        expect(traces.check().verdict).to.equal(liars.length > 1 ? "unknown" : "holds");
       });
+      fc.assert(law, { numRuns });
+    });
 
-      it("on a classic", () => {
-        const law = fc.property(fc.array(fc.constantFrom("correct", "lying", "silent"), { maxLength: 3 }), (senders) => {
+    for (const [name, harm] of Object.entries(HARMS_OF_CLASSICS))
+      it(`on a classic: ${name}`, () => {
+        function harmed(witness: number): Broadcasts {
           const broadcasts = new Broadcasts(newCluster());
-          for (const sender of senders)
-            broadcasts.run({ outputOf: () => (sender === "silent" ? null : 1), liars: sender === "correct" ? [] : [0] });
-          const hasOutputs = senders.some((sender) => sender !== "silent");
-          expectTested(broadcasts.check(), {
-            agreement: hasOutputs,
-            totality: hasOutputs,
-            validity: senders.includes("correct"),
-          });
-        });
-        fc.assert(law, { seed, numRuns });
+          harm(broadcasts, witness);
+          broadcasts.check();
+          return broadcasts;
+        }
+        expectToStay(name, harmed, AFTER_CLASSICS);
       });
 
-      it("on nodes", () => {
-        const law = fc.property(fc.nat(2), fc.boolean(), (requests, areListed) => {
+    for (const [name, harm] of Object.entries(HARMS_OF_NODES))
+      it(`on nodes: ${name}`, () => {
+        function harmed(witness: number): Chain {
           const chain = new Chain();
-          chain.grow(requests, () => (areListed ? {} : { operations: undefined }));
-          expectTested(chain.check(), { durability: requests > 0 && areListed, evidence: false });
-        });
-        fc.assert(law, { seed, numRuns });
+          harm(chain, witness);
+          return chain;
+        }
+        expectToStay(name, harmed, AFTER_NODES);
       });
+
+    it("but a request that slow replicas lacked is cleared by a check that finds it", () => {
+      const cluster = newCluster();
+      const kept = line("durability", "");
+      remembering(cluster, [violated(kept, "lost", { seq: 5, mightRecover: true })]);
+      expect(remembering(cluster, [unlessEmpty(kept, 0)])[0]?.verdict).to.equal("unknown");
+      const verdicts = [6, 5, 6].map((firstSeq) => remembering(cluster, [kept], firstSeq)[0]?.verdict);
+      expect(verdicts).to.eql(["unknown", "holds", "holds"]);
     });
   });
 
-describe("the laws of verdicts on real clusters @long", function () {
+  describe("no empty pass", () => {
+    function expectTested(report: CheckReport, promises: Readonly<Record<string, boolean>>): void {
+      expect(report.verdict).to.equal("holds");
+      for (const [name, isTested] of Object.entries(promises))
+        expect(wordOf(report, name), name).to.equal(isTested ? "holds" : "not tested");
+      if (Object.values(promises).includes(false)) expect(report.summary).to.not.contain("all");
+    }
+
+    it("on replicas", () => {
+      const law = fc.property(fc.nat(2), (batches) => {
+        const traces = new ReplicaTraces(newCluster());
+        for (const _ of range(batches)) traces.execute();
+        expectTested(traces.check(), { agreement: batches > 0, validity: false });
+      });
+      fc.assert(law, { numRuns });
+    });
+
+    it("on a classic", () => {
+      const law = fc.property(fc.array(fc.constantFrom("correct", "lying", "silent"), { maxLength: 3 }), (senders) => {
+        const broadcasts = new Broadcasts(newCluster());
+        for (const sender of senders)
+          broadcasts.run({ outputOf: () => (sender === "silent" ? null : 1), liars: sender === "correct" ? [] : [0] });
+        const hasOutputs = senders.some((sender) => sender !== "silent");
+        expectTested(broadcasts.check(), {
+          agreement: hasOutputs,
+          totality: hasOutputs,
+          validity: senders.includes("correct"),
+        });
+      });
+      fc.assert(law, { numRuns });
+    });
+
+    it("on nodes", () => {
+      const law = fc.property(fc.nat(2), fc.boolean(), (requests, areListed) => {
+        const chain = new Chain();
+        chain.grow(requests, () => (areListed ? {} : { operations: undefined }));
+        expectTested(chain.check(), { durability: requests > 0 && areListed, evidence: false });
+      });
+      fc.assert(law, { numRuns });
+    });
+  });
+});
+
+describe("the laws of verdicts on real clusters", function () {
   this.timeout(400_000);
   let lab: Lab;
   beforeEach(async () => {

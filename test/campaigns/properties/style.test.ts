@@ -12,11 +12,11 @@ import { identified } from "@bft/testing/simulated/finding";
 import { parseSaved } from "@bft/testing/simulated/transcripts";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
+import { matrix, SEED, scaled } from "../../support/profile.js";
 import { inProject } from "../../support/project.js";
 import { Examiner } from "./style/behaviour.js";
 import { REWRITES, rewritten, type Style } from "./style/rewrites.js";
 
-const SEED = Number(process.env["FAST_CHECK_SEED"] ?? 1);
 const STYLES = Object.keys(REWRITES) as Style[];
 const FOLDER = inProject("packages", "cli", "bundle", "protocols");
 const TEMPLATES = ["tendermint", "hotstuff", "pbft", "paxos", "simplex", "minimmit", "two-paths", "bullshark", "mysticeti"];
@@ -62,7 +62,7 @@ function comparisonWith(original: string): (source: string, styles: string) => v
       return index < 0;
     });
     const differences = [...lost.map(({ change }) => `lost: ${change}`), ...added.map(({ change }) => `added: ${change}`)];
-    expect(differences, `with FAST_CHECK_SEED=${SEED}, after ${styles}`).to.deep.equal([]);
+    expect(differences, `after ${styles}`).to.deep.equal([]);
   };
 }
 
@@ -101,13 +101,13 @@ describe("style doesn't matter:", function () {
       compare = comparisonWith(original);
     });
     for (const style of STYLES)
-      it(`${style} @long`, () => {
+      it(`${style}`, () => {
         const source = rewritten(original, style, new Random(SEED), 1);
         expect(source).not.to.equal(original);
         compare(source, style);
       });
 
-    for (const seed of range(4))
+    for (const seed of range(scaled(1, 4)))
       it(`mixture ${seed} of styles`, () => {
         const { source, styles } = mixed(original, seed);
         compare(source, styles);
@@ -121,8 +121,8 @@ describe("style doesn't matter:", function () {
     expect(new Set(behaviours).size).to.be.above(0.75 * behaviours.length);
   });
 
-  for (const [index, name] of [...TEMPLATES, "zyzzyva", "ibft"].entries())
-    it(`${name} has the same weakenings in mixed styles @long`, () => {
+  for (const [index, name] of matrix([...TEMPLATES, "zyzzyva", "ibft"], (_, index) => index % 4 === 0).entries())
+    it(`${name} has the same weakenings in mixed styles`, () => {
       const compare = comparisonWith(textOf(`${name}.js`));
       for (const seed of range(2, 10 * (index + 1))) {
         const { source, styles } = mixed(textOf(`${name}.js`), seed);
@@ -130,8 +130,8 @@ describe("style doesn't matter:", function () {
       }
     });
 
-  for (const name of TEMPLATES)
-    it(`the copies of ${name} have the same ids in each format, and in JavaScript${name === "paxos" ? "" : " @long"}`, async () => {
+  for (const name of matrix(TEMPLATES, (name) => name === "paxos"))
+    it(`the copies of ${name} have the same ids in each format, and in JavaScript`, async () => {
       const typed = textOf(`${name}.ts`);
       const idsIn = ({ recipes }: ReturnType<typeof read>) => recipes.map(({ mutant }) => mutant.id);
       const ids = idsIn(read(typed, true));
@@ -148,8 +148,8 @@ describe("style doesn't matter:", function () {
     for (const other of formatted(source, "mine.ts")) expect(skippedIn(other.slice(1))).to.deep.equal(skippedIn(source));
   });
 
-  for (const [index, flaw] of FLAWED.entries())
-    it(`the flaw of ${flaw} is the same finding in mixed styles${flaw === "dbft" ? "" : " @long"}`, () => {
+  for (const [index, flaw] of matrix(FLAWED, (name) => name === "dbft").entries())
+    it(`the flaw of ${flaw} is the same finding in mixed styles`, () => {
       const finding = findingOf(flaw, textOf(`${flaw}.ts`), "mine.ts");
       const { source, styles } = mixed(textOf(`${flaw}.js`), 500 + index);
       const [narrow = ""] = formatted(source, "mine.js");
@@ -157,8 +157,8 @@ describe("style doesn't matter:", function () {
       expect(findingOf(flaw, narrow, "mine.js"), styles).to.equal(finding);
     });
 
-  for (const [index, crash] of CRASHES.entries())
-    it(`a crash has the same id in each format: ${crash}${index === 0 ? "" : " @long"}`, () => {
+  for (const crash of CRASHES)
+    it(`a crash has the same id in each format: ${crash}`, () => {
       const source = textOf("dbft.js").replace("advance() {", `$& { ${crash} }`);
       const finding = findingOf("dbft", source, "mine.js");
       expect(finding).to.match(/^crash-/);

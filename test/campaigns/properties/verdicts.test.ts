@@ -2,26 +2,26 @@ import { Random } from "@bft/basics/random";
 import { addProtocol } from "@bft/core/protocols";
 import { parseTranscript, simulate } from "@bft/sim";
 import { expect } from "chai";
+import { SEED, scaled } from "../../support/profile.js";
 import { casesOf, verdictOn } from "./verdicts/law.js";
 import { SUBJECTS, type Subject } from "./verdicts/subjects.js";
 import { LONG_COUNT, racingClocks } from "./verdicts/variants.js";
 
-const SEED = Number(process.env["FAST_CHECK_SEED"] ?? 1);
 /** A stall takes a hundred times as long as a correct run, so each seed tries a sample of them. */
-const STALLS = 20;
+const STALLS = scaled(2, 20);
 
-describe("a harmless change to a protocol doesn't change its verdict @long", () => {
+describe("a harmless change to a protocol doesn't change its verdict", () => {
   const cases = casesOf(SEED);
   const correct = cases.filter(({ expected }) => expected === "holds");
   const stalling = cases.filter(({ expected }) => expected !== "holds");
   for (const each of [...correct, ...new Random(SEED).sample(stalling, STALLS)])
     it(each.title, () => {
       const { verdict, why } = verdictOn(each, { simulate, parseTranscript, addProtocol });
-      expect(verdict, `${why} Repeat this with FAST_CHECK_SEED=${SEED}.`).to.equal(each.expected);
+      expect(verdict, why).to.equal(each.expected);
     });
 });
 
-describe("a protocol that counts ticks @long", () => {
+describe("a protocol that counts ticks", () => {
   const subject = SUBJECTS[0] as Subject;
   for (const [variant, expected] of [
     [racingClocks(12_000, 30_000, "block"), "holds"],

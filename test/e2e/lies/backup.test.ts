@@ -6,7 +6,7 @@ import { OCCASIONS } from "./support/occasions.js";
 /** Only this replica ever lies, so `bft check` can judge the others. */
 const LIAR = 2;
 
-describe("a lying backup in a real cluster @long", () => {
+describe("a lying backup in a real cluster", () => {
   let liars: LiarLab;
 
   before(async () => {

@@ -2,7 +2,7 @@ import { until } from "../../support/lab.js";
 import { LiarLab } from "./support/liar-lab.js";
 import { OCCASIONS } from "./support/occasions.js";
 
-describe("lies while the members of a real cluster change @long", () => {
+describe("lies while the members of a real cluster change", () => {
   let liars: LiarLab;
 
   before(async () => {

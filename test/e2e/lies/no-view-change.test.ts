@@ -32,7 +32,7 @@ const OUTCOMES: Readonly<Record<string, readonly [answered: number | null, reaso
   "broken-chain": [null, null],
 };
 
-describe("lies that cause no view change in a real cluster @long", () => {
+describe("lies that cause no view change in a real cluster", () => {
   let liars: LiarLab;
 
   before(async () => {

@@ -25,7 +25,7 @@ function requireStrace(test: Mocha.Context): void {
   if (process.platform !== "linux" || spawnSync("strace", ["-V"]).status !== 0) test.skip();
 }
 
-describe("the flags of bft kill and bft restart @long", function () {
+describe("the flags of bft kill and bft restart", function () {
   this.timeout(300_000);
   let lab: Lab;
   const up = (file = FILE) => lab.ok("up", "--detach", "--node", file, "--app", PROGRAM);

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { checkOf, storeThat } from "./support.js";
 
-describe("a store that a restart harms @long", function () {
+describe("a store that a restart harms", function () {
   this.timeout(400_000);
   let lab: Lab;
   const at = (...names: string[]) => join(lab.dir, "kept", ...names);

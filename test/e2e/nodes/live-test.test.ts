@@ -59,7 +59,7 @@ describe("bft test on real processes", function () {
     await lab.close();
   });
 
-  it("passes under the load of a command, and says what it has covered and what not @long", async () => {
+  it("passes under the load of a command, and says what it has covered and what not", async () => {
     const load = ["--load", 'printf "a$BFT_SEED=$BFT_CLIENT\\r\\n\\nb$BFT_SEED=$BFT_REPLICA"'];
     const { live, notTried, tooShort } = await test(0, ...NODE, ...BRIEFLY, ...load, "--faults", "kill-all,lossy-link");
     expect([live.episodes, live.faults["kill-all"], tooShort.unit]).to.eql([1, 1, "episodes"]);
@@ -68,7 +68,7 @@ describe("bft test on real processes", function () {
     expect(live.whyNot["lossy-link"]).to.contain("stream of bytes");
   });
 
-  it("finds a panic after a restart, repeats it, merges it, and never calls it repaired @long", async () => {
+  it("finds a panic after a restart, repeats it, merges it, and never calls it repaired", async () => {
     describeNode('if [ -e started ]; then echo "PANIC: 7 keys are lost"; fi; touch started');
     const [finding] = (await test(1, ...NODE, ...BRIEFLY, "--faults", "restart", "--shard", "1/2")).findings;
     expect(finding.symptom).to.equal("PANIC: N keys are lost");
@@ -90,24 +90,24 @@ describe("bft test on real processes", function () {
     expect(read("report.xml")).to.contain(`${finding.id}.yaml"><skipped message="did not show in 3 runs`);
   });
 
-  it("finds a stall while f replicas stay down @long", async () => {
+  it("finds a stall while f replicas stay down", async () => {
     // Only replica 0 of the stand-in proposes.
     keep("load: 1", "kill: 0");
     const [finding] = (await test(1, ...NODE, "--replay-only", "--within", "3s")).findings;
     expect([finding.harm, finding.symptom]).to.eql(["stall", "the cluster serves no requests"]);
   });
 
-  it("does not pass if no request gets through @long", async () => {
+  it("does not pass if no request gets through", async () => {
     const { obstacles } = await test(2, ...NODE, ...BRIEFLY, "--within", "6s", "--load", "echo no key >&2; exit 3");
     expect(obstacles.join()).to.contain("no request got through: the command of --load has ended with exit code 3: no key");
   });
 
-  it("runs on bft's own replicas @long", async () => {
+  it("runs on bft's own replicas", async () => {
     const { live, folder } = await test(0, "raft", "--live", ...BRIEFLY, "--faults", "kill-all");
     expect([folder, live.episodes, live.faults["kill-all"]]).to.eql(["bft-test/live-raft", 1, 1]);
   });
 
-  it("plays one episode, even if the budget is over before the search begins @long", async () => {
+  it("plays one episode, even if the budget is over before the search begins", async () => {
     // Two milliseconds pass between any two readings of the clock, as they can on a busy machine.
     write("busy.cjs", "const { uptime } = process; let lost = 0; process.uptime = () => uptime() + (lost += 0.002);");
     lab.env["NODE_OPTIONS"] = `--require ${JSON.stringify(at("busy.cjs"))}`;
@@ -116,7 +116,7 @@ describe("bft test on real processes", function () {
   });
 
   for (const stage of ["set-up", "start"])
-    it(`leaves nothing after Ctrl+C during the ${stage} @long`, async () => {
+    it(`leaves nothing after Ctrl+C during the ${stage}`, async () => {
       const hang = `touch ${at("begun")}; exec tail -f ${at("begun")}`;
       describeNode(hang, stage === "start" ? "" : `setUp: ({ run }) => run("sh", "-c", ${JSON.stringify(hang)})`);
       const child = lab.spawn("test", ...NODE);
@@ -125,7 +125,7 @@ describe("bft test on real processes", function () {
       expect((await finished(child)).code).to.equal(130);
     });
 
-  it("leaves nothing after SIGTERM while a node is paused and the load hangs @long", async () => {
+  it("leaves nothing after SIGTERM while a node is paused and the load hangs", async () => {
     keep("load: 1", "pause: 2", "wait: 1m");
     const child = lab.spawn("test", ...NODE, "--load", `echo x=$BFT_SEED; sleep 600; : ${lab.dir}`);
     await until("a node is paused", () => leftovers().some((line) => /^\s*T/.test(line)));
@@ -133,7 +133,7 @@ describe("bft test on real processes", function () {
     expect((await finished(child)).code).to.equal(130);
   });
 
-  it("refuses what it cannot test, and runs no program that only a kept file names @long", async () => {
+  it("refuses what it cannot test, and runs no program that only a kept file names", async () => {
     const refusal = async (...args: string[]) => (await test(2, ...args)).error.message;
     expect(await refusal(...NODE, "--faults", "pase")).to.contain('there is no fault "pase"');
     expect(await refusal("pbft", "--load", "true")).to.contain("--load needs real processes");

@@ -9,7 +9,7 @@ const STORE = fileURLToPath(new URL("toy-store.js", import.meta.url));
 /** It notes its start before it opens its port. */
 const APP = `require("fs").appendFileSync(process.argv[2], "app\\n"); require("net").createServer().listen(process.argv[1], "127.0.0.1")`;
 
-describe("the engine and the application of a node @long", function () {
+describe("the engine and the application of a node", function () {
   this.timeout(200_000);
   let lab: Lab;
   let seen = 0;

@@ -85,7 +85,7 @@ const TEST_FLAGS = ["--f", "0", "--faults", "power-failure", "--budget", "1ms", 
 /** From version 22 on, a traced Node.js writes compiled code, which would count as unsynced files outside its folder. */
 const WITHOUT_CACHE = { NODE_DISABLE_COMPILE_CACHE: "1" };
 
-describe("a power failure @long", function () {
+describe("a power failure", function () {
   this.timeout(300_000);
   let lab: Lab;
   const textOf = (...names: string[]) => readFileSync(join(lab.dir, ...names), "utf8");

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { type Fault, parseFault } from "@bft/basics/faults";
+import { FAULT_WORDS, type Fault, parseFault } from "@bft/basics/faults";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
@@ -60,7 +60,7 @@ function fault(text: string): Fault {
 }
 
 for (const [name, subject] of Object.entries(SUBJECTS))
-  describe(`a running cluster of ${name} @long`, function () {
+  describe(`a running cluster of ${name}`, function () {
     this.timeout(240_000);
     let temporary: TemporaryCluster<AnyCluster>;
     let cluster: RunningCluster;
@@ -162,6 +162,9 @@ for (const [name, subject] of Object.entries(SUBJECTS))
         },
       ],
     };
+    it("has a test for each kind of fault", () => {
+      expect(FAULT_TESTS).to.have.all.keys(FAULT_WORDS);
+    });
     for (const [kind, [title, test]] of Object.entries(FAULT_TESTS)) it(`${kind} ${title}`, test);
 
     it(`keeps ${subject.cutAfterCommands.length} of 6 links cut if another command restarts the replica`, async () => {

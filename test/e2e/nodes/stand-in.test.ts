@@ -57,7 +57,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await refusal("up", "--detach", "--fresh")).to.contain("is already running");
   });
 
-  it("says what is wrong with a file or a program, and creates no cluster @long", async () => {
+  it("says what is wrong with a file or a program, and creates no cluster", async () => {
     const program = (name: string) => `program: { version: [${name}, "--version"], accepts: /^v1\\./, advice: "get version 1" }`;
     const cases = [
       [program('"no-such-node"'), "there is no program no-such-node in the PATH; get version 1"],
@@ -78,7 +78,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await refusal("up", "--detach", "--node", "./mine.ts", "--f", "6")).to.contain("this cluster needs 19");
   });
 
-  it("tells a stall from broken safety in a scenario, and a refusal from silence @long", async () => {
+  it("tells a stall from broken safety in a scenario, and a refusal from silence", async () => {
     const steps = "[{ submit: x, answer: none, within: 45s }, { expect: { safety: held } }]";
     writeFileSync(join(lab.dir, "mine.yaml"), `{ name: mine, about: A stall., steps: ${steps} }`);
     const stuck = write("submit: undefined, height: async (node) => Math.min(1, await toy.height(node))");
@@ -88,7 +88,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(code).to.equal(1);
   });
 
-  it("shows the fork that two liars cause, with the warning about f @long", async () => {
+  it("shows the fork that two liars cause, with the warning about f", async () => {
     await up();
     const { stdout, stderr } = await lab.run("byzantine", "0,1", "collude");
     expect(stdout).to.match(/fork: at height \d+, replica 2 has block \w+, but replica 3 has \w+/);
@@ -96,7 +96,7 @@ describe("bft up --node, with a stand-in", function () {
     expect((await lab.run("check", "--within", "1s")).stdout).to.match(/^agreement +violated/m);
   });
 
-  it("cuts a replica off, and remembers a panic of a node that still answers @long", async () => {
+  it("cuts a replica off, and remembers a panic of a node that still answers", async () => {
     if (process.platform === "linux") lab.env["TOY_WIRING"] = "shared";
     await up();
     await lab.ok("partition", "2");
@@ -112,7 +112,7 @@ describe("bft up --node, with a stand-in", function () {
     expect((await check()).stdout).to.contain("replica 2 has failed: PANIC: as ordered");
   });
 
-  it("leaves no process and loses no data after Ctrl+C, or kill -9 of bft up or of the supervisor @long", async () => {
+  it("leaves no process and loses no data after Ctrl+C, or kill -9 of bft up or of the supervisor", async () => {
     for (const end of ["SIGINT", "SIGKILL", "supervisor"] as const) {
       const command = lab.spawn("up", ...TOY);
       const ended = finished(command);
@@ -130,7 +130,7 @@ describe("bft up --node, with a stand-in", function () {
     expect((await check()).stdout).to.match(/^durability +holds +3 acknowledged requests/m);
   });
 
-  it("lets a wrapped application finish, and blames no node for a busy port or a missing program @long", async () => {
+  it("lets a wrapped application finish, and blames no node for a busy port or a missing program", async () => {
     const app = join(lab.dir, "app.cjs");
     const flush = 'require("node:child_process").execFileSync(process.execPath, ["-p", "`flushed`"], { stdio: "inherit" })';
     const listen = 'require("node:net").createServer().listen(process.argv[2], "127.0.0.1")';
@@ -154,7 +154,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await statusOf(lab)).to.not.have.property("fork");
   });
 
-  it("remembers each end that no command of bft has caused @long", async () => {
+  it("remembers each end that no command of bft has caused", async () => {
     const wrapper = `["/bin/sh", "-c", 'trap "exit 0" TERM; "$@" & wait', "sh"]`;
     const file = write(`commands: (node, cluster) => [{ words: [...${wrapper}, ...toy.commands(node, cluster)[0].words] }]`);
     await lab.ok("up", "--detach", ...file, ...TOY.slice(2));
@@ -173,7 +173,7 @@ describe("bft up --node, with a stand-in", function () {
     expect((await checkOf(lab)).line("broke")?.why).to.contain("has ended with exit code 0");
   });
 
-  it("remembers that a block lacked its request, after the block is pruned @long", async () => {
+  it("remembers that a block lacked its request, after the block is pruned", async () => {
     const isPruned = `require("node:fs").existsSync(cluster.cwd + "/pruned-" + height)`;
     const blockAt = `blockAt: async (node, height, cluster) => ${isPruned} ? null : { ...await toy.blockAt(node, height), operations: [] }`;
     await lab.ok("up", "--detach", ...write(blockAt), ...TOY.slice(2));
@@ -184,7 +184,7 @@ describe("bft up --node, with a stand-in", function () {
     expect((await checkOf(lab)).flaws).to.equal("durability violated");
   });
 
-  it("stops the other nodes if too few start @long", async () => {
+  it("stops the other nodes if too few start", async () => {
     const wait = "until [ -s ../../replica-0/node/pid ]; do sleep 0.1; done";
     const script = `id < 2 ? "sleep 600 & echo $! > pid; wait" : "${wait}; echo no luck; exit 3"`;
     const said = await refusal("up", "--detach", ...write(`commands: ({ id }) => [{ words: ["/bin/sh", "-c", ${script}] }]`));

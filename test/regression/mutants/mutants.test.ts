@@ -10,7 +10,7 @@ import { type Mutant, mutantsOf } from "./mutant.js";
 import { itCatches, replay } from "./repeating.js";
 
 /** These tests show that the simulator can find bugs: each seeded bug is caught in its recorded run. */
-describe("negative controls: seeded protocol bugs @long", function () {
+describe("negative controls: seeded protocol bugs", function () {
   this.timeout(3_600_000);
   after(endHunting);
   itCatches(MUTANTS);

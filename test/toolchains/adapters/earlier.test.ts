@@ -10,7 +10,7 @@ const SKELETONS = [
   { folder: "rust-adapter", needs: "cargo", tool: "cargo", version: /^cargo / },
 ];
 
-describe("the skeleton of an adapter that release 0.6.0 has written @long", function () {
+describe("the skeleton of an adapter that release 0.6.0 has written", function () {
   this.timeout(900_000);
   let lab: Lab;
 

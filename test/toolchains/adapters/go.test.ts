@@ -54,7 +54,7 @@ describe("the build of an adapter in Go", () => {
     });
 });
 
-describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
+describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
   this.timeout(600_000);
   let lab: Lab;
   const inFolder = (folder: string, command: string, ...args: string[]) =>
@@ -172,7 +172,7 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
 });
 
 for (const [release, version] of Object.entries(VERSIONS))
-  describe(`ordinary code in Go ${release}, which an installed Go can download @long`, function () {
+  describe(`ordinary code in Go ${release}, which an installed Go can download`, function () {
     this.timeout(600_000);
     let lab: Lab;
 

@@ -24,7 +24,7 @@ const forge = (fields: unknown, sign = false) => ({ type: "forge", body: bodyWit
 
 type Answer = readonly Readonly<{ do: string; name?: string; fields?: unknown; body?: object }>[];
 
-describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rustfmt @long", function () {
+describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rustfmt", function () {
   this.timeout(BUILD_MS);
   let lab: Lab;
 

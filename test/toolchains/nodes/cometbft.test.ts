@@ -3,12 +3,12 @@ import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
+import { checkOf, clientOf, cometWith, doubleSignWith, statusOf } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
 import { linkProgram } from "../../support/linked-program.js";
 import { inManual, inProject } from "../../support/project.js";
 import { nodesOnFreePorts, RELEASES, unpack } from "../../support/releases.js";
 import { followTutorial } from "../../support/tutorial.js";
-import { checkOf, clientOf, cometWith, doubleSignWith, statusOf } from "../../e2e/nodes/support.js";
 
 const VERSION = "v0.38.27";
 const FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);
@@ -34,7 +34,7 @@ async function install(): Promise<void> {
 const SNAPSHOT_APP = `"${process.execPath}" "${inProject("docs", "examples", "nodes", "snapshot-app.mjs")}"`;
 const MISLEADING = ["CMTHOME", "TMHOME", "CMT_HOME", "CMT_DB_DIR", "CMTGENESIS_FILE", "CMT_CONSENSUS_WAL_FILE"];
 
-describe("the published CometBFT @long", function () {
+describe("the published CometBFT", function () {
   this.timeout(900_000);
   let lab: Lab;
   const alone = (...flags: string[]) => lab.ok("up", "--detach", "--f", "0", ...flags);

@@ -6,15 +6,15 @@ import { expect } from "chai";
 import { httpOf } from "../../../packages/nodes/src/http.js";
 import type { Block, Node } from "../../../packages/nodes/src/interface.js";
 import etcd from "../../../packages/nodes/src/systems/etcd.js";
+import { checkOf, clientOf, statusOf } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
 import { inManual } from "../../support/project.js";
-import { checkOf, clientOf, statusOf } from "../../e2e/nodes/support.js";
 
 type Written = { header: { revision: string } };
 
 const pair = (key: string, value = "v") => ({ key: btoa(key), value: btoa(value) });
 
-describe("the published etcd @long", function () {
+describe("the published etcd", function () {
   this.timeout(600_000);
   let lab: Lab;
   const up = (...flags: string[]) => lab.ok("up", "--detach", "--node", "etcd", ...flags);

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { range, sum } from "@bft/core";
 import { ClusterClient } from "@bft/replica";
 import { askNodes } from "../../../packages/nodes/src/index.js";
+import { checkOf } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
-import { checkOf } from "../../e2e/nodes/support.js";
 
 const [system = "", mode = "", amount = "5"] = process.argv.slice(2);
 const WRITERS = 4;

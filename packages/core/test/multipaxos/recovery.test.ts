@@ -1,6 +1,7 @@
 import { NOTHING_SAVED } from "@bft/core";
 import { MULTIPAXOS } from "@bft/core/multipaxos";
 import { expect } from "chai";
+import { crossed, scaled } from "../../../../test/support/profile.js";
 import { CrashCluster } from "../support/crash-cluster.js";
 import { acceptOf, chosenOf, heartbeatOf, LonePaxos, messagesIn, prepareOf, valueNamed } from "./lone.js";
 
@@ -45,13 +46,12 @@ describe("Paxos Made Simple §2.5: stable storage", () => {
     expect([refusedBy(3), refusedBy(1_000_002)]).to.deep.equal([[], [1_000_002]]);
   });
 
-  for (const id of [0, 1, 2])
-    for (const saveDelayMs of [0, 1_000])
-      it(`replica ${id} survives a crash after any disk write (snapshot delay: ${saveDelayMs} ms)`, () => {
-        let crashes = 0;
-        while (crashAt(id, crashes, saveDelayMs)) crashes += 1;
-        expect(crashes, "the replica crashed, each time after another record").to.be.greaterThan(25);
-      });
+  for (const [id, saveDelayMs] of crossed(scaled([0, 1], [0, 1, 2]), [0, 1_000]))
+    it(`replica ${id} survives a crash after any disk write (snapshot delay: ${saveDelayMs} ms)`, () => {
+      let crashes = 0;
+      while (crashAt(id, crashes, saveDelayMs)) crashes += 1;
+      expect(crashes, "the replica crashed, each time after another record").to.be.greaterThan(25);
+    });
 
   it("a replica can restart from a log that contains every record twice", () => {
     const lone = new LonePaxos(1, { checkpointInterval: 2 });

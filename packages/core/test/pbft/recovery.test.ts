@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { crossed } from "../../../../test/support/profile.js";
 import { TestCluster } from "../support/cluster.js";
 import { emptyDisk } from "../support/cluster-types.js";
 import { provokeDoubleVote, votesOf } from "../support/double-votes.js";
@@ -111,13 +112,12 @@ function equal(cluster: TestCluster): boolean {
 }
 
 describe("recovery: a replica never contradicts itself after a crash", () => {
-  for (const scenario of [...SCENARIOS, CATCH_UP])
-    for (const compact of [true, false])
-      it(`${scenario.title} survives a crash after any disk write (${compact ? "compacted" : "full"} log)`, () => {
-        let point = 1;
-        while (killedAt(scenario, point, compact)) point += 1;
-        expect(point).to.be.at.least(20);
-      });
+  for (const [scenario, compact] of crossed([...SCENARIOS, CATCH_UP], [true, false]))
+    it(`${scenario.title} survives a crash after any disk write (${compact ? "compacted" : "full"} log)`, () => {
+      let point = 1;
+      while (killedAt(scenario, point, compact)) point += 1;
+      expect(point).to.be.at.least(20);
+    });
 });
 
 /** Cuts the power of all replicas once replica 2 has written `point` records. Only synchronised records survive. */

@@ -49,7 +49,7 @@ describe("The reader of EDN", () => {
     const piece = fc.constantFrom(...'()[]{}"\\#_^;:<, \n1a.', "#{", "#:a", "##");
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => void valueText(pieces.join(""))),
-      { numRuns: 5_000, seed: 1 },
+      { numRuns: 5_000 },
     );
     for (const repeated of ["#_", "^", "#a ", "["]) expect(valueText(repeated.repeat(100_000))).to.equal(null);
   });
@@ -60,7 +60,7 @@ describe("The reader of JSON", () => {
     const textOf = (json: string) => ednText(new Reader(json, "json").value());
     fc.assert(
       fc.property(fc.jsonValue(), (value) => textOf(JSON.stringify(value)) === textOf(JSON.stringify(value, null, 1))),
-      { numRuns: 300, seed: 1 },
+      { numRuns: 300 },
     );
     expect(textOf('{"a:b":[1.0,1e2,null,"\\/;"]}')).to.equal('{"a:b" [1 100 nil "/;"]}');
   });

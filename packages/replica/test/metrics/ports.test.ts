@@ -73,12 +73,34 @@ describe("ports for metrics", () => {
 });
 
 describe("freePorts", () => {
+  // The search binds each port that is not taken for a moment, so it must stay within the ports of this worker.
+  const setting = process.env["BFT_PORTS"] ?? "";
+  const [first = 0, last = 0] = (setting || "15000-31999").split("-").map(Number);
+  const middle = (first + last + 1) / 2;
   const allPorts = Array.from({ length: 17_000 }, (_, i) => 15_000 + i);
-  // The search binds each port that is not taken for a moment, which could disturb the replicas of other tests.
-  const isNarrow = (port: number) => port >= 19_900 && port < 20_000 && port % 30 !== 0;
+  const isNarrow = (port: number) => port >= first && port < first + 100 && port % 30 !== 0;
+
+  afterEach(() => {
+    process.env["BFT_PORTS"] = setting;
+  });
+
+  it("stays within BFT_PORTS, even if that range has no port to spare", async () => {
+    process.env["BFT_PORTS"] = `${first}-${first + 99}`;
+    const ports = await freePorts(4);
+    for (const port of ports) expect(port).to.be.within(first, first + 99);
+    process.env["BFT_PORTS"] = `${ports[0]}-${ports[3]}`;
+    for (let i = 0; i < 10; i++) expect(await freePorts(4)).to.deep.equal(ports);
+    expect(await freePorts(5).catch(({ code }) => code)).to.equal("port-busy");
+  });
+
+  for (const wrong of ["20000", "21000-20000", "80-90", "31000-32000"])
+    it(`refuses BFT_PORTS=${wrong}`, async () => {
+      process.env["BFT_PORTS"] = wrong;
+      expect(await freePorts(1).catch(({ code }) => code)).to.equal("refused");
+    });
 
   it("avoids ports close to those in use", async () => {
-    const taken = allPorts.filter((port) => !isNarrow(port) && (port < 20_000 || port >= 25_000));
+    const taken = allPorts.filter((port) => !isNarrow(port) && port <= first + 100);
     for (let i = 0; i < 5; i++) {
       const ports = await freePorts(4, taken);
       expect(taken.filter((other) => ports.some((port) => Math.abs(other - port) <= 16))).to.deep.equal([]);
@@ -98,7 +120,7 @@ describe("freePorts", () => {
     it(`avoids ${count} ports that it has just returned, even if nothing listens there yet`, async () => {
       const [base = 0] = await freePorts(count);
       // Only the ports around the first ones are left, and a range far from them, with room for other tests too.
-      const [from, to] = base < 23_000 ? [25_000, 30_000] : [15_000, 20_000];
+      const [from, to] = base < middle ? [base + count + 80, last] : [first, base - 80];
       const taken = allPorts.filter((port) => (port < base - 16 || port >= base + count + 16) && (port < from || port >= to));
       for (let i = 0; i < 10; i++) expect((await freePorts(1, taken))[0]).to.be.within(from, to);
     });

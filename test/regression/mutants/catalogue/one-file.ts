@@ -6,7 +6,9 @@ type Bug = Omit<Mutant, "protocol" | "breaks" | "edits"> & Edit;
 
 /** Reads the bugs in `<of>.json`. Their names begin with `of`. */
 function bugsIn(protocol: OneFileProtocol, of: string = protocol): readonly Mutant[] {
-  const bugs = JSON.parse(readFileSync(inProject("test", "regression", "mutants", "catalogue", `${of}.json`), "utf8")) as readonly Bug[];
+  const bugs = JSON.parse(
+    readFileSync(inProject("test", "regression", "mutants", "catalogue", `${of}.json`), "utf8"),
+  ) as readonly Bug[];
   return bugs.map(({ find, replace, ...bug }) => ({
     ...bug,
     name: `${of}-${bug.name}`,

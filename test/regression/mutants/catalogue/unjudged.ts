@@ -2,7 +2,7 @@ import { type Mutant, mutantsOf } from "../mutant.js";
 
 /**
  * Bugs that wait for a judgement, because no seed is known that catches them. docs/maintainers/negative-controls.md describes how to write one.
- * `npm test` checks that they can be applied, but does not yet ask whether the simulator catches them.
+ * The long tier checks that they can be applied, but does not yet ask whether the simulator catches them.
  *
  * Patterns for `breaks`:
  * - Do nothing: `showPrePrepare: () => () => {}`.

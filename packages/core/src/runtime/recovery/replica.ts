@@ -195,7 +195,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** The types of these members depend on the protocol. `_${string}` covers private members in test/regression/mutants. */
+/** The types of these members depend on the protocol. `_${string}` covers private members in planted bugs. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

@@ -1,0 +1,37 @@
+name: nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of a run to repeat. Without it, each part draws a new seed.
+permissions:
+  contents: read
+jobs:
+  nightly:
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - packages
+          - test/e2e test/smoke
+          - test/campaigns test/regression bench
+          - test/toolchains test/architecture
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    env:
+      BFT_TEST_SEED: ${{ inputs.seed }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: lts/*
+          package-manager-cache: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      # Some tests need root. Rust is installed in the home folder of the runner's user.
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/setup --nightly
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:nightly -- ${{ matrix.part }}

@@ -1,0 +1,172 @@
+import { PROTOCOL_NAMES } from "@bft/core/protocols";
+import { behavioursOf } from "@bft/lies";
+import type { Order } from "@bft/sim/interactive";
+import { expect } from "chai";
+import { type Arbitrary, array, assert, constantFrom, integer, oneof, property, record, subarray } from "fast-check";
+import { matrix, scaled } from "../../../test/support/profile.js";
+import { Lesson } from "../src/lesson.js";
+import { momentOf } from "../src/run/moment.js";
+import { factsOf, type Run } from "../src/run/run.js";
+import { captionAt } from "../src/text/caption.js";
+import { CHAPTERS } from "../src/text/chapters.js";
+import { verdictsAt } from "../src/text/verdict.js";
+import { falseSentences, Log } from "./claims.js";
+
+/** What a reader of each chapter should learn. */
+const ANSWERS = [["3 of 4"], ["Yes, but later"], ["Yes"], ["PBFT"], ["No, she must wait"], ["No"], ["No", "No"], ["Nobody"]];
+
+interface Watched {
+  readonly run: Run;
+  readonly log: Log;
+}
+
+const watch = ({ player }: Lesson): readonly Watched[] =>
+  player.simulations.map((each) => ({ run: each.run, log: new Log(player, each) }));
+
+/** How a reader goes through a chapter. `frame` shows the next picture, and returns false at the end of a step. */
+const READERS: Readonly<Record<string, (lesson: Lesson, frame: number) => boolean>> = {
+  "as fast as possible"({ player }) {
+    player.finish();
+    return false;
+  },
+  "at the natural pace": ({ player }) => player.tick(50),
+  "with long pauses"({ player }, frame) {
+    // Pauses after each second, and once looks back.
+    if (frame % 20 === 0) player.isPlaying = false;
+    if (frame % 20 === 5) player.isPlaying = true;
+    if (frame === 100) player.step(-1);
+    player.tick(50);
+    return !player.isAtRest;
+  },
+};
+
+/** Returns everything on the page that isn't true about one of its clusters. */
+function mistakesIn({ player: { t, isAtRest } }: Lesson, { run, log }: Watched): readonly string[] {
+  const caption = captionAt(run, t, isAtRest);
+  const moment = momentOf(run, t);
+  const [faults, safe, live] = verdictsAt(moment, isAtRest);
+  const isOpen = log.open(t).length > 0;
+  const mistakes = [...falseSentences(caption.text, log, t)];
+  if ((safe?.state === "good") !== t < log.brokenAt) mistakes.push(`“${safe?.text}”, but the checkers say otherwise`);
+  if ((live?.state === "good") === isOpen) mistakes.push(`“${live?.text}”, but the log says otherwise`);
+  if (live?.text === "not live" && faults?.state !== "bad") mistakes.push(`"${faults?.text}", but not live`);
+  if (caption.isBad && t < log.brokenAt) mistakes.push(`alarm before anything went wrong: ${caption.text}`);
+  for (const id of log.replicas)
+    for (const { kind, arrives } of moment.heardBy(id))
+      if (!log.isUp(id, arrives)) mistakes.push(`replica ${id} has heard a ${kind} while it was down`);
+  return mistakes.map((each) => `${t.toFixed(1)}: ${each}`);
+}
+
+describe("a chapter", () => {
+  for (const chapter of CHAPTERS) {
+    const endings = new Set<string>();
+    for (const [pace, frame] of matrix(
+      Object.entries(READERS),
+      ([pace]) => pace !== "with long pauses" || chapter === CHAPTERS[0],
+    ))
+      it(`"${chapter.title}" says only what is true if it is read ${pace}`, () => {
+        const lesson = new Lesson({ protocol: chapter.protocol, faults: 1, seed: 1 }, chapter);
+        lesson.open(chapter);
+        const { player } = lesson;
+        const mistakes: string[] = [];
+        const right: string[] = [];
+        for (const step of chapter.steps) {
+          expect(lesson.next, "the next step").to.equal(step);
+          const guess = step.guesses?.[0];
+          lesson.take(step, guess);
+          // What the first playback skips must be true, too.
+          player.skipsFrom = null;
+          const watched = watch(lesson);
+          let shown = "";
+          for (let count = 0; ; count++) {
+            const isMoving = frame(lesson, count);
+            if (!player.isAtRest)
+              expect([lesson.next, lesson.why, lesson.prediction], "too early").to.deep.equal([null, null, null]);
+            // During a pause, the page stays the same.
+            if (shown !== `${player.t} ${player.isAtRest}`) mistakes.push(...watched.flatMap((each) => mistakesIn(lesson, each)));
+            shown = `${player.t} ${player.isAtRest}`;
+            if (!isMoving && player.isAtRest) break;
+          }
+          expect(lesson.prediction === null).to.equal(guess === undefined);
+          const end = momentOf(player.run, player.t);
+          const beside = momentOf(player.runs.at(-1) ?? player.run, player.t);
+          for (const { text, isRight } of step.guesses ?? []) if (isRight(end, beside)) right.push(text);
+          expect(lesson.why, "the explanation at the end of the step").to.equal(step.why ?? null);
+        }
+        expect(right, "the right answers").to.deep.equal(ANSWERS[CHAPTERS.indexOf(chapter)]);
+        expect([...new Set(mistakes)].slice(0, 10)).to.deep.equal([]);
+        endings.add(JSON.stringify(player.simulations[0]?.cluster.events));
+        expect(endings.size, "the same events at every pace").to.equal(1);
+      });
+  }
+});
+
+describe("the attack on seven replicas", () => {
+  it("skips the liars' later tries, unless the reader watches it again", () => {
+    const chapter = CHAPTERS[6] ?? expect.fail("there is no chapter 7");
+    const lesson = new Lesson({ protocol: chapter.protocol, faults: 1, seed: 1 }, chapter);
+    const { player } = lesson;
+    for (const step of chapter.steps) {
+      player.finish();
+      lesson.take(step);
+    }
+    const captions = () => {
+      const shown = new Set<string>();
+      while (player.tick(50)) shown.add(captionAt(player.run, player.t, false).text);
+      return [...shown].join("\n");
+    };
+    expect(captions())
+      .to.contain("Replicas 5 and 6 missed something")
+      .and.not.match(/new primary|sequence number [23]/);
+    player.toggle();
+    expect(captions()).to.contain("new primary").and.contain("Some are told “Bob”, and others “2×Bob”");
+  });
+});
+
+function expectTrue(lesson: Lesson, watched: readonly Watched[]): void {
+  const mistakes = watched.flatMap((each) => mistakesIn(lesson, each));
+  expect(mistakes, mistakes.join("\n")).to.deep.equal([]);
+}
+
+const PEOPLE = ["Alice", "Bob", "Carol"] as const;
+
+/** Anything that a reader can do with four replicas or fewer. */
+function orderOf(protocol: string): Arbitrary<Order> {
+  const ids = Array.from({ length: factsOf(protocol, 1).replicas }, (_, id) => id);
+  const some = subarray(ids, { minLength: 1, maxLength: ids.length - 1 });
+  const one = constantFrom(...ids).map((id) => [id]);
+  const lies = behavioursOf(protocol).map(({ name }) => name);
+  const request = record({ client: integer({ min: 0, max: 2 }), name: constantFrom(...PEOPLE) });
+  return oneof(
+    request.map(({ client, name }): Order => ({ kind: "submit", client, operations: [`cas seat free ${name}`] })),
+    constantFrom<Order>({ kind: "submit", client: 3, operations: ["get seat"] }, { kind: "heal" }),
+    one.map((replicas): Order => ({ kind: "kill", replicas })),
+    one.map((replicas): Order => ({ kind: "restart", replicas })),
+    some.map((group): Order => ({ kind: "partition", groups: [group] })),
+    record({ replicas: one, behaviour: constantFrom(...lies) }).map((lie): Order => ({ kind: "byzantine", ...lie })),
+  );
+}
+
+describe("the reader's own story", () => {
+  for (const protocol of PROTOCOL_NAMES)
+    it(`contains only true sentences, whatever the reader does and when (${protocol})`, () => {
+      const moves = array(record({ order: orderOf(protocol), frames: integer({ min: 0, max: 400 }) }), {
+        minLength: 2,
+        maxLength: 6,
+      });
+      void assert(
+        property(moves, (story) => {
+          const lesson = new Lesson({ protocol, faults: 1, seed: 1 }, null);
+          const { player } = lesson;
+          for (const { order, frames } of story) {
+            player.act([order]);
+            const watched = watch(lesson);
+            for (let frame = 0; frame < frames && player.tick(50); frame++) if (frame % 5 === 0) expectTrue(lesson, watched);
+            if (frames % 3 > 0) player.finish();
+            expectTrue(lesson, watched);
+          }
+        }),
+        { numRuns: scaled(3, 16) },
+      );
+    });
+});

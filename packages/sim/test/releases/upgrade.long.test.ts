@@ -1,0 +1,60 @@
+import { expect } from "chai";
+import { SEED, scaled } from "../../../../test/support/profile.js";
+import { FORM_LIES } from "./forms.js";
+import { modulesOf, RELEASES, TODAY } from "./releases.js";
+import { liesOf, simulateUpgrade, type Upgrade } from "./upgrade.js";
+
+const TRIES_ALL_LIES = scaled(false, true);
+
+/** These take seconds, because they send megabytes. */
+const SLOW = ["huge-vote", "large-vote", "full-frame"];
+const FORMS = FORM_LIES.map(({ name }) => name).filter((name) => !SLOW.includes(name));
+
+function survives(upgrade: Upgrade): void {
+  const { violation, stats } = simulateUpgrade(upgrade);
+  expect(violation, JSON.stringify(upgrade)).to.equal(null);
+  expect(stats.answered).to.be.above(8);
+}
+
+/** In CI, the lies about forms are told only to the release that accepts them. */
+function liesFor(protocol: string, release: string): readonly string[] {
+  const usual = ["equivocate", ...(release === "0.4.0" && protocol !== "minimmit" ? FORMS : ["extra-field"])];
+  return liesOf(protocol, release).filter((lie) => TRIES_ALL_LIES || usual.includes(lie));
+}
+
+describe("a cluster in which lies were told under an earlier release", () => {
+  for (const release of RELEASES)
+    for (const protocol of ["pbft", "hotstuff", "tendermint", ...modulesOf(release)])
+      it(`goes on without the liar's help (${protocol} of ${release})`, function () {
+        this.timeout(0);
+        for (const [index, before] of liesFor(protocol, release).entries()) {
+          const lies = { protocol, before, after: "silent", seed: SEED + index };
+          // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
+          const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
+          if (!isLost) survives({ ...lies, releases: [release, TODAY] });
+        }
+      });
+
+  const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
+
+  it("is stranded by release 0.5.0, which the simulator finds", () => {
+    const { violation } = simulateUpgrade({ ...stranded, releases: ["0.4.0", "0.5.0"] });
+    expect(violation?.what).to.match(/still has no answer/);
+  });
+
+  it("recovers after release 0.5.0 has stranded it", () => {
+    survives({ ...stranded, releases: ["0.4.0", "0.5.0", TODAY] });
+  });
+});
+
+describe("a liar that never announces its upgrade", () => {
+  const stays = { releases: ["0.4.0", TODAY], before: "withhold", liarStays: true, seed: 3 } as const;
+
+  for (const [protocol, liar] of Object.entries({ hotstuff: 1, page: 0, minimmit: 1 }))
+    it(`can't lead forever by its own joins (${protocol})`, () => survives({ ...stays, protocol, liar, after: "join" }));
+
+  for (const protocol of ["hotstuff", "tendermint"])
+    it(`gains nothing from the forms of the earlier release (${protocol})`, () => {
+      for (const after of ["unreadable-parts", "full-frame", "oversize"]) survives({ ...stays, protocol, liar: 1, after });
+    });
+});

@@ -1,0 +1,56 @@
+import { expect } from "chai";
+import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.js";
+
+describe("bft test --mutants, with longer searches", () => {
+  const { textOf, write, run, choosing, verdictOf } = mutantsLab();
+
+  it("searches other runs of the unchanged file in each shard, because the merge adds them up", async () => {
+    write("shards.ts", SOURCE);
+    const args = [...(await choosing("shards.ts", "replica.id === -3", "replica.id === -4")), "--work", "1"];
+    async function baselineOf(shard: string) {
+      const { views, workMs } = (await verdictOf(0, ...args, "--shard", shard)).baseline.searched;
+      return { views, workMs };
+    }
+    expect(await baselineOf("1/2")).not.to.deep.equal(await baselineOf("2/2"));
+  });
+
+  it("lists first the survivor whose replicas act differently, and not the one with a needless check", async () => {
+    write("order.ts", SOURCE);
+    const args = [...(await choosing("order.ts", "replica.id === -3", 'hasQuorum("prevote")')), "--work", "15"];
+    const { stdout } = await run(0, ...args);
+    expect(stdout).to.match(
+      /^\S+ +hasQuorum\("prevote"\) → true\n.*; a replica acted differently\n.*=== -3.*\n.* survived .*; no difference seen\n/,
+    );
+  });
+
+  it("catches two copies in one process, and doesn't hold the livelock of one against the original", async () => {
+    write("twice.ts", TENDERMINT);
+    const chosen = await choosing(
+      "twice.ts",
+      "the certificate commit",
+      "faults → faults - 1 in power(replica.heard({ height, round: other",
+    );
+    expect(await verdictOf(0, ...chosen, "--work", "60")).to.include({ caught: 2, of: 2 });
+  });
+
+  it("stops at a finding of the unchanged file, which catches no copy once it is known", async () => {
+    write("flawed.ts", SOURCE.replace(` && ${DIGEST_CHECK}`, ""));
+    const args = await choosing("flawed.ts", "replica.id === -3");
+    const { caught, baseline } = await verdictOf(1, ...args, "--work", "600");
+    expect(baseline.findings).to.not.have.length(0);
+    expect(caught).to.equal(0);
+
+    const known: string[] = [];
+    function markAsKnown(findings: typeof baseline.findings): void {
+      for (const { id, file } of findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
+      known.push(...findings.map(({ id }) => `${id} planted\n`));
+      write("bft-test/flawed.ts/known.txt", known.join(""));
+    }
+    markAsKnown(baseline.findings);
+    // The bug has forks with other ids too. This much work reaches one of them; a budget in time could reach more.
+    markAsKnown((await verdictOf(1, ...args, "--work", "1")).baseline.findings);
+    const [copy] = (await verdictOf(0, ...args, "--work", "1")).mutants;
+    expect(copy?.state).to.equal("survived");
+    expect(copy?.searched.excused).to.be.above(0);
+  });
+});

@@ -1,0 +1,70 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { PageName } from "@bft/basics/manual";
+import { expect } from "chai";
+import { type Installation, installPackage } from "../support/package.js";
+import { inManual } from "../support/project.js";
+import { followTutorial, withWork } from "../support/tutorial.js";
+
+describe("the test of a tutorial", () => {
+  let dir: string;
+  before(async () => {
+    dir = await mkdtemp(join(tmpdir(), "bft-tutorial-"));
+  });
+  after(() => rm(dir, { recursive: true }));
+
+  const block = (language: string, text: string) => `In \`file\`:\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
+  const beginning = block("js", "one\ntwo") + block("diff", " one\n-two\n+three") + block("sh", "cat file");
+  const endingWith = (language: string, text: string) => () =>
+    followTutorial(beginning + block(language, text), { dir, env: process.env });
+
+  it("saves and changes files, and runs commands", () => {
+    expect(endingWith("text", "one\nth…")()).to.deep.equal(["cat file"]);
+  });
+
+  it("fails at a wrong output, exit code, picture or change", () => {
+    expect(endingWith("text", "three\none")).to.throw("to match");
+    expect(endingWith("sh", "true # exits with 1")).to.throw("to be one of");
+    expect(endingWith("", "one")).to.throw("to match");
+    expect(endingWith("diff", "-two")).to.throw("the number of places");
+  });
+});
+
+describe("the tutorials, with the installed package", function () {
+  this.timeout(1_200_000);
+  let installation: Installation;
+  const follow = (page: PageName) => followTutorial(withWork(readFileSync(inManual(page), "utf8"), 2), installation);
+
+  before(async () => {
+    installation = await installPackage();
+  });
+  after(async () => {
+    const { dir, env } = installation;
+    for (const folder of ["tutorial", "classics"]) spawnSync("bft", ["down"], { cwd: join(dir, folder), env });
+    await rm(dir, { recursive: true, force: true });
+  });
+
+  it("a protocol forks, stalls, is repaired, and runs as a cluster", () => {
+    expect(follow("tutorial-protocol").at(-1)).to.match(/^bft test /);
+  });
+
+  it("the lesson on the classics shows what its commands print, and the dashboard shows the same rounds", () => {
+    const dir = join(installation.dir, "classics");
+    mkdirSync(dir);
+    const lesson = readFileSync(inManual("classics"), "utf8")
+      .replace("bft play", "bft play --no-open")
+      .replace("bft down", "bft dashboard --svg screen.svg --watch 1s\nbft down");
+    followTutorial(lesson, { ...installation, dir });
+    expect(readFileSync(join(dir, "screen.svg"), "utf8")).to.match(/LIAR.*propose.*termination/s);
+  });
+
+  it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
+    if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
+    // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
+    const page = readFileSync(inManual("tutorial-engine"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
+    expect(followTutorial(page, installation).at(-1)).to.match(/^bft test /);
+  });
+});

@@ -1,0 +1,38 @@
+// Each process of Mocha loads this file before the tests (.mocharc.cjs).
+import { delimiter } from "node:path";
+import { configureGlobal } from "fast-check";
+import type { Context, RootHookObject } from "mocha";
+import { removeReleasedFolders, watchFailures } from "./kept-folders.js";
+import { SEED } from "./profile.js";
+import { inProject } from "./project.js";
+import { startSnapshots } from "./snapshot.js";
+
+configureGlobal({ seed: SEED });
+
+// Snapshots contain the time of day.
+process.env["TZ"] = "UTC";
+
+// .ci/setup puts some programs there.
+process.env["PATH"] += `${delimiter}${inProject("build", "tools", "bin")}`;
+
+const FIRST_PORT = 15_000;
+const PORTS_PER_WORKER = 2_120;
+const WORKERS_MAX = 8;
+
+// The ports of a stopped replica look free. If workers shared a range, another test could take them before the restart.
+const worker = process.env["MOCHA_WORKER_ID"];
+if (worker !== undefined) {
+  const first = FIRST_PORT + (Number(worker) % WORKERS_MAX) * PORTS_PER_WORKER;
+  process.env["BFT_PORTS"] ??= `${first}-${first + PORTS_PER_WORKER - 1}`;
+}
+
+export const mochaHooks: RootHookObject = {
+  beforeAll(this: Context) {
+    watchFailures(this.test?.parent ?? null);
+  },
+  beforeEach(this: Context) {
+    startSnapshots(this.currentTest?.file ?? null);
+  },
+  afterEach: removeReleasedFolders,
+  afterAll: removeReleasedFolders,
+};
