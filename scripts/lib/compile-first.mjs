@@ -1,7 +1,7 @@
 // @ts-check
 // Lets Mocha take the source of a test, such as `some.test.ts`: this builds the project, and Mocha then loads the compiled test.
 import { spawnSync } from "node:child_process";
-import { realpathSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 import Mocha from "mocha";
 import { isBuildKept, keepThisBuild } from "../build.mjs";
 import { compiledPath, inRoot } from "./paths.mjs";
@@ -21,6 +21,9 @@ if (!isBuildKept()) {
 
 const { loadFilesAsync } = Mocha.prototype;
 Mocha.prototype.loadFilesAsync = function (...args) {
+  // If the last `stat` of this process saw a socket, the resolver of Node.js stops following links. After a test with sockets,
+  // the next file would then load second copies of our packages, with classes of their own.
+  statSync(inRoot());
   this.files = this.files.map((file) => (/\.tsx?$/.test(file) ? compiledPath(realpathSync(file)) : file));
   return loadFilesAsync.apply(this, args);
 };
