@@ -18,9 +18,11 @@ module.exports = {
   extension: ["test.ts", "test.tsx", "test.js"],
   // Some tests use mock timers, which Node.js 20 calls experimental.
   "node-option": ["enable-source-maps", "disable-warning=ExperimentalWarning", ...lateOptimization],
+  // A failed test can leave a socket or a process open, which would keep Mocha running.
+  exit: true,
   "fail-zero": true,
   "forbid-only": isCi,
-  // Some tests need Linux, root, or a program that .ci/setup installs. CI as root on Linux has all of that.
+  // Some tests need Linux, root, or another program. CI as root on Linux must have all of that.
   "forbid-pending": isCi && process.platform === "linux" && process.getuid() === 0,
   // Mocha also finds this file from a package's folder, so the paths are absolute.
   require: ["scripts/lib/compile-first.mjs", "build/test/test/support/hooks.js"].map((file) => path.join(__dirname, file)),

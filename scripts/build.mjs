@@ -38,7 +38,7 @@ export async function buildTests() {
   await exclusively(lock, () =>
     ifChanged(tests, async () => {
       // The tests import the compiled modules, which the bundle no longer needs, so somebody might have deleted them.
-      if (!packageNames.every((name) => existsSync(inRoot("packages", name, "dist")))) await compile(...PROJECTS);
+      if (!packageNames.every((name) => existsSync(inRoot("packages", name, "dist", ".tsbuildinfo")))) await compile(...PROJECTS);
       writeRules();
       await compileTests();
     }),

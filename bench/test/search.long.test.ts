@@ -59,7 +59,7 @@ describe("the search's benchmark", () => {
   it("finds a flaw, and compares the search with one that lacks an idea", function () {
     this.timeout(600_000);
     const main = fileURLToPath(new URL("../search/main.js", import.meta.url));
-    const args = [main, "dbft", "--seeds", "1", "--without", "late-messages"];
+    const args = [main, "dbft", "--seeds", "1", "--limit", "300", "--without", "late-messages"];
     expect(execFileSync(process.execPath, args, { encoding: "utf8" })).to.match(
       /\n {2}dbft +1\/1 .* s +1\/1 .* s +\w+, [\w-]+\n/,
     );

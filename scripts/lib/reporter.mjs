@@ -38,7 +38,7 @@ export default class Reporter extends Spec {
     Base.consoleLog = this.#print;
     if (CI && this.#msByFile.size > SLOWEST_FILES) this.#listSlowest();
     if (failures > 0) this.#listFailures();
-    if (pending > 0) say("the skipped tests need Linux, root, or a program that .ci/setup installs");
+    if (pending > 0) say("the skipped tests need Linux, root, Go, Rust, systemd, or a program that .ci/setup installs");
     this.#print(`${passes} passed, ${failures} failed${pending > 0 ? `, ${pending} skipped` : ""}`);
   }
 

@@ -214,7 +214,20 @@ describe("bft grade", () => {
       }`;
     write("engine.mjs", adapter);
     const [wrong, fixed] = ["node engine.mjs 'no lock'", "node engine.mjs"];
-    const search = await lab.run("sim", "explore", "--protocol", wrong, "--jobs", "1", "--out", "findings");
+    const search = await lab.run(
+      "sim",
+      "explore",
+      "--protocol",
+      wrong,
+      "--seed",
+      "1",
+      "--work",
+      "60",
+      "--jobs",
+      "1",
+      "--out",
+      "findings",
+    );
     expect(search.stdout).to.match(/^phases \(inferred\): proposal → prepare → commit; .*\n\nA fork at height/);
     const before = await lab.run("sim", "replay", "findings", "--protocol", wrong);
     const after = await lab.run("sim", "replay", "findings", "--protocol", fixed);

@@ -108,7 +108,7 @@ describe("a cluster's processes and its folder", () => {
   it("a replica that an uncaught error ends leaves that error for bft status", async () => {
     writeFileSync(join(lab.dir, "bug.cjs"), 'process.on("SIGUSR2", () => { throw new Error("a planted bug"); });');
     lab.env["NODE_OPTIONS"] = `--require ${JSON.stringify(join(lab.dir, "bug.cjs"))}`;
-    await up("--f", "0");
+    await up();
     for (const pid of pids) process.kill(pid, "SIGUSR2");
     await allEnd();
     expect((await whyDown())[0]).to.contain("a planted bug");

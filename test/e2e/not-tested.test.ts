@@ -6,7 +6,7 @@ import { matrix } from "../support/profile.js";
 
 const ENGINE = new URL("../../packages/sim/test/program/small-engine.js", import.meta.url);
 const RUN = ["sim", "run", "--seeds", "1", "--f", "1", "--set", "mode=views", "--set", "trouble=10", "--set", "requests=1"];
-const EXPLORE = ["sim", "explore", "--work", "1"];
+const EXPLORE = ["sim", "explore", "--work", "1", "--seed", "1"];
 
 describe("a search that finds nothing in an adapter", function () {
   this.timeout(300_000);

@@ -88,7 +88,17 @@ describe("bft test", function () {
   });
 
   it("passes for a correct DAG, but not while a killed shard is missing", async () => {
-    const shard = (index: number, budget: string) => ["bullshark", "--jobs", "1", "--budget", budget, "--shard", `${index}/2`];
+    const shard = (index: number, budget: string) => [
+      "bullshark",
+      "--seed",
+      "1",
+      "--jobs",
+      "1",
+      "--budget",
+      budget,
+      "--shard",
+      `${index}/2`,
+    ];
     for (const index of [1, 2]) expect((await verdictOf(0, ...shard(index, "200ms"))).notTried).to.include("slow links");
     const killed = lab.spawn("test", ...shard(2, "5m"));
     await until("the shard has begun", () => !existsSync(inFolder("bullshark", "shards", "2-of-2.json")));

@@ -21,7 +21,7 @@ export default { clientsAsk: "all", messages: { offer: { seq: "number", batch: "
 
 const BLOCKS = 'fs.writeFileSync("blocks", ""); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);';
 const RUN = ["sim", "run", "--seeds", "1", "--jobs", "1"];
-const EXPLORE = ["sim", "explore", "--jobs", "1"];
+const EXPLORE = ["sim", "explore", "--seed", "1", "--jobs", "1"];
 
 describe("A command that runs a user's code", () => {
   let lab: Lab;

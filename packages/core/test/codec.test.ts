@@ -40,7 +40,7 @@ describe("the codec", () => {
     expect(raftCodec.kindOf(raftCodec.encode({ kind: "vote", term: 3 as View, granted: true }))).to.equal("vote");
   });
 
-  /** One payload for each error code. The type makes the compiler report a missing code. */
+  /** One payload for each error code. */
   const cases: Record<DecodeError["code"], Uint8Array> = {
     "payload-truncated": fromHex("84"),
     "payload-trailing-bytes": Uint8Array.of(...pbftCodec.encode(requestOf("x").message), 0),

@@ -1,6 +1,7 @@
 import { type Digest, type ReplicaConfig, replicaPrincipal, type SeqNum, type SignedOf, type View } from "@bft/core";
 import { type Checkpoint, type PbftMessage, type PbftSigned, type Prepare, pbftCodec, type ViewChange } from "@bft/core/pbft";
 import { expect } from "chai";
+import { seeds } from "../../../test/support/profile.js";
 import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.js";
 import { portsOf } from "../../core/test/support/keys.js";
 import { liarIn, served, survivesAnything } from "./received.js";
@@ -135,7 +136,7 @@ describe("fuzzed messages", () => {
 
     for (const liar of [0, 2])
       it(`\`${name}\` by ${liar === 0 ? "the primary" : "a backup"} does not break agreement`, () => {
-        for (let seed = 1; seed <= 3; seed++) {
+        for (const seed of seeds(3, 6)) {
           const { cluster, sent } = liarIn(liar, name, { seed });
           const honest: PbftSigned[] = [];
           const behaviour = cluster.behaviours.get(liar) as Behaviour;

@@ -51,7 +51,8 @@ function expectStallWithBoth(name: string, pins: Pins): void {
 }
 
 function expectNothing(pins: Pins): void {
-  const { found, search } = searched(pins, scaled(250, 1_000));
+  let { found, search } = searched(pins, scaled(100, 1_000));
+  while (found === null && !search.used.has("stops-for-good") && search.views < 5_000) found = search.next();
   expect([found, search.unconfirmed, search.used.has("stops-for-good")]).to.deep.equal([null, 0, true]);
 }
 

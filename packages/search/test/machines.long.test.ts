@@ -13,8 +13,8 @@ import { MachineCluster } from "../src/targets/machines/cluster.js";
 import { PbftForger } from "../src/targets/machines/pbft-forger.js";
 import { TUNING } from "../src/tuning/table.js";
 
-function searched(pins: Pins, views: number, liars?: number) {
-  const search = viewSearchFor(pins, { seed: SEED, liars });
+function searched(pins: Pins, views: number, liars?: number, seed = SEED) {
+  const search = viewSearchFor(pins, { seed, liars });
   let found: Finding | null = null;
   while (found === null && search.views < views) found = search.next();
   return { found, search };
@@ -71,7 +71,7 @@ describe("the search view by view on real machines", () => {
   });
 
   it("breaks Raft with one liar, always in the same way, and the transcript repeats it", () => {
-    const [found, again] = [1, 2].map(() => searched({ protocol: "raft", f: 1 }, 1_000, 1).found as Finding);
+    const [found, again] = [1, 2].map(() => searched({ protocol: "raft", f: 1 }, 1_000, 1, 1).found as Finding);
     expect(again).to.deep.equal(found);
     const { plan, violation } = found as Finding;
     const parsed = parseTranscript(writeTranscript({ purpose: "a twin", plan, violated: violation.checker, trace: null }));

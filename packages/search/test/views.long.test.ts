@@ -189,9 +189,9 @@ describe("the search view by view", () => {
     expect(found?.violation.checker).to.be.oneOf(["agreement", "finality", "decisions"]);
   });
 
-  it(`${FINDS} a stall that is cut down to the views that cause it, although the shortest run depends on the timing`, () => {
+  it("cuts a stall down to the views that cause it, even if the shortest run depends on the timing", () => {
     const protocol = added("ibft", FLAWED["ibft"]?.(false));
-    const found = knownFinding("ibft", () => searched(protocol, 5_000, { seed: 3 }).found);
+    const { found } = searched(protocol, 5_000, { seed: 3 });
     expect(found?.violation.checker).to.equal("liveness");
     expect(found?.plan.actions).to.have.length.below(50);
   });

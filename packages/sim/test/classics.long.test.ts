@@ -18,6 +18,7 @@ import {
 import { addClassic } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
+import { seeds } from "../../../test/support/profile.js";
 import { classicPlan, planOfAttack } from "../src/plan/classic.js";
 import { type Plan, quietPlan } from "../src/plan/plan.js";
 import { simulate } from "../src/run/simulate.js";
@@ -80,7 +81,7 @@ describe("classics in the simulator", () => {
     const classic = CLASSICS[name as ClassicName];
 
     it(`plays the transcript of a random attack on ${name} as the search does`, () => {
-      const broken = range(60).filter((seed) => {
+      const broken = seeds(60, 120).filter((seed) => {
         const attack = randomAttack(classic, replicas, new Random(seed));
         const expected = play(classic, attack);
         const text = writeTranscript({ purpose: "a test", plan: planOfAttack(name, attack), violated: null, trace: null });

@@ -26,7 +26,7 @@ describe("a hunt with at most f liars", () => {
 });
 
 describe("a hunt with many clients", () => {
-  const hunted = seeds(1, 3);
+  const hunted = seeds(3, 9);
 
   it(`finds no violation in ${rangeOf(hunted)}`, () => {
     const sizes = { clients: 12, requests: 60, pipeline: 1, batch: 32, "batch-bytes": 8_192, steps: 0 };

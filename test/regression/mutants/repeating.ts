@@ -1,5 +1,6 @@
 import { expect } from "chai";
 import { HUNTED } from "../../../packages/sim/test/support/hunted.js";
+import { SEED } from "../../support/profile.js";
 import { type Catch, type Ground, hunt } from "./hunt.js";
 import type { Mutant } from "./mutant.js";
 import { groundBy, readCatches } from "./recorded.js";
@@ -19,7 +20,7 @@ export async function replay(mutant: Mutant): Promise<Catch | null> {
 function isCovered({ protocol }: Mutant, { seed, checker }: Catch, ground: Ground): boolean {
   const isPlain =
     ground.kind === "random-plans" && Object.keys(ground.pins).every((option) => ["protocol", "rests"].includes(option));
-  return isPlain && seed <= (HUNTED[protocol] ?? 0) && checker !== "liveness";
+  return isPlain && SEED === 1 && seed <= (HUNTED[protocol] ?? 0) && checker !== "liveness";
 }
 
 /** Repeats the recorded runs of these mutants. Call it inside `describe`. */

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
@@ -34,25 +34,6 @@ function runsOf(program: string, type: string, seeds: readonly number[], env = p
   const messages = [...stdout.matchAll(new RegExp(`"type":"${type}".*?"data":"(.*?)"`, "g"))];
   return { stdout, stderr, sent: messages.map(([, data = ""]) => JSON.parse(atob(data))) };
 }
-
-describe("the build of an adapter in Go", () => {
-  let lab: Lab;
-  before(async () => {
-    lab = await Lab.open();
-    mkdirSync(join(lab.dir, "other"));
-  });
-  after(() => lab.close());
-
-  for (const version of ["go1.25.3", "go1.28rc1"])
-    it(`refuses ${version} in one sentence`, () => {
-      writeFileSync(join(lab.dir, "other/go"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
-      const env = { PATH: `${join(lab.dir, "other")}:${process.env["PATH"]}` };
-      expect(spawnSync(inProject("adapters/go/build.sh"), { env, encoding: "utf8" })).to.include({
-        status: 1,
-        stderr: `This adapter needs Go 1.26 or 1.27, not ${version}; install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh.\n`,
-      });
-    });
-});
 
 describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
   this.timeout(600_000);

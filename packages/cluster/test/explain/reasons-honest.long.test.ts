@@ -1,6 +1,7 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
+import { seeds } from "../../../../test/support/profile.js";
 import { wordsOfReason } from "../../src/explain/reasons.js";
 
 /** Crashes, lost disks, faulty links and view changes can happen, but nobody lies. */
@@ -11,7 +12,7 @@ describe("the explanation of dropped messages", () => {
   for (const protocol of PROTOCOL_NAMES)
     it(`accuses no replica in ${SEEDS} runs of ${protocol} without liars`, () => {
       const seen = new Map<string, number>();
-      for (let seed = 1; seed <= SEEDS; seed++)
+      for (const seed of seeds(SEEDS, SEEDS))
         simulate(drawPlan(seed, { ...HONEST, protocol }), (event) => {
           if (event.kind === "dropped") seen.set(event.reason, (seen.get(event.reason) ?? 0) + 1);
         });

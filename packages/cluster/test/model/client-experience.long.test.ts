@@ -5,6 +5,7 @@ import { behavioursOf } from "@bft/lies";
 import type { LinkFault } from "@bft/net";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { expect } from "chai";
+import { seeds } from "../../../../test/support/profile.js";
 import { newModel, observe } from "../../src/model/observe.js";
 import { verdictOf } from "../../src/model/verdict.js";
 import { facts, isDown, isPaused, reported, runs, status } from "../support/fixtures.js";
@@ -144,7 +145,7 @@ describe("the verdict on a cluster, compared with what a client experiences", ()
   ] as const) {
     it(`is right about ${count} combinations of faults in ${protocol} with f = ${faults}`, () => {
       const kinds = new Set<string>();
-      for (let seed = 0; seed < count; seed++) {
+      for (const seed of seeds(count, 2 * count)) {
         const texts = drawFaults(new Random(seed, "faults"), protocol, protocolNamed(protocol).replicasFor(faults));
         const experiment = new Experiment(protocol, faults, seed);
         for (const text of texts) experiment.cause(text);

@@ -12,6 +12,7 @@ import {
 } from "@bft/core";
 import type { PaxosDropReason, PaxosMessage, SnapshotPart } from "@bft/core/multipaxos";
 import { expect } from "chai";
+import { DROP_REASONS } from "../../src/protocols/multipaxos/drop-reasons.js";
 import { REPLY } from "../support/client-messages.js";
 import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.js";
 import {
@@ -74,7 +75,7 @@ const part = (parts: Partial<SnapshotPart>, from = 0) =>
 const request = requestOf("set x 1");
 const readOnly = signAs(clientPrincipal(0 as ClientId), { ...request.message, readOnly: true });
 
-/** One case for each reason. The type makes the compiler report a missing reason. */
+/** One case for each reason. */
 const REACHED: Record<PaxosDropReason, () => readonly PaxosDropReason[]> = {
   "not-from-the-client": () => after([], signAs(clientPrincipal(1 as ClientId), request.message)),
   "unknown-client": () => after([], requestOf("x", 2)),
@@ -121,6 +122,10 @@ const REACHED: Record<PaxosDropReason, () => readonly PaxosDropReason[]> = {
 };
 
 describe("Multi-Paxos: reasons to drop a message", () => {
+  it("each reason has a case", () => {
+    expect(REACHED).to.have.all.keys(Object.keys(DROP_REASONS));
+  });
+
   for (const [reason, reach] of Object.entries(REACHED))
     it(`a replica can drop a message for the reason "${reason}"`, () => {
       expect(reach()).to.deep.equal([reason]);

@@ -19,6 +19,7 @@ import {
   type Status,
 } from "@bft/core/pbft";
 import { expect } from "chai";
+import { DROP_REASONS } from "../../src/protocols/pbft/drop-reasons.js";
 import { TestCluster } from "../support/cluster.js";
 import {
   batchNamed,
@@ -78,7 +79,7 @@ const isPrePrepare = (view: number, bytes: Uint8Array | null, digest = batch.dig
   attachment: bytes,
 });
 
-/** One case for each reason. The type makes the compiler report a missing reason. */
+/** One case for each reason. */
 const REACHED: Record<DropReason, () => readonly DropReason[]> = {
   "not-from-a-replica": () => after([], signAs(clientPrincipal(0 as ClientId), prepareOf(2, 0, 1, d).message)),
   "not-from-the-client": () => after([], signAs(clientPrincipal(1 as ClientId), requestOf("x", 0).message)),
@@ -184,6 +185,10 @@ function whileFetching(change: (message: StateNodes) => StateNodes["nodes"]): re
 }
 
 describe("PBFT: documented reasons for dropping a message", () => {
+  it("each reason has a case", () => {
+    expect(REACHED).to.have.all.keys(Object.keys(DROP_REASONS));
+  });
+
   for (const [reason, reach] of Object.entries(REACHED))
     it(`a replica can give the reason "${reason}"`, () => {
       expect(reach()).to.include(reason);

@@ -11,6 +11,7 @@ import {
 } from "@bft/core";
 import { type AppendEntries, type Appended, RAFT, type RaftDropReason, type RaftMessage, raftCodec } from "@bft/core/raft";
 import { expect } from "chai";
+import { DROP_REASONS } from "../../src/protocols/raft/drop-reasons.js";
 import { REPLY } from "../support/client-messages.js";
 import { Random } from "../support/random.js";
 import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.js";
@@ -47,7 +48,7 @@ const changed = (change: (message: AppendEntries) => AppendEntries) =>
 const withValue = (value: Uint8Array, digest = ports.hash(value)) =>
   changed((message) => ({ ...message, entries: [{ term: 1 as View, digest, value }] }));
 
-/** One case for each reason. The type makes the compiler report a missing reason. */
+/** One case for each reason. */
 const REACHED: Record<RaftDropReason, () => readonly RaftDropReason[]> = {
   "not-from-the-client": () => after([], signAs(clientPrincipal(1 as ClientId), requestOf("x", 0).message)),
   "unknown-client": () => after([], requestOf("x", 2)),
@@ -87,6 +88,10 @@ const REACHED: Record<RaftDropReason, () => readonly RaftDropReason[]> = {
 };
 
 describe("Raft: reasons to drop a message", () => {
+  it("each reason has a case", () => {
+    expect(REACHED).to.have.all.keys(Object.keys(DROP_REASONS));
+  });
+
   for (const [reason, reach] of Object.entries(REACHED))
     it(`a server can drop a message for the reason "${reason}"`, () => {
       expect(reach()).to.include(reason);

@@ -2,7 +2,7 @@ import { isOfUser, protocolNamed } from "@bft/core/protocols";
 
 /**
  * What a cluster can be, and what can happen to it. Features that are right alone can be wrong together. So
- * random-plans/mixed.ts draws them together, and test/plan/pairs.test.ts demands that each pair really happens.
+ * random-plans/mixed.ts draws them together, and test/plan/pairs.long.test.ts demands that each pair really happens.
  */
 export const FEATURES = [
   "more replicas",

@@ -1,11 +1,12 @@
 import { planOf, STAGES } from "@bft/grader";
 import { judge } from "@bft/sim/program";
 import { expect } from "chai";
-import { scaled } from "../../../../test/support/profile.js";
+import { SEED, scaled } from "../../../../test/support/profile.js";
 import { PbftProgram, protocolOf } from "./support.js";
 
 /** `bft grade --stage 8` has time for all of them. */
-const RANDOM_WORLDS = scaled(1, 3);
+const RANDOM_WORLDS = 3;
+const ONE_WORLD_IS_ENOUGH = scaled(true, false);
 
 /** Here, liars exchange requests in the messages. They don't find them in the bytes that the built-in PBFT sends. */
 const EXCHANGES = /one thing here, another there/;
@@ -15,13 +16,15 @@ describe("the built-in PBFT as a program", () => {
     it(`passes stage ${index + 1}: ${title}`, () => {
       const protocol = protocolOf("pbft as a program", () => new PbftProgram());
       for (const test of tests) {
+        const needsLie = test.hasLiars && !EXCHANGES.test(test.title);
         let lies = 0;
-        for (let world = 0; world < (test.isRandom ? RANDOM_WORLDS : scaled(1, test.worlds.length)); world++) {
-          const { failure, wasLiedTo } = judge(protocol, planOf(protocol, test, world, 1), test);
+        for (let world = 0; world < (test.isRandom ? RANDOM_WORLDS : test.worlds.length); world++) {
+          const { failure, wasLiedTo } = judge(protocol, planOf(protocol, test, world, SEED), test);
           expect(failure?.what, `${test.title}, world ${world + 1}`).to.equal(undefined);
           lies += Number(wasLiedTo);
+          if (ONE_WORLD_IS_ENOUGH && (wasLiedTo || !needsLie)) break;
         }
-        if (test.hasLiars && !EXCHANGES.test(test.title)) expect(lies, `worlds with a lie: ${test.title}`).to.be.above(0);
+        if (needsLie) expect(lies, `worlds with a lie: ${test.title}`).to.be.above(0);
       }
     });
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { SEED, scaled } from "../../../../test/support/profile.js";
+import { matrix, scaled, seeds } from "../../../../test/support/profile.js";
 import { FORM_LIES } from "./forms.js";
 import { modulesOf, RELEASES, TODAY } from "./releases.js";
 import { liesOf, simulateUpgrade, type Upgrade } from "./upgrade.js";
@@ -24,15 +24,19 @@ function liesFor(protocol: string, release: string): readonly string[] {
 
 describe("a cluster in which lies were told under an earlier release", () => {
   for (const release of RELEASES)
-    for (const protocol of ["pbft", "hotstuff", "tendermint", ...modulesOf(release)])
+    for (const protocol of matrix(
+      ["pbft", "hotstuff", "tendermint", ...modulesOf(release)],
+      (name) => release === "0.4.0" || ["pbft", "hotstuff"].includes(name),
+    ))
       it(`goes on without the liar's help (${protocol} of ${release})`, function () {
         this.timeout(0);
-        for (const [index, before] of liesFor(protocol, release).entries()) {
-          const lies = { protocol, before, after: "silent", seed: SEED + index };
-          // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
-          const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
-          if (!isLost) survives({ ...lies, releases: [release, TODAY] });
-        }
+        for (const [index, before] of liesFor(protocol, release).entries())
+          for (const seed of seeds(1, 3)) {
+            const lies = { protocol, before, after: "silent", seed: seed + index };
+            // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
+            const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
+            if (!isLost) survives({ ...lies, releases: [release, TODAY] });
+          }
       });
 
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
