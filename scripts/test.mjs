@@ -38,7 +38,7 @@ async function test(args) {
   if (tier !== "nightly" && extent === "folders") {
     const next = tier === "quick" ? "long" : "nightly";
     const command = [`npm test -- --${next}`, ...args.filter((arg) => arg !== "--long")].join(" ");
-    say(`this runs only the ${tier} tier; for the ${next} tier: ${command}`);
+    say(`this runs only the ${tier} tier, in which some folders have no tests; for the ${next} tier: ${command}`);
   }
   const { code } = await runTool("mocha/bin/mocha.js", mochaArgs);
   return code === 0 ? 0 : 1;

@@ -12,6 +12,12 @@ const runs = (command: string, ...args: readonly string[]) => spawnSync(command,
 const hasTools = (language: string) =>
   language === "go" ? runs("go", "version") : ["clippy", "fmt"].every((tool) => runs("cargo", tool, "--version"));
 
+const changed = adaptersAffectedBy(filesChangedSince(lastRelease()));
+
+// A change to a skeleton can bring one of its known bugs back, so CI then adds its tests. The nightly tier has them anyway.
+const changedSkeletons = ["go", "rust"].filter((name) => changed.includes(name) || changed.includes(`${name}-chained`));
+for (const name of scaled(changedSkeletons, [])) await import(`../toolchains/adapters/${name}.test.js`);
+
 describe("the adapters, which need Go or Rust", function () {
   this.timeout(3_600_000);
 
@@ -23,7 +29,7 @@ describe("the adapters, which need Go or Rust", function () {
     expect(adaptersAffectedBy(filesChangedSince("0000000"))).to.deep.equal(ADAPTERS);
   });
 
-  for (const folder of scaled(adaptersAffectedBy(filesChangedSince(lastRelease())), ADAPTERS)) {
+  for (const folder of scaled(changed, ADAPTERS)) {
     const language = existsSync(inProject("adapters", folder, "go.mod")) ? "go" : "rust";
     it(`${folder} passes ${language === "go" ? "gofmt and go vet" : "rustfmt and clippy"}, and builds`, async function () {
       if (!hasTools(language)) this.skip();

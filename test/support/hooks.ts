@@ -16,14 +16,15 @@ process.env["TZ"] = "UTC";
 process.env["PATH"] += `${delimiter}${inProject("build", "tools", "bin")}`;
 
 const FIRST_PORT = 15_000;
-const PORTS_PER_WORKER = 2_120;
+/** This leaves the ports from 29,080 on to the tests of `freePorts`. */
+const PORTS_PER_WORKER = 1_760;
 const WORKERS_MAX = 8;
 
 // The ports of a stopped replica look free. If workers shared a range, another test could take them before the restart.
 const worker = process.env["MOCHA_WORKER_ID"];
 if (worker !== undefined) {
   const first = FIRST_PORT + (Number(worker) % WORKERS_MAX) * PORTS_PER_WORKER;
-  process.env["BFT_PORTS"] ??= `${first}-${first + PORTS_PER_WORKER - 1}`;
+  process.env["BFT_PORTS"] = `${first}-${first + PORTS_PER_WORKER - 1}`;
 }
 
 export const mochaHooks: RootHookObject = {

@@ -56,8 +56,8 @@ export async function freePorts(count: number, taken: readonly number[] = [], fl
   const allowed = allowedPorts();
   const ports = (await reservedPorts(count, allowed, avoided)) ?? (await anyFreePorts(count, allowed, avoided));
   if (ports !== null) return ports;
-  const where = allowed === FREE_PORTS ? "" : " in the range of BFT_PORTS";
-  throw new ClusterError("port-busy", `there are no ${count} consecutive free ports${where}; choose some with ${flag}`);
+  const widen = allowed === FREE_PORTS ? "" : `widen BFT_PORTS=${process.env["BFT_PORTS"]}, or `;
+  throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; ${widen}choose some with ${flag}`);
 }
 
 /** Finds ports with free neighbours, and keeps other searches away from them for a while. */

@@ -73,13 +73,17 @@ describe("ports for metrics", () => {
 });
 
 describe("freePorts", () => {
-  // The search binds each port that is not taken for a moment, so it must stay within the ports of this worker.
+  // The search binds each port that is not taken for a moment, and these tests need ports that nobody has reserved.
+  // So they use the range that test/support/hooks.ts gives to no worker.
   const setting = process.env["BFT_PORTS"] ?? "";
-  const [first = 0, last = 0] = (setting || "15000-31999").split("-").map(Number);
+  const [first, last] = [29_080, 31_999];
   const middle = (first + last + 1) / 2;
   const allPorts = Array.from({ length: 17_000 }, (_, i) => 15_000 + i);
   const isNarrow = (port: number) => port >= first && port < first + 100 && port % 30 !== 0;
 
+  beforeEach(() => {
+    process.env["BFT_PORTS"] = `${first}-${last}`;
+  });
   afterEach(() => {
     process.env["BFT_PORTS"] = setting;
   });
@@ -116,7 +120,7 @@ describe("freePorts", () => {
     ).to.have.length(4);
   });
 
-  for (const count of [4, 200])
+  for (const count of [200, 4])
     it(`avoids ${count} ports that it has just returned, even if nothing listens there yet`, async () => {
       const [base = 0] = await freePorts(count);
       // Only the ports around the first ones are left, and a range far from them, with room for other tests too.
