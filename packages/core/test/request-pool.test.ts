@@ -72,7 +72,7 @@ describe("the pool of waiting requests", () => {
       const pool = new RequestPool(LARGE);
       batchesOfBurst(pool, 102);
       const bursts = range(16).map(() => batchesOfBurst(pool, 3));
-      expect(bursts[0]).to.deep.equal([1, 2]);
+      for (const burst of bursts.slice(0, 8)) expect(burst).to.deep.equal([1, 2]);
       expect(bursts.at(-1)).to.deep.equal([1, 1, 1]);
     });
   });
