@@ -26,7 +26,10 @@ export {
 const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
-export type LinkImpairment = Readonly<Record<(typeof LINK_FIELDS)[number], number>>;
+export interface LinkImpairment extends Readonly<Record<(typeof LINK_FIELDS)[number], number>> {
+  /** The only kind of message that is affected, such as `commit`. By default, all kinds are. */
+  readonly kind?: string;
+}
 
 export const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
@@ -165,18 +168,31 @@ function parseLink<R>([from, to, ...words]: readonly string[], replicas: Replica
     return options.length === 1
       ? accept({ ...link, impairment: null })
       : refuse("--off removes all faults from the link; omit the other options");
+  const impairment = parseImpairment(options);
+  return impairment.ok ? accept({ ...link, impairment: impairment.value }) : impairment;
+}
+
+function parseImpairment(options: readonly string[]): Parsed<LinkImpairment> {
   const impairment = { ...SOUND };
   for (let index = 0; index < options.length; index += 2) {
     const [option = "", text = ""] = options.slice(index, index + 2);
+    if (option === "--kind") {
+      if (!/^\w[\w.-]{0,99}$/.test(text)) return refuse("--kind needs one kind of message, such as commit");
+      if (options.length === 2) return refuse("--kind needs a fault for these messages, such as --drop 1");
+      impairment.kind = text;
+      continue;
+    }
     const field = LINK_FIELDS.find((each) => optionOf(each) === option);
     if (field === undefined)
-      return refuse(`link has no option ${shown(option)}; it has ${LINK_FIELDS.map(optionOf).join(", ")}, --one-way and --off`);
+      return refuse(
+        `link has no option ${shown(option)}; it has ${LINK_FIELDS.map(optionOf).join(", ")}, --kind, --one-way and --off`,
+      );
     const parsed = field.endsWith("Ms") ? parseDuration(text) : parseShare(text);
     if (!parsed.ok) return refuse(`${option}: ${parsed.error}`);
     if (parsed.value > LINK_DELAY_MS_MAX) return refuse(`${option}: a delay can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
     impairment[field] = parsed.value;
   }
-  return accept({ ...link, impairment });
+  return accept(impairment);
 }
 
 /** Also accepts the form `1e-7`, because `faultText` writes very small numbers that way. */
@@ -214,7 +230,8 @@ function impairmentText(impairment: LinkImpairment | null): string {
   const options = LINK_FIELDS.flatMap((field) =>
     impairment[field] === 0 ? [] : [`${optionOf(field)} ${impairment[field]}${field.endsWith("Ms") ? "ms" : ""}`],
   );
-  return options.join(" ") || "--drop 0";
+  const faults = options.join(" ") || "--drop 0";
+  return impairment.kind === undefined ? faults : `${faults} --kind ${impairment.kind}`;
 }
 
 /** Adds a group with the remaining replicas, unless a one-way partition already has two groups. */

@@ -56,6 +56,7 @@ export {
 export * from "./runtime/replication/explanations.js";
 export { HeldStates } from "./runtime/replication/held-states.js";
 export { memoryBound } from "./runtime/replication/memory-bounds.js";
+export { messageKindOf, whyNoMessageKind } from "./runtime/replication/message-kinds.js";
 export {
   type Claimed,
   type ClientMessage,

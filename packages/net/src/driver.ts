@@ -5,6 +5,7 @@ import {
   type Input,
   type Machine,
   type MessageBase,
+  messageKindOf,
   type Principal,
   type ReplicaId,
   replicaPrincipal,
@@ -26,7 +27,7 @@ import { Timekeeper } from "./timekeeper.js";
 export type Behaviour<M extends MessageBase> = (input: Input<M>, honest: readonly Effect<M>[]) => readonly Effect<M>[];
 
 /** Injects link faults. It can call `deliver` now, later, several times or never. */
-export type OutgoingFilter = (to: Principal, frame: Uint8Array, deliver: () => void) => void;
+export type OutgoingFilter = (to: Principal, frame: Uint8Array, deliver: () => void, kind?: string) => void;
 
 const noFaults: OutgoingFilter = (_to, _frame, deliver) => deliver();
 
@@ -232,20 +233,22 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   #release(outs: readonly Out<M>[]): void {
     for (const out of outs) {
       const frame = encodeEnvelopeFrame(out.signed);
+      const kind = messageKindOf(out.signed);
       // Every receiver would refuse such a large frame and close the connection.
       if (frame.length - FRAME_HEADER_BYTES > this.context.limits.frameBytesMax) this.refuse(this.#self, "own-frame-too-large");
-      else if (out.kind === "broadcast") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame);
-      else this.#send(out.kind === "send" ? replicaPrincipal(out.to) : clientPrincipal(out.to), frame);
+      else if (out.kind === "broadcast") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame, kind);
+      else this.#send(out.kind === "send" ? replicaPrincipal(out.to) : clientPrincipal(out.to), frame, kind);
     }
     this.#server.release();
   }
 
-  #send(to: Principal, frame: Uint8Array): void {
+  #send(to: Principal, frame: Uint8Array, kind: string): void {
     const { filter = noFaults } = this.options;
-    filter(to, frame, () => {
+    const deliver = () => {
       if (this.isClosed) return;
       if (to.role === "replica") this.sendTo(to.id, frame);
       else if (!this.#server.send(to, frame)) this.drop(to, "client-not-connected");
-    });
+    };
+    filter(to, frame, deliver, kind);
   }
 }

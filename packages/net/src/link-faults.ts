@@ -8,7 +8,8 @@ export const LINK_DELAY_MS_MAX = 60_000;
 /** A link without faults. `drop`, `duplicate` and `reorder` are fractions of the frames, from 0 to 1. */
 export const SOUND_LINK = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 
-export type LinkFault = Readonly<typeof SOUND_LINK>;
+/** The faults of a link. With `kind`, all but `cut` affect only that kind of message. */
+export type LinkFault = Readonly<typeof SOUND_LINK & { kind?: string }>;
 export type LinkImpairment = Omit<LinkFault, "cut">;
 
 /** How many frames each kind of fault has affected on one link. A `reordered` frame has been overtaken by another. */
@@ -40,27 +41,29 @@ export class LinkFaults {
     this.#options = { clock: systemClock, random: Math.random, limits, ...options };
   }
 
-  readonly filter: OutgoingFilter = (to, frame, deliver) => {
+  readonly filter: OutgoingFilter = (to, frame, deliver, kind) => {
     const link = to.role === "replica" ? this.#links.get(to.id) : undefined;
     if (link === undefined) deliver();
-    else if (!this.#closed) link.send(frame.length, deliver);
+    else if (!this.#closed) link.send(frame.length, deliver, kind);
   };
 
   /**
-   * Repairing a link delivers its held frames, and cutting it discards them.
+   * Repairing a link, or choosing another kind of message, delivers its held frames. Cutting it discards them.
    * @throws RangeError if a field is out of range
    */
   set(to: ReplicaId, fault: LinkFault | null): void {
-    const { cut, ...impairment } = fault ?? SOUND_LINK;
+    const { cut, kind, ...impairment }: LinkFault = fault ?? SOUND_LINK;
     for (const [name, value] of Object.entries(impairment)) {
       const max = name.endsWith("Ms") ? LINK_DELAY_MS_MAX : 1;
       if (!(value >= 0 && value <= max)) throw new RangeError(`${name} must be a number from 0 to ${max}, got ${value}`);
     }
     if (this.#closed) return;
     const link = getOrCreate(this.#links, to, () => new FaultyLink(this.#options));
-    link.fault = fault ?? SOUND_LINK;
+    const isImpaired = Object.values(impairment).some((value) => value > 0);
+    const changesKind = kind !== link.fault.kind;
+    link.fault = { cut, ...impairment, ...(isImpaired && kind !== undefined && { kind }) };
     if (cut) link.counts.cut += link.discard();
-    else if (sameFault(link.fault, null)) link.release();
+    else if (!isImpaired || changesKind) link.release();
   }
 
   faultOf(to: ReplicaId): LinkFault | null {
@@ -103,9 +106,10 @@ class FaultyLink {
     this.#options = options;
   }
 
-  send(bytes: number, deliver: () => void): void {
-    const { cut, drop, duplicate } = this.fault;
+  send(bytes: number, deliver: () => void, kind?: string): void {
+    const { cut, drop, duplicate, kind: affected = kind } = this.fault;
     if (cut) this.counts.cut++;
+    else if (kind !== affected) deliver();
     else if (this.#chance(drop)) this.counts.dropped++;
     else {
       this.#pass(bytes, deliver);

@@ -24,11 +24,11 @@ class Bench {
   }
 
   /** Sends the next frames, which are numbered 1, 2, 3, … */
-  send(count = 1, bytes = 1): void {
+  send(count = 1, bytes = 1, kind = "prepare"): void {
     for (let i = 0; i < count; i++) {
       this.#sent++;
       const frame = new Uint8Array(bytes).fill(this.#sent);
-      this.faults.filter(this.#to, frame, () => this.arrived.push(frame[0] ?? -1));
+      this.faults.filter(this.#to, frame, () => this.arrived.push(frame[0] ?? -1), kind);
     }
   }
 
@@ -44,6 +44,18 @@ describe("LinkFaults", () => {
     expect(bench.arrived).to.deep.equal([1, 2, 3]);
     expect(bench.counts).to.deep.equal(QUIET);
     expect(bench.faults.faultOf(replica(1).id)).to.equal(null);
+  });
+
+  it("delays only the chosen kind of message, which the other kinds overtake, but a cut stops all kinds", () => {
+    const bench = new Bench();
+    bench.set({ delayMs: 50, kind: "commit" });
+    bench.send(1, 1, "commit");
+    bench.send(1, 1, "prepare");
+    expect(bench.arrived).to.deep.equal([2]);
+    bench.set(null);
+    bench.set({ cut: true, drop: 1, kind: "commit" });
+    bench.send(1, 1, "prepare");
+    expect(bench.arrived).to.deep.equal([2, 1]);
   });
 
   it("delivers nothing over a cut link until the link is repaired", () => {

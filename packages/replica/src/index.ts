@@ -59,7 +59,7 @@ export {
   sourcesInUse,
 } from "./cluster/service.js";
 export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.js";
-export { crowdingOf } from "./cluster/timeouts.js";
+export { ANSWER_TIMEOUT_MS, answerTimeoutOf, crowdingOf } from "./cluster/timeouts.js";
 export {
   type KeptVerdict,
   keepInstanceVerdict,

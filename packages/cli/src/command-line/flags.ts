@@ -115,7 +115,7 @@ export function listArg(description: string) {
   return Args.string({ required: true, multiple: true, description });
 }
 
-export const replicaArg = requiredArg("id of a replica, such as 0");
+export const replicaArg = requiredArg("id of a replica, such as 0, or primary");
 
 export const replicasArg = listArg("id of a replica, such as 0; several, such as 0,1; or the word primary or all");
 

@@ -3,13 +3,14 @@ import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
 import { compact } from "@bft/cluster/base/text";
-import { type Cluster, parseReplicaId, runningReplicas } from "@bft/cluster/folder/cluster";
+import { type Cluster, runningReplicas } from "@bft/cluster/folder/cluster";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
 import { isPresent } from "@bft/modules";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
+import { replicaIn } from "../faults/roles.js";
 import { toolsIn } from "../init/deployment.js";
 import { running } from "../running/running.js";
 import { lockCluster } from "../up/lock.js";
@@ -26,7 +27,7 @@ export default clusterCommand({
   flags: { from: textFlag("save what this replica has executed, without asking the others", "<replica>") },
   async run({ args, flags, cluster, output }) {
     const { file } = args;
-    const from = flags.from === undefined ? null : parseReplicaId(flags.from, cluster.config);
+    const from = flags.from === undefined ? null : await replicaIn(flags.from, running(cluster));
     if (isPresent(file)) throw new CliError("file-exists", `${file} exists; choose another name, or delete it first`);
     const ofAll = () => (runningReplicas(cluster).length > 0 ? takeBackup(cluster.dir) : backupOfStopped(cluster, output));
     const bytes = await writeBackup(file, await (from === null ? ofAll() : takeBackupOf(cluster.dir, from)));

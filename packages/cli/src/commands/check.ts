@@ -37,7 +37,11 @@ export default folderCommand({
     initial: textFlag("the value with which the registers of a Jepsen history begin, such as nil or 0", "<value>", {
       dependsOn: ["history"],
     }),
-    within: durationFlag("time limit for a request, view change or election", "10s", { exclusive: ["history"] }),
+    within: durationFlag(
+      "time limit for a request, view change or election (default: 10s, or as long as bft submit waits)",
+      undefined,
+      { exclusive: ["history"] },
+    ),
   },
   givesVerdict: true,
   readsRecords: true,
@@ -49,7 +53,10 @@ export default folderCommand({
       return checkExitCode(report);
     }
     const cluster = running(await openAny());
-    const report = await cluster.check(flags.within, { onStep: output.progress, searchMs: flags.budget });
+    const report = await cluster.check(flags.within ?? cluster.answerTimeoutMs, {
+      onStep: output.progress,
+      searchMs: flags.budget,
+    });
     if (isOfClassic(cluster)) {
       // A liar of one instance is judged in the others.
       output.answer(report, checkLines({ ...report, liars: [] }, width));

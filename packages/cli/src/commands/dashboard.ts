@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
-import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
+import { isNodes } from "@bft/cluster/folder/cluster";
 import { listed } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
 import { folderCommand } from "../command-line/command.js";
@@ -17,6 +17,7 @@ import {
 import { type Output, saveFile } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { pages, pagesOf, type Size } from "../dashboard/state.js";
+import { replicaIn } from "../faults/roles.js";
 import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 
@@ -40,7 +41,7 @@ export default folderCommand({
   args: { transcript: optionalArg("play the finding in this file of bft sim or bft flaws, instead of watching a cluster") },
   flags: {
     page: choiceFlag(pages, "page to show first", { default: "overview" }),
-    replica: numberFlag("replica to select first (default: 0)", 0, 99, { helpValue: "<id>" }),
+    replica: textFlag("replica to select first, such as 2 or primary (default: 0)", "<id>"),
     seq: numberFlag("sequence number to select first (default: the newest)", 1, NUMBER_MAX, { aliases: ["slot"] }),
     protocol: textFlag("the program that the transcript names, to say that you trust it; or the path of its module", "<program>"),
     svg: fileFlag("watch for a moment, save one frame to this file as an SVG picture, and exit"),
@@ -64,7 +65,7 @@ export default folderCommand({
     const { facts } = running(cluster);
     if (!pagesOf(facts).includes(flags.page))
       throw misuse(`the dashboard of ${facts.protocol} has no page ${flags.page}; its pages are ${listed(pagesOf(facts))}`);
-    const selected = parseReplicaId(String(flags.replica ?? 0), cluster.config);
+    const selected = await replicaIn(flags.replica ?? "0", running(cluster));
     const view = { page: flags.page, selected, cursor: flags.seq ?? null };
     const until = signals().first;
     if (flags.svg !== undefined) {

@@ -3,26 +3,30 @@ import { dirFlag } from "@bft/basics/errors";
 import { directionsOf } from "@bft/cluster/running/links";
 import { LINK_DELAY_MS_MAX } from "@bft/net";
 import { folderCommand } from "../command-line/command.js";
-import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
+import { durationFlag, requiredArg, shareFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { concluded, linkLines } from "../faults/link-faults.js";
+import { replicasIn } from "../faults/roles.js";
 import { running } from "../running/running.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",
   description: [
     "The new faults replace earlier ones on this link. If bft partition has cut the link, it stays cut until bft heal or --off. Messages stay in order unless you use --reorder. A restart ends the faults of what that replica sends, but not of what it receives. A node (bft up --node) keeps both. Links between nodes can have --delay and --jitter, but no other fault.",
-    "With --json: {links: [{from, to}], impairment, told, notTold: [{replica, state}], done}. With --off, impairment is null.",
+    "With --kind, the faults affect one kind of message, and the other kinds pass at once. An unknown kind gets the list of the protocol's kinds. Nodes and single-shot protocols have no --kind.",
+    "With --json: {links: [{from, to}], impairment, told, notTold: [{replica, state}], done}. With --off, impairment is null. With --kind, it has the field kind.",
     "Exit codes: 0 if the link was changed; 1 if not, because a replica is down, paused or busy (with --json, done is false).",
   ],
   examples: [
     "bft link 0 2 --delay 50ms --jitter 10ms",
     "bft link 0 2 --drop 0.1 --duplicate 0.05 --reorder 0.1",
     "bft link 0 2 --drop 1 --one-way # replica 2 hears nothing from replica 0, but replica 0 still hears replica 2",
+    "bft link primary all --delay 200ms # slow down all links of the primary",
+    "bft link 0 all --drop 1 --kind commit # replica 0 neither sends nor receives commits",
     "bft link 0 2 --off",
   ],
   args: {
-    from: requiredArg("id of a replica, such as 0"),
-    to: requiredArg("id of the other replica"),
+    from: requiredArg("id of a replica, several ids such as 0,1, primary or all"),
+    to: requiredArg("the same for the other end of the link"),
   },
   flags: {
     delay: durationFlag("how long to delay every message"),
@@ -30,23 +34,26 @@ export default folderCommand({
     drop: shareFlag("share of messages that are lost"),
     duplicate: shareFlag("share of messages that are sent twice"),
     reorder: shareFlag("share of messages that arrive after later ones"),
+    kind: textFlag("affect only this kind of message, such as commit", "<kind>"),
     "one-way": switchFlag("affect only messages from the first replica to the second"),
     off: switchFlag("remove all faults from this link"),
   },
   async run({ args, flags, openAny, output }) {
-    const { delay: delayMs = 0, jitter: jitterMs = 0, drop = 0, duplicate = 0, reorder = 0, off } = flags;
+    const { delay: delayMs = 0, jitter: jitterMs = 0, drop = 0, duplicate = 0, reorder = 0, kind, off } = flags;
     const hasFault = [flags.delay, flags.jitter, flags.drop, flags.duplicate, flags.reorder].some((value) => value !== undefined);
-    if (off && hasFault) throw misuse("--off removes all faults from the link; omit the other flags");
+    if (off && (hasFault || kind !== undefined)) throw misuse("--off removes all faults from the link; omit the other flags");
     if (!off && !hasFault) throw misuse("name a fault, such as --delay 50ms or --drop 0.1, or use --off to remove all faults");
     for (const [flag, ms] of Object.entries({ delay: delayMs, jitter: jitterMs }))
       if (ms > LINK_DELAY_MS_MAX) throw misuse(`--${flag} can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
-    const impairment = off ? null : { delayMs, jitterMs, drop, duplicate, reorder };
+    const impairment = off ? null : { delayMs, jitterMs, drop, duplicate, reorder, ...(kind !== undefined && { kind }) };
     const cluster = running(await openAny());
-    const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
-    const ends = { from: [Number(args.from)], to: [Number(args.to)] };
-    const result = await cluster.cause({ kind: "link", ...ends, oneWay: flags["one-way"], impairment });
+    const from = await replicasIn(args.from, cluster);
+    const to = await replicasIn(args.to, cluster);
+    const ends = { from, to, oneWay: flags["one-way"] };
+    const links = directionsOf(from.join(), to.join(), ends.oneWay, cluster.config);
+    const result = await cluster.cause({ kind: "link", ...ends, impairment });
     output.object({ links, impairment, ...result });
-    if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, dirFlag(cluster.dir)));
+    if (result.told.length > 0) output.lines(linkLines(ends, impairment && { ...impairment, cut: false }, dirFlag(cluster.dir)));
     return concluded(output, result, cluster, impairment === null);
   },
 });

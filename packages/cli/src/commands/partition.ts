@@ -2,6 +2,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { planPartition } from "@bft/cluster/running/links";
 import { listArg, switchFlag } from "../command-line/flags.js";
 import { concluded, partitionLines } from "../faults/link-faults.js";
+import { withLeader } from "../faults/roles.js";
 import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
@@ -13,13 +14,13 @@ export default anyClusterCommand({
   ],
   examples: [
     "bft partition 0,1 2,3 # two halves: neither has a quorum, so the cluster stops",
-    "bft partition 0 # cut off replica 0; if it was the leader, the others choose a new one",
+    "bft partition primary # cut off the primary, so that the others choose a new one",
     "bft partition 0 1,2,3 --one-way # replica 0 hears the others, but they do not hear it",
   ],
-  args: { group: listArg("ids of replicas that can still reach each other, such as 0,1") },
+  args: { group: listArg("ids of replicas that can still reach each other, such as 0,1 or primary") },
   flags: { "one-way": switchFlag("drop only messages from the first group to the second") },
   async run({ args, flags, cluster, output }) {
-    const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);
+    const plan = planPartition(await withLeader([args.group].flat(), cluster), flags["one-way"], cluster.config);
     const { groups, notNamed, oneWay } = plan;
     const result = await cluster.cause({ kind: "partition", groups, oneWay });
     output.object({ groups, notNamed, oneWay, ...result });

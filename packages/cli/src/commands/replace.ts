@@ -1,7 +1,8 @@
-import { parseReplicaId } from "@bft/cluster/folder/cluster";
 import { clusterCommand } from "../command-line/command.js";
 import { replicaArg, textFlag } from "../command-line/flags.js";
+import { replicaIn } from "../faults/roles.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
+import { running } from "../running/running.js";
 
 export default clusterCommand({
   summary: "replace a replica by a new one with a new key",
@@ -13,7 +14,7 @@ export default clusterCommand({
   args: { replica: replicaArg },
   flags: { host: textFlag("where the new replica runs, if the cluster runs on several hosts", "<host[:port]>") },
   async run({ args, flags, cluster, output }) {
-    const replicas = [parseReplicaId(args.replica, cluster.config)];
+    const replicas = [await replicaIn(args.replica, running(cluster))];
     await changeMembers(cluster, { kind: "replace", replicas }, output, flags.host);
   },
 });

@@ -1,10 +1,12 @@
-import { beforeOf, beforeText, parseReplicaId } from "@bft/cluster/folder/cluster";
+import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { clusterCommand } from "../command-line/command.js";
 import { NUMBER_MAX, numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
+import { replicaIn } from "../faults/roles.js";
 import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
+import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 
 const LISTED = 20;
@@ -38,7 +40,7 @@ export default clusterCommand({
   readsRecords: true,
   async run({ args, flags, cluster, output }) {
     const { dir, config } = cluster;
-    const replica = parseReplicaId(args.replica, config);
+    const replica = await replicaIn(args.replica, running(cluster));
     noteUnauthenticated(output, config);
     const width = outputWidth(120);
     output.warn(...(await collectFiles(cluster, { wanted: ["recording"], replicas: [replica], onStep: output.progress })));

@@ -5,7 +5,7 @@ import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import { classicNamed } from "@bft/core/protocols";
-import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
+import { NoQuorumError, type SubmitOutcome } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
@@ -29,8 +29,6 @@ import {
 
 const WAITING_AFTER_MS = 700;
 
-const TIMEOUT_MS = 10_000;
-
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
   description: [
@@ -51,7 +49,9 @@ export default folderCommand({
   ],
   args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {
-    timeout: durationFlag("how long to wait for an answer (default: 10s; longer if many replicas share a core)"),
+    timeout: durationFlag(
+      "how long to wait for an answer (default: 10s; longer with a long --view-timeout, or if many replicas share a core)",
+    ),
     read: switchFlag(
       "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
       { char: "r" },
@@ -70,9 +70,10 @@ export default folderCommand({
     if (operations.some((operation) => operation.includes("\ufffd")))
       throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
     const cluster = await openAny();
+    const timeoutMs = flags.timeout ?? running(cluster).answerTimeoutMs;
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     if (isNodes(cluster)) {
-      const options = { ...flags, timeoutMs: flags.timeout ?? TIMEOUT_MS };
+      const options = { ...flags, timeoutMs };
       return submitToNodes(cluster, requestsUntil(new AbortController().signal), options, output);
     }
     const classic = classicNamed(cluster.config.protocol);
@@ -84,8 +85,7 @@ export default folderCommand({
     if (process.stderr.isTTY) output.warn(warning);
     let first = true;
     let standing = ALL_WELL;
-    const crowding = isSpread(cluster.config) ? 1 : crowdingOf(cluster.config.replicas.length);
-    const options = { timeoutMs: flags.timeout ?? crowding * TIMEOUT_MS, readOnly: flags.read };
+    const options = { timeoutMs, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
       // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.

@@ -21,6 +21,14 @@ import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
 const { protocol, ...rareSettings } = settingFlags;
 
+const VIEW_TIMEOUT_MS = { min: 100, max: 3_600_000 };
+
+function viewTimeoutOf(ms: number | undefined): number | undefined {
+  if (ms === undefined) return undefined;
+  if (ms < VIEW_TIMEOUT_MS.min || ms > VIEW_TIMEOUT_MS.max) throw misuse("--view-timeout must be from 100ms to 1h");
+  return Math.ceil(ms);
+}
+
 export default folderCommand({
   summary: "start a cluster of replicas and watch it",
   description: [
@@ -37,6 +45,7 @@ export default folderCommand({
     `bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (${manualPage("stakes")})`,
     "bft up --protocol oral-messages --replicas 3 # three generals, of whom one can be a traitor",
     `bft up --node cometbft # four unchanged validators, with the program from the PATH (${manualPage("nodes")})`,
+    "bft up --view-timeout 20s # leave time to talk through a view change",
     "bft up --service bank # replicate bank accounts instead of a key-value store",
     `bft up --service ./votes.js # replicate your own service (${manualPage("services")})`,
     "bft up --regions us-west-2,eu-west-1,ap-southeast-2 # delay messages as if the replicas were on three continents",
@@ -54,6 +63,9 @@ export default folderCommand({
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
     regions: textFlag("delay messages as if the replicas were spread over these regions of AWS; off undoes that", "<a,b,…|off>"),
+    "view-timeout": durationFlag(
+      "how long replicas wait before they replace a leader (default: 1.5s, or what --regions and the host need)",
+    ),
     ...rareSettings,
     auth: authFlag,
     metrics: portsFlag("replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)"),
@@ -63,6 +75,10 @@ export default folderCommand({
     const stakes = flags.stakes === undefined ? undefined : stakesFrom(flags.stakes);
     const roundMs = flags.round === undefined ? undefined : Math.ceil(flags.round);
     if (roundMs !== undefined && (roundMs < 1 || roundMs > ROUND_MS_MAX)) throw misuse("--round must be from 1ms to 1h");
-    return runCluster({ ...flags, roundMs, stakes, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) }, context);
+    const viewChangeMs = viewTimeoutOf(flags["view-timeout"]);
+    return runCluster(
+      { ...flags, roundMs, viewChangeMs, stakes, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) },
+      context,
+    );
   },
 });

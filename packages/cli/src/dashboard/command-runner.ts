@@ -22,7 +22,6 @@ import { outcomeSentence } from "../submit/submit.js";
 import { INSTANCE_TONES } from "../terminal/instance.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
-const SUBMIT_TIMEOUT_MS = 10_000;
 const LATE_MS = 1_000;
 const TRAFFIC_PAUSE_MS = 250;
 
@@ -62,7 +61,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
       const classic = classicNamed(cluster.config.protocol);
       if (classic !== null) return submitAndRemember(cluster, classic, operation, closing.signal);
     }
-    return client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+    return client.submit([operation], { timeoutMs: client.answerTimeoutMs });
   }
 
   async function submit(operation: string): Promise<void> {

@@ -2,8 +2,8 @@ import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { faultWords } from "@bft/cluster/model/links";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import type { LinkChangeResult, Links, PartitionPlan } from "@bft/cluster/running/links";
-import { groupBy } from "@bft/core";
+import type { LinkChangeResult, PartitionPlan } from "@bft/cluster/running/links";
+import { groupBy, without } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
@@ -29,11 +29,23 @@ function notNamedText(groups: PartitionPlan["groups"], notNamed: readonly number
   return replicasThat(notNamed, "was not named, so its links do not change", "were not named, so their links do not change");
 }
 
-export function linkLines(links: Links, fault: LinkFault | null, flag: string): readonly Line[] {
-  const [{ from, to } = { from: 0, to: 0 }] = links;
-  const which = links.length === 1 ? `from replica ${from} to replica ${to}` : `between replicas ${from} and ${to}`;
+/** The replicas at the two ends of some links. */
+type Ends = Readonly<{ from: readonly number[]; to: readonly number[]; oneWay: boolean }>;
+
+function endsText({ from, to, oneWay }: Ends): string {
+  if (String(from) === String(to)) return `between ${replicasNamed(from)}`;
+  const senders = to.length === 1 ? without(from, ...to) : from;
+  const receivers = from.length === 1 ? without(to, ...from) : to;
+  if (oneWay) return `from ${replicasNamed(senders)} to ${replicasNamed(receivers)}`;
+  if (senders.length === 1 && receivers.length === 1) return `between replicas ${senders} and ${receivers}`;
+  return `from ${replicasNamed(senders)} to ${replicasNamed(receivers)}, and back`;
+}
+
+export function linkLines(ends: Ends, fault: LinkFault | null, flag: string): readonly Line[] {
+  const { from, to, oneWay } = ends;
+  const which = endsText(ends);
   if (fault === null) return [[span(`${which}: `), span("link faults removed", "good")]];
-  const undo = `undo it with: bft link ${from} ${to} --off${links.length === 1 ? " --one-way" : ""}${flag}`;
+  const undo = `undo it with: bft link ${from} ${to} --off${oneWay ? " --one-way" : ""}${flag}`;
   return [[span(`${which}: `), span(faultWords(fault), "warn")], [span(undo)]];
 }
 

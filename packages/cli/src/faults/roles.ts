@@ -1,5 +1,5 @@
 import { idsOf } from "@bft/cluster/base/text";
-import { idsIn } from "@bft/cluster/folder/cluster";
+import { idsIn, parseReplicaId } from "@bft/cluster/folder/cluster";
 import type { Observation } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 
@@ -21,13 +21,24 @@ export async function replicasIn(
   const typed = [words].flat();
   const names = (typed.length > 1 && NOUN.test(typed[0] ?? "") ? typed.slice(1) : typed).join().split(",");
   if (names.some((name) => name.trim().toLowerCase() === "all")) return allOf(cluster, isMeant);
-  const isLeader = (name: string) => LEADER.test(name.trim());
-  if (!names.some(isLeader)) return idsIn(names, cluster.config);
+  return idsIn(await withLeader(names, cluster), cluster.config);
+}
+
+/** Reads an argument that names exactly one replica. */
+export async function replicaIn(word: string, cluster: RunningCluster): Promise<number> {
+  return isLeader(word) ? cluster.leader() : parseReplicaId(word, cluster.config);
+}
+
+/** Replaces `primary` by the leader's id in groups such as `primary,1`. */
+export async function withLeader(groups: readonly string[], cluster: RunningCluster): Promise<readonly string[]> {
+  const names = groups.map((group) => group.split(","));
+  if (!names.flat().some(isLeader)) return groups;
   const leader = await cluster.leader();
-  return idsIn(
-    names.map((name) => (isLeader(name) ? String(leader) : name)),
-    cluster.config,
-  );
+  return names.map((group) => group.map((name) => (isLeader(name) ? leader : name)).join());
+}
+
+function isLeader(name: string): boolean {
+  return LEADER.test(name.trim());
 }
 
 /** If the command has nothing to do for any replica, it gets all of them, and refuses the first in its own words. */

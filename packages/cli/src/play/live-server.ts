@@ -22,7 +22,6 @@ import { livePage } from "./page.js";
 
 const LOOPBACK = "127.0.0.1";
 const ORDER_BYTES_MAX = 1_024;
-const SUBMIT_TIMEOUT_MS = 8_000;
 const LIMITS = { maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 10_000 } as const;
 const CONNECTIONS_MAX = 16;
 
@@ -90,7 +89,7 @@ export async function startLiveServer(given: Cluster, port: number) {
 
   /** After the timeout, the client goes on resending the request, so a cluster that recovers still executes it. */
   async function submit(operation: string): Promise<string> {
-    const { results } = await client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+    const { results } = await client.submit([operation], { timeoutMs: client.answerTimeoutMs });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
   }
 }

@@ -21,6 +21,7 @@ const NOT_FOR_NODES = [
   "service",
   "port",
   "regions",
+  "view-timeout",
   "durability",
   "reads",
   "trace",

@@ -307,18 +307,8 @@ function refuseIfNameless(dir: string): void {
 }
 
 /** Finds the replicas by their folders, because cluster.json can be damaged. */
-function refuseIfRunning({
-  dir,
-  fresh,
-  reads,
-  durability,
-  trace,
-  regions,
-  clients,
-  basePort,
-  metrics,
-  roundMs,
-}: UpRequest): void {
+function refuseIfRunning(request: UpRequest): void {
+  const { dir, fresh, reads, durability, trace, regions, clients, basePort, metrics, roundMs, viewChangeMs } = request;
   const at = dirFlag(dir);
   const all = replicasIn(dir);
   const running = all.filter((id) => replicaProcess(dir, id) !== null);
@@ -327,7 +317,11 @@ function refuseIfRunning({
   const refuse = (how: string, next: string) =>
     new CliError("already-running", `the cluster in ${dir} is already running${how}; ${next}`);
   if (fresh) throw refuse("", `stop it first with: bft down${at}`);
-  if ([reads, durability, trace, regions, clients, basePort, metrics, roundMs].some((setting) => setting !== undefined))
+  if (
+    [reads, durability, trace, regions, clients, basePort, metrics, roundMs, viewChangeMs].some(
+      (setting) => setting !== undefined,
+    )
+  )
     throw refuse("", `to change its settings, stop it first with: bft down${at}`);
   if (down.length === 0) throw refuse("", `watch it with: bft dashboard${at}`);
   const them = down.length === 1 ? "it" : "them";

@@ -61,16 +61,13 @@ describe("the report on link faults", () => {
   });
 
   it("describes a link fault and how to undo it", () => {
-    const both = [
-      { from: 0, to: 2 },
-      { from: 2, to: 0 },
-    ];
+    const both = { from: [0], to: [2], oneWay: false };
     expect(linkLines(both, { ...sound, drop: 0.5 }, "").map(lineText)).to.deep.equal([
       "between replicas 0 and 2: 50% dropped",
       "undo it with: bft link 0 2 --off",
     ]);
     expect(
-      linkLines(both.slice(0, 1), { ...sound, drop: 0.5 }, "")
+      linkLines({ ...both, oneWay: true }, { ...sound, drop: 0.5 }, "")
         .map(lineText)
         .at(-1),
     ).to.equal("undo it with: bft link 0 2 --off --one-way");

@@ -4,13 +4,15 @@ import type { ReplicaLink } from "@bft/replica";
 import { timeSpan } from "../base/text.js";
 import { isHonest, type Observation, type Reporter } from "./model.js";
 
-export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }: LinkFault): string {
+export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder, kind }: LinkFault): string {
   if (cut) return "cut";
   const latest = timeSpan(delayMs + jitterMs);
   const late = jitterMs === 0 ? `${latest} late` : `${timeSpan(delayMs)} to ${latest} late`;
   const shares = Object.entries({ dropped: drop, duplicated: duplicate, reordered: reorder });
   const others = shares.map(([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`);
-  return truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ") || "no faults";
+  const faults = truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ");
+  if (faults === "") return "no faults";
+  return kind === undefined ? faults : `${kind} messages ${faults}`;
 }
 
 export function linksByFault(links: readonly ReplicaLink[] = []) {
@@ -24,7 +26,7 @@ export function linkOf(from: Observation, to: Pick<Observation, "id">) {
 
 export function isCut(from: Observation, to: Pick<Observation, "id">): boolean {
   const fault = linkOf(from, to)?.fault ?? null;
-  return fault !== null && (fault.cut || fault.drop === 1);
+  return fault !== null && (fault.cut || (fault.drop === 1 && fault.kind === undefined));
 }
 
 export function areCut(a: Observation, b: Observation): boolean {

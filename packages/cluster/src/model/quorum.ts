@@ -112,7 +112,9 @@ function isSound(from: Reporter, to: Reporter): boolean {
 }
 
 function mightReach(from: Observation, to: Observation): boolean {
-  return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
+  const { delayMs = 0, kind } = linkOf(from, to)?.fault ?? {};
+  const delaysAll = kind === undefined && delayMs >= PATIENCE_MS;
+  return !isCut(from, to) && !isSilent(from, to) && !delaysAll;
 }
 
 /**

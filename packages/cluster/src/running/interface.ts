@@ -22,6 +22,8 @@ export interface RunningCluster {
   readonly config: Members;
   readonly facts: ClusterFacts;
   readonly quorums: QuorumSystem;
+  /** How long to wait for an answer by default. It leaves time for view changes. */
+  readonly answerTimeoutMs: number;
   /** Whether the replica runs on this host. */
   isHere(replica: number): boolean;
   refuseIfStopped(): void;

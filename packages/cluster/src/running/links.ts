@@ -3,7 +3,7 @@ import { allGroups, type Fault } from "@bft/basics/faults";
 import { ascending } from "@bft/core";
 import type { LinkChange } from "@bft/replica";
 import { idsOf } from "../base/text.js";
-import { groupOf, type Members, parseReplicaId } from "../folder/cluster.js";
+import { groupOf, type Members } from "../folder/cluster.js";
 
 /** Links between replicas, each in one direction. */
 export type Links = readonly Readonly<Record<"from" | "to", number>>[];
@@ -37,14 +37,17 @@ export function planPartition(texts: readonly string[], oneWay: boolean, config:
 }
 
 export function directionsOf(from: string, to: string, oneWay: boolean, config: Members): Links {
-  const [a, b] = [parseReplicaId(from, config), parseReplicaId(to, config)];
-  if (a === b) throw new CliError("no-link", `replica ${a} has no link to itself; name two replicas`, 2);
-  return linksBetween([a], [b], oneWay);
+  const links = linksBetween(groupOf(from, config), groupOf(to, config), oneWay);
+  if (links.length === 0) throw new CliError("no-link", `replica ${from} has no link to itself; name two replicas`, 2);
+  return links;
 }
 
+/** Lists each link once, even if the two groups overlap. */
 function linksBetween(from: readonly number[], to: readonly number[], oneWay: boolean): Links {
   const links = from.flatMap((a) => to.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
-  return oneWay ? links : [...links, ...linksBetween(to, from, true)];
+  if (oneWay) return links;
+  const isListed = (link: Links[number]) => from.includes(link.from) && to.includes(link.to);
+  return [...links, ...linksBetween(to, from, true).filter((link) => !isListed(link))];
 }
 
 /** Which replicas have changed their links, and why the others have not. */

@@ -23,7 +23,10 @@ function numbers<const Name extends string>(...names: readonly Name[]) {
 }
 
 const requestName = v.object(numbers("client", "timestamp"));
-export const impairmentSchema = v.object(numbers("delayMs", "jitterMs", "drop", "duplicate", "reorder"));
+export const impairmentSchema = v.object({
+  ...numbers("delayMs", "jitterMs", "drop", "duplicate", "reorder"),
+  kind: v.exactOptional(word),
+});
 const fault = v.nullable(v.object({ cut: v.boolean(), ...impairmentSchema.entries }));
 
 const slot = v.object({
@@ -111,6 +114,8 @@ const status = v.object({
    * rights.
    */
   refusesForGood: v.optional(v.boolean(), false),
+  /** Missing in earlier releases, which would apply a link fault with a `kind` to all messages. */
+  filtersKinds: v.exactOptional(v.boolean()),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */
   memory: v.object({ ...numbers("residentBytes", "heapUsedBytes", "heapLimitBytes"), heapAlmostFull: v.boolean() }),

@@ -23,7 +23,7 @@ import { readCode } from "./custom-module.js";
 import { keyFilesOf, newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { refuseTaken } from "./own-files.js";
 import { ClusterPaths, hasEnded, hasRun, replicaKeyFiles } from "./paths.js";
-import { fittedTimeouts } from "./timeouts.js";
+import { fittedTimeouts, withViewTimeout } from "./timeouts.js";
 
 /** Also true if only the copy of `cluster.json` is left, or if format-2/convert.ts was interrupted. */
 export function clusterExists(dir: string): boolean {
@@ -157,6 +157,8 @@ export interface ClusterChanges extends Settings<(typeof CHANGEABLE)[number]> {
   readonly metrics?: number | "auto" | "off" | undefined;
   /** Unlike `timeouts`, these become longer if many replicas share a core. */
   readonly leastTimeouts?: ClusterConfig["timeouts"] | undefined;
+  /** Overrides the value that follows from `leastTimeouts`. */
+  readonly viewChangeMs?: number | undefined;
 }
 
 export async function changeCluster(dir: string, changes: ClusterChanges): Promise<ClusterConfig> {
@@ -175,7 +177,8 @@ export async function changeCluster(dir: string, changes: ClusterChanges): Promi
   if (keys.length > 0) await writeKeys(paths, keys);
   const operator = operatorKey === null ? old.operator : publicPart(operatorKey).publicKey;
   const members = { replicas, clients: [...old.clients, ...added.map(publicPart)], operator };
-  const timeouts = changes.leastTimeouts ? fittedTimeouts(count, changes.leastTimeouts) : old.timeouts;
+  const fitted = changes.leastTimeouts ? fittedTimeouts(count, changes.leastTimeouts) : old.timeouts;
+  const timeouts = withViewTimeout(fitted, changes.viewChangeMs);
   const changed = { ...old, timeouts, ...given(changes, CHANGEABLE), ...members, metrics };
   writeConfig(paths, changed);
   return changed;

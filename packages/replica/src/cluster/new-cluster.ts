@@ -64,7 +64,7 @@ import { contentOf } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 import { makeRoomForCluster } from "./replace.js";
 import { codeDigest, relativeTo } from "./service.js";
-import { crowdingOf, fittedTimeouts } from "./timeouts.js";
+import { crowdingOf, fittedTimeouts, withViewTimeout } from "./timeouts.js";
 
 const CLIENTS = 32;
 
@@ -99,6 +99,7 @@ export interface CreateClusterOptions extends NewClusterOptions {
   readonly basePort: number | null;
   readonly metrics?: ClusterChanges["metrics"];
   readonly leastTimeouts?: ClusterChanges["leastTimeouts"];
+  readonly viewChangeMs?: ClusterChanges["viewChangeMs"];
   /**
    * Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept.
    */
@@ -135,7 +136,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
   const { config, keys } = withMembers(plan, faults, addresses);
   makeRoomForCluster(dir, count, filesOf(new ClusterPaths(dir), plan, keys));
-  const timeouts = options.timeouts ?? fittedTimeouts(count, options.leastTimeouts);
+  const timeouts = options.timeouts ?? withViewTimeout(fittedTimeouts(count, options.leastTimeouts), options.viewChangeMs);
   const roundMs = options.classic?.roundMs ?? crowdingOf(count) * DEFAULT_ROUND_MS;
   await writeFolder(
     dir,

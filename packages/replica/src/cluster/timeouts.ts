@@ -1,5 +1,5 @@
 import { usableCores } from "../cores.js";
-import { type ClusterConfig, DEFAULT_TIMEOUTS } from "./config.js";
+import { type ClusterConfig, DEFAULT_TIMEOUTS, isSpread } from "./config.js";
 
 type Timeouts = ClusterConfig["timeouts"];
 
@@ -22,4 +22,19 @@ export function fittedTimeouts(replicas: number, least = DEFAULT_TIMEOUTS, cores
     statusMs: fitted("statusMs", crowding),
     clientRetryMs: fitted("clientRetryMs", halfway),
   };
+}
+
+/** A view timeout that the user has chosen holds exactly, whatever the regions and the host would need. */
+export function withViewTimeout(timeouts: Timeouts, viewChangeMs = timeouts.viewChangeMs): Timeouts {
+  return { ...timeouts, viewChangeMs };
+}
+
+export const ANSWER_TIMEOUT_MS = 10_000;
+/** Several leaders in a row can fail, and their timeouts grow. So many default timeouts fit into the usual wait. */
+const VIEW_TIMEOUTS_PER_ANSWER = 6;
+
+/** How long a command waits for the answer to a request, unless the user says otherwise. */
+export function answerTimeoutOf(config: ClusterConfig): number {
+  const crowding = isSpread(config) ? 1 : crowdingOf(config.replicas.length);
+  return Math.max(crowding * ANSWER_TIMEOUT_MS, VIEW_TIMEOUTS_PER_ANSWER * config.timeouts.viewChangeMs);
 }

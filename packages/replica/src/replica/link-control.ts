@@ -56,11 +56,12 @@ export function changedFault(before: LinkFault, id: number, change: LinkChange):
   }
 }
 
-/** cli/src/play/page.ts reads this text back. */
-export function faultText({ cut, ...impairment }: LinkFault): string {
+/** cli/src/chart/collect.ts reads this text back. */
+export function faultText({ cut, kind, ...impairment }: LinkFault): string {
   if (cut) return "cut";
   const wrong = Object.entries(impairment).filter(([, value]) => value > 0);
-  return wrong.map(([name, value]) => `${name} ${value}`).join(", ");
+  const only = kind === undefined ? "" : ` of ${kind}`;
+  return wrong.map(([name, value]) => `${name} ${value}${only}`).join(", ");
 }
 
 /**
@@ -68,10 +69,10 @@ export function faultText({ cut, ...impairment }: LinkFault): string {
  * An answer to a client waits a whole round trip, because nobody delays the request.
  */
 export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
-  return (to, frame, deliver) => {
+  return (to, frame, deliver, kind) => {
     const bothWays = roundTripMs[self % names.length]?.[to.id % names.length] ?? 0;
     const delayMs = Math.round(to.role === "client" ? bothWays : bothWays / 2);
     // Timers with equal delays fire in order, so messages keep their order.
-    filter(to, frame, delayMs === 0 ? deliver : () => void setTimeout(deliver, delayMs));
+    filter(to, frame, delayMs === 0 ? deliver : () => void setTimeout(deliver, delayMs), kind);
   };
 }

@@ -409,6 +409,7 @@ export class ReplicaProcess {
       asks: log === null,
       canChangeMembers: true,
       refusesForGood: true,
+      filtersKinds: true,
       uptimeMs: Math.round(process.uptime() * 1000),
       memory: memory(),
       cpuMs: (user + system) / 1000,

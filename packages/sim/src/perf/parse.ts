@@ -219,7 +219,9 @@ function checkPlan(file: YamlFile, { name, faults }: FaultPlan, protocol: string
 function problemOf(parsed: Parsed<TimedFault>): string | null {
   if (!parsed.ok) return parsed.error;
   const { fault } = parsed.value;
-  if (fault.kind !== "link" || !(fault.impairment?.duplicate || fault.impairment?.reorder)) return null;
+  if (fault.kind !== "link" || fault.impairment === null) return null;
+  const { duplicate, reorder, kind } = fault.impairment;
+  if (duplicate === 0 && reorder === 0 && kind === undefined) return null;
   return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
 }
 

@@ -69,7 +69,8 @@ export function actionsOfFault(fault: Fault, replicas: number): readonly Untimed
     }
     case "link": {
       const { from, to, oneWay, impairment } = fault;
-      const isCut = Object.entries(CUT).every(([name, value]) => impairment?.[name as keyof LinkImpairment] === value);
+      const dropsAll = Object.entries(CUT).every(([name, value]) => impairment?.[name as keyof LinkImpairment] === value);
+      const isCut = dropsAll && impairment?.kind === undefined;
       const directions = [{ from, to }, ...(oneWay ? [] : [{ from: to, to: from }])];
       return directions.map((links) => (isCut ? { kind: "cut", ...links } : { kind: "impair", ...links, impairment }));
     }

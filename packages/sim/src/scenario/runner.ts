@@ -226,7 +226,8 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
 
   async link(step, now) {
     const from = notEmpty(await now.select(step.from));
-    const to = notEmpty(await now.select(step.to, from));
+    const isFromAll = from.length === now.stage.system.replicas;
+    const to = notEmpty(await now.select(step.to, isFromAll ? [] : from));
     const fault = { ...step, from, to };
     await now.cause(fault);
     return result("done", `the link changes: ${faultText(fault)}`);

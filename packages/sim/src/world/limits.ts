@@ -3,6 +3,7 @@ import {
   ENVELOPE_BYTES,
   getOrCreate,
   type Input,
+  messageKindOf as kindOf,
   LINK_LIMITS,
   largestBatch,
   type Ports,
@@ -34,10 +35,7 @@ export function limitsBetween(from: Principal, to: Principal): Readonly<{ frame:
 const BETWEEN_REPLICAS = { frame: LINK_LIMITS.frameBytesMax, queue: LINK_LIMITS.queueBytesMax };
 const WITH_CLIENTS = { frame: LINK_LIMITS.clientFrameBytesMax, queue: LINK_LIMITS.clientQueueBytesMax };
 
-/** The protocol's own word for the message. */
-export function kindOf({ kind, message }: Signed): string {
-  return "name" in message && typeof message.name === "string" ? message.name : kind;
-}
+export { kindOf };
 
 /** How a replica compares with the others. */
 interface Lag {

@@ -43,6 +43,8 @@ interface Link {
   readonly seen: Set<string>;
   /** To keep the order, the next message must not arrive before this time. */
   lastDue: number;
+  /** The same for the kind of message that the impairment singles out. Other kinds overtake it. */
+  lastDueOfKind: number;
   /** The bytes that were sent and have not arrived. A real replica keeps them in the queue of the link. */
   queued: number;
 }
@@ -96,6 +98,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
       ...WORKING,
       pace: fast.includes(from) || fast.includes(to) ? FAST_PACE : 1,
       lastDue: 0,
+      lastDueOfKind: 0,
       queued: 0,
       seen: new Set(),
       random: new Random(seed, `link ${from} ${to}`),
@@ -108,7 +111,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
   }
 
   /** Schedules one copy of a message. */
-  function carry(link: Link, schedule: Schedule): number {
+  function carry(link: Link, schedule: Schedule, impairment = SOUND): number {
     if (link.clogged !== null) {
       link.clogged.push(schedule);
       return Number.POSITIVE_INFINITY;
@@ -116,16 +119,17 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     const { delayMsMin, delayMsMax, late, lateMsMax, reorder } = plan;
     const { random } = link;
     const delay = happens(link, late) ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
-    const { delayMs, jitterMs, reorder: overtaken } = link.impairment;
+    const { delayMs, jitterMs, reorder: overtaken } = impairment;
     const extraMs = delayMs + (jitterMs > 0 ? random.next() * jitterMs : 0);
     const due = scheduler.now + link.pace * delay + extraMs;
     if (happens(link, overtaken)) {
       schedule(due + OVERTAKEN_MS);
       return due + OVERTAKEN_MS;
     }
-    link.lastDue = reorder ? due : Math.max(due, link.lastDue);
-    schedule(link.lastDue);
-    return link.lastDue;
+    const last = impairment.kind === undefined ? "lastDue" : "lastDueOfKind";
+    link[last] = reorder ? due : Math.max(due, link.lastDue, link[last]);
+    schedule(link[last]);
+    return link[last];
   }
 
   function healLinks(): void {
@@ -182,7 +186,9 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         delays?.push(due - sentAt);
         scheduler.at(due, run);
       };
-      if (happens(link, plan.drop) || happens(link, link.impairment.drop)) return "dropped";
+      const isAffected = (link.impairment.kind ?? name) === name;
+      const impairment = isAffected ? link.impairment : SOUND;
+      if (happens(link, plan.drop) || happens(link, impairment.drop)) return "dropped";
       const { bytes = 0, queueBytesMax = Number.POSITIVE_INFINITY } = about ?? {};
       if (link.queued + bytes > queueBytesMax) return "the link's queue is full";
       link.queued += bytes;
@@ -190,10 +196,10 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         link.queued -= bytes;
         arrive();
       });
-      const arrival = carry(link, first);
-      if (happens(link, plan.duplicate)) carry(link, copy(arrive));
+      const arrival = carry(link, first, impairment);
+      if (happens(link, plan.duplicate)) carry(link, copy(arrive), impairment);
       if (happens(link, plan.echo)) copy(arrive)(sentAt + link.random.next() * ECHO_MS_MAX);
-      if (happens(link, link.impairment.duplicate)) carry(link, copy(arrive));
+      if (happens(link, impairment.duplicate)) carry(link, copy(arrive), impairment);
       return arrival;
     },
     cut(from: Ids, to: Ids, isPartition = false): void {
@@ -214,6 +220,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     },
     impair(from: Ids, to: Ids, impairment: LinkImpairment | null): void {
       for (const link of between(from, to)) {
+        if (impairment?.kind !== link.impairment.kind) link.lastDueOfKind = 0;
         link.impairment = impairment ?? SOUND;
         link.cut = false;
         if (impairment === null) Object.assign(link, { parted: false, lost: [] });

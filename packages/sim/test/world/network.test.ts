@@ -1,3 +1,4 @@
+import { CUT } from "@bft/basics/faults";
 import { expect } from "chai";
 import { actionsOfFault } from "../../src/plan/actions.js";
 import { networkOf } from "../../src/world/network.js";
@@ -24,6 +25,19 @@ describe("the simulated network", () => {
     expect([1, 2].map(arrives)).to.deep.equal([true, false]);
     network.healLinks();
     expect(arrives(2)).to.equal(true);
+  });
+
+  it("an impairment with a kind spares the other kinds, and is no cut", () => {
+    const network = networkOf(1, 4, WHOLE, new Scheduler());
+    const send = (kind: string) => network.send(0, 1, kind, () => undefined);
+    const impairment = { ...CUT, kind: "commit" };
+    expect(actionsOfFault({ kind: "link", from: [0], to: [1], impairment }, 4)[0]?.kind).to.equal("impair");
+    network.impair([0], [1], impairment);
+    expect(send("commit")).to.equal("dropped");
+    expect(send("prepare")).to.be.a("number");
+    network.impair([0], [1], { ...impairment, drop: 0, delayMs: 5_000 });
+    expect(send("commit")).to.be.at.least(5_000);
+    expect(send("prepare")).to.be.below(5_000);
   });
 
   it("a link can lose what is about one view: one kind of message, or all", () => {

@@ -1,7 +1,7 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import type { Fault } from "@bft/basics/faults";
 import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
-import { sparedIn } from "@bft/replica";
+import { ANSWER_TIMEOUT_MS, sparedIn } from "@bft/replica";
 import { remembering } from "../../check/memory.js";
 import { judgeNodes } from "../../check/nodes/check.js";
 import { stoppedError } from "../../folder/cluster.js";
@@ -37,6 +37,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
     get quorums() {
       return quorumsOfNodes(cluster.config);
     },
+    answerTimeoutMs: ANSWER_TIMEOUT_MS,
     isHere: () => true,
     refuseIfStopped() {
       if (!areNodesRunning(dir)) throw stoppedError(dir);

@@ -1,4 +1,4 @@
-import type { Fault } from "@bft/basics/faults";
+import type { Fault, LinkImpairment } from "@bft/basics/faults";
 import { listed } from "@bft/core";
 import { loadSystem, type NodeCluster, sourceOf } from "@bft/nodes";
 import { layoutOf, whyNoParts, whyNoRestart, whyNoTwins } from "@bft/nodes/faults";
@@ -47,7 +47,9 @@ function whyNoNodeLie(behaviour: string | null): string | null {
   return `an unchanged node cannot tell the lie "${behaviour}"; its lies are ${listed(names)}`;
 }
 
-function whyNoNodeLink(impairment: Readonly<Record<"drop" | "duplicate" | "reorder", number>> | null): string | null {
+function whyNoNodeLink(impairment: LinkImpairment | null): string | null {
+  if (impairment?.kind !== undefined)
+    return "--kind works only for bft's own replicas, because bft can't read the messages of nodes; omit --kind";
   const flag = (["drop", "duplicate", "reorder"] as const).find((name) => impairment !== null && impairment[name] > 0);
   return flag === undefined ? null : `--${flag} would corrupt the stream of bytes between nodes; use --delay, or a partition`;
 }

@@ -3,7 +3,7 @@ import type { Fault } from "@bft/basics/faults";
 import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes/faults";
-import { ClusterPaths, quorumsOf, sparedIn } from "@bft/replica";
+import { answerTimeoutOf, ClusterPaths, quorumsOf, sparedIn } from "@bft/replica";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
 import { loadOperation, trafficOperation } from "../../folder/examples.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";
@@ -37,6 +37,9 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
     },
     get quorums() {
       return quorumsOf(cluster.config);
+    },
+    get answerTimeoutMs() {
+      return answerTimeoutOf(cluster.config);
     },
     isHere: (replica) => isHere(cluster, replica),
     refuseIfStopped: () => refuseIfStopped(cluster),

@@ -1,7 +1,8 @@
-import { CliError } from "@bft/basics/cli-error";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { type Fault, firstRefusal, ONLY_NEEDS_NODES, type RestartOptions } from "@bft/basics/faults";
+import { whyNoMessageKind } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
-import { classicNamed } from "@bft/core/protocols";
+import { classicNamed, protocolNamed } from "@bft/core/protocols";
 import { whyNoPowerFailure, whyNoSlowDisk } from "@bft/nodes/faults";
 import { isSpread } from "@bft/replica";
 import { type Cluster, isHere } from "../../folder/cluster.js";
@@ -20,12 +21,18 @@ export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | nu
         return new CliError("no-log", `--at-height: ${noLogText(cluster.config.protocol)}; omit --at-height`);
       if (fault.powerFailure) return elsewhere(cluster, fault.replicas, "kill --power-failure");
       return fault.at === undefined ? null : elsewhere(cluster, fault.replicas, `kill --at-${fault.at.kind}`);
+    case "link":
+      return refusedKind(cluster, fault.impairment?.kind);
     case "byzantine":
     case "partition":
-    case "link":
     case "heal":
       return null;
   }
+}
+
+function refusedKind({ config }: Cluster, kind: string | undefined): CliError | null {
+  const why = kind === undefined ? null : whyNoMessageKind(protocolNamed(config.protocol), kind);
+  return why === null ? null : misuse(why);
 }
 
 function refusedOption(options: RestartOptions): CliError | null {

@@ -1,8 +1,9 @@
 import { CliError } from "@bft/basics/cli-error";
-import { ClusterError } from "@bft/basics/errors";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
-import { idsOf } from "../../base/text.js";
+import { idsOf, replicasThat } from "../../base/text.js";
 import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
+import { lookAt } from "../../look/look.js";
 import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";
 
 /**
@@ -26,6 +27,7 @@ export class ReplicaLinks {
     if (!plan.isRepair) refuseIfStopped(this.#cluster);
     const foreign = plan.changes.find(({ from }) => accessTo(dir, config, from) === "none");
     if (foreign !== undefined) throw new NotOperatorError(foreign.from);
+    if (fault.kind === "link" && fault.impairment?.kind !== undefined) await refuseEarlierRelease(this.#cluster, plan);
     if (fault.kind === "heal") this.#changes.clear();
     for (const { from, change } of plan.changes) this.#remember(from, change);
     const outcomes = await Promise.all(
@@ -58,6 +60,15 @@ export class ReplicaLinks {
     const kept = change.kind === "cut" ? earlier.filter(({ kind }) => kind !== "cut") : earlier;
     this.#changes.set(sender, [...kept, change]);
   }
+}
+
+async function refuseEarlierRelease(cluster: Cluster, { changes }: LinkPlan): Promise<void> {
+  const { replicas } = await lookAt(cluster);
+  const senders = replicas.filter(({ id }) => changes.some(({ from }) => from === id));
+  const earlier = senders.filter(({ status }) => status !== null && status.filtersKinds !== true);
+  if (earlier.length === 0) return;
+  const why = `${replicasThat(earlier, "runs", "run")} an earlier release of bft, which has no --kind`;
+  throw new CliError("refused", `${why}; try: bft restart ${idsOf(earlier).join()}${dirFlag(cluster.dir)}`);
 }
 
 type Outcome = Readonly<{ replica: number; state: Unreachable | null }>;

@@ -12,6 +12,7 @@ import {
   type Staked,
   stakesField,
   truthy,
+  whyNoMessageKind,
   whyNoStakes,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
@@ -271,6 +272,9 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
           'a client lies for a whole simulated run; instead of this step, write "sim: { lying client: split-request }"',
         );
       const fault = parseFaultWithOptions(`${verb} ${value ?? ""}`, selectors);
+      const kind = fault.ok && fault.value.kind === "link" ? fault.value.impairment?.kind : undefined;
+      const noKind = kind === undefined ? null : whyNoMessageKind(protocolNamed(protocol), kind);
+      if (noKind !== null) return refuse(noKind);
       const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
       if (lie === null || isCustomModule(lie)) return fault;
       const known = behavioursOf(protocol).map(({ name }) => name);
