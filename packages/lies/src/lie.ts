@@ -18,6 +18,7 @@ import {
   type Snapshot,
   without,
 } from "@bft/core";
+import type { Request } from "@bft/core/pbft";
 import { signAs } from "./base/keys.js";
 
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
@@ -43,6 +44,8 @@ export interface LiarContext {
   readonly earlier?: readonly Signed[];
   /** True in a real cluster, where a lie should be easy to follow. In the simulator, it should find bugs. */
   readonly isWatched?: boolean;
+  /** The requests of the latest `bft submit --race`. A liar knows all of them before its replica gets the first. */
+  readonly rivals?: () => readonly Signed<Request>[];
 }
 
 export class Liar<M extends MessageBase = MessageBase> {

@@ -57,6 +57,8 @@ interface DriverOptions<M extends MessageBase> extends EndpointOptions<M>, Serve
   readonly log: DurableLog;
   readonly observer?: DriverObserver<M>;
   readonly filter?: OutgoingFilter;
+  /** Lets a liar postpone an input. If it returns true, the input counts only once it is given to `pass`. */
+  readonly postpones?: (input: Input<M>, pass: (input: Input<M>) => void) => boolean;
   /** On several machines, another replica asks us whether it is new or has lost its disk. */
   readonly knownPeers?: KnownPeers;
   /**
@@ -184,6 +186,13 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   }
 
   protected step(input: Input<M>): void {
+    const isPostponed = this.#behaviour !== null && this.options.postpones?.(input, this.#stepLater);
+    if (!isPostponed) this.#stepNow(input);
+  }
+
+  readonly #stepLater = (input: Input<M>) => this.guarded(() => this.#stepNow(input));
+
+  #stepNow(input: Input<M>): void {
     const { machine, observer, knownPeers } = this.options;
     if (input.kind === "message" && input.via.role === "replica" && !this.#heard.has(input.via.id)) {
       knownPeers?.note(input.via.id);

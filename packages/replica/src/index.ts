@@ -1,5 +1,6 @@
 export { AdminClient, NotOperatorError, type StatusAnswer, UnreachableError, whyUnreachable } from "./admin/client.js";
-export { type LinkChange, readJsonLines, writeJsonLine } from "./admin/protocol.js";
+export { type LinkChange, RIVALS_MAX, readJsonLines, writeJsonLine } from "./admin/protocol.js";
+export type { RecentBatch } from "./admin/recent-batch.js";
 export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
 export { CallError, Calls, canWrite } from "./client/calls.js";
 export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";

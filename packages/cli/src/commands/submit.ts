@@ -1,22 +1,19 @@
 import { misuse } from "@bft/basics/cli-error";
 import { manualPage } from "@bft/basics/manual";
-import { explainUnanswered } from "@bft/cluster/explain/explain";
-import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
-import { faultsText } from "@bft/cluster/model/fault-list";
 import { classicNamed } from "@bft/core/protocols";
-import { NoQuorumError, type SubmitOutcome } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { shortLines } from "../explain/lines.js";
-import { faultsNow } from "../faults/warning.js";
+import { outputWidth } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { submitToClassic } from "../submit/classic.js";
+import { explainFailure } from "../submit/failure.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
-import { insteadOf, refuseSlips } from "../submit/mistyped.js";
+import { hintAbout, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
+import { race, refuseUnfitRace, reportRace } from "../submit/race.js";
 import {
   findingLines,
   outcomeLines,
@@ -34,6 +31,7 @@ export default folderCommand({
   description: [
     "Several operations in one command form one request: the cluster executes them in order and atomically, so no other operation runs between them. Nodes (bft up --node) get them one by one.",
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
+    "With --race, each operation is a request of a separate client, and all leave at the same time. A primary that lies with equivocate or collude plays them against each other. The results have the order of the arguments. Nodes and single-shot protocols have no --race.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
     "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
@@ -44,6 +42,7 @@ export default folderCommand({
     'bft submit "set x 1"',
     'bft submit "get x" --quiet',
     'bft submit "set x 1" "set y 2"',
+    'bft submit --race "cas seat free Alice" "cas seat free Bob" # two clients want the same seat',
     "bft submit - < operations.txt",
     'bft submit "1 0 1 0" # for a single-shot protocol: the input of each replica',
   ],
@@ -56,6 +55,7 @@ export default folderCommand({
       "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
       { char: "r" },
     ),
+    race: switchFlag("send the operations at the same time, each from its own client", { exclusive: ["read"] }),
     quiet: switchFlag("print only the results, one per line", { char: "q" }),
   },
   async run({ args, flags, openAny, output }) {
@@ -70,6 +70,7 @@ export default folderCommand({
     if (operations.some((operation) => operation.includes("\ufffd")))
       throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
     const cluster = await openAny();
+    if (flags.race) refuseUnfitRace(cluster, operations);
     const timeoutMs = flags.timeout ?? running(cluster).answerTimeoutMs;
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     if (isNodes(cluster)) {
@@ -78,7 +79,7 @@ export default folderCommand({
     }
     const classic = classicNamed(cluster.config.protocol);
     if (classic !== null) return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
-    if (!fromInput) refuseSlips(cluster, operations);
+    if (!fromInput) refuseSlips(cluster, operations, flags.race ? " --race" : "");
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
     // Show the warning only to people, who would otherwise wonder why the command waits.
@@ -95,6 +96,12 @@ export default folderCommand({
     let isWaiting = process.stderr.isTTY && warning === null && !fromInput;
     const sayWhy = (text: string) => isWaiting && output.hint(text);
     setTimeout(() => isWaiting && void waitingText(cluster).then(sayWhy, () => {}), WAITING_AFTER_MS).unref();
+    if (flags.race) {
+      const rivals = await race(cluster.dir, operations, timeoutMs).catch((error) => explainFailure(error, cluster, output));
+      isWaiting = false;
+      process.off("SIGINT", interrupt);
+      return rivals ? reportRace(cluster, rivals, flags.quiet, output) : 1;
+    }
     const { accepted, failure, ...counts } = await submitAll(cluster.dir, requestsUntil, options, async (outcome) => {
       isWaiting = false;
       output.object(outcome);
@@ -108,7 +115,8 @@ export default folderCommand({
       if (standing.liars.length > 0)
         output.lines(findingLines(await findingsAbout(cluster, outcome, standing), outputWidth(100)));
       output.warn(...(standing.warnings ?? []));
-      suggest(cluster, outcome, output);
+      const hint = hintAbout(cluster, outcome);
+      if (hint !== null) output.hint(hint);
     });
     isWaiting = false;
     process.off("SIGINT", interrupt);
@@ -118,21 +126,3 @@ export default folderCommand({
     return 1;
   },
 });
-
-function suggest(cluster: Cluster, { operations, results }: SubmitOutcome, output: Output): void {
-  const [instead] = operations.flatMap((operation, index) => (results[index]?.ok ? [] : (insteadOf(cluster, operation) ?? [])));
-  if (instead !== undefined) output.hint(`the replicas agreed to refuse it; try: ${instead}`);
-}
-
-async function explainFailure(error: unknown, cluster: Cluster, output: Output): Promise<void> {
-  if (!(error instanceof NoQuorumError)) throw error;
-  const { code, what, request } = error;
-  const [explanation, faults] = await Promise.all([request && explainUnanswered(cluster, request), faultsNow(running(cluster))]);
-  const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
-  output.object({ error: { code, message, faults, explanation } });
-  if (!output.json) {
-    output.note(`error: ${message}`);
-    for (const line of explanation === null ? [] : shortLines(explanation)) output.note(`  ${line}`);
-    if (faults.some((fault) => !message.includes(fault))) output.note(`  ${faultsText(faults)}`);
-  }
-}

@@ -17,6 +17,7 @@ import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
 import { faultsNow } from "../faults/warning.js";
 import { running } from "../running/running.js";
+import { hintAbout } from "../submit/mistyped.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
 import { INSTANCE_TONES } from "../terminal/instance.js";
@@ -75,6 +76,8 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     if (!("agreed" in outcome)) return note(receiptText(outcome), tone);
     const fact = outcome.ordered ? ({ kind: "answer", seq: outcome.seq } as const) : undefined;
     note(outcomeSentence(outcome, client.facts.protocol), tone, fact);
+    const hint = isNodes(cluster) ? null : hintAbout(cluster, outcome);
+    if (hint !== null) note(hint, "warn");
   }
 
   /** Submits one operation after the other, until `stop` is aborted. An unanswered one is no reason to stop. */

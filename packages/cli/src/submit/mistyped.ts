@@ -1,9 +1,10 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
+import { printable } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { exampleOperations, quoted, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
-import { serviceInUse } from "@bft/replica";
+import { type SubmitOutcome, serviceInUse } from "@bft/replica";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
@@ -11,7 +12,7 @@ import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 type Forms = ReadonlyMap<string, number>;
 
 /** Stops only what is evidently not what the user meant. The service decides about everything else. */
-export function refuseSlips({ dir, config }: Cluster, operations: readonly string[]): void {
+export function refuseSlips({ dir, config }: Cluster, operations: readonly string[], flags = ""): void {
   const { name, usage } = serviceInUse(dir, config);
   const forms = formsIn(usage);
   for (const operation of operations) {
@@ -22,7 +23,9 @@ export function refuseSlips({ dir, config }: Cluster, operations: readonly strin
   }
   const isBuiltIn = SERVICES.get(name)?.usage === usage;
   const refuse = (why: string, meant: readonly string[]) =>
-    misuse(`${why}: bft submit${dirFlag(dir)} ${meant.map((each) => quoted(isBuiltIn ? asKnown(each, forms) : each)).join(" ")}`);
+    misuse(
+      `${why}: bft submit${flags}${dirFlag(dir)} ${meant.map((each) => quoted(isBuiltIn ? asKnown(each, forms) : each)).join(" ")}`,
+    );
   // A user's service can have operations that its usage omits.
   const [first = "", second] = operations;
   const isStrange = isBuiltIn && second !== undefined && !forms.has(first) && !first.includes(" ");
@@ -30,6 +33,38 @@ export function refuseSlips({ dir, config }: Cluster, operations: readonly strin
   if (whole !== null) throw refuse("put quotes around an operation of several words", whole);
   if (isBuiltIn && operations.some((operation) => withoutOddQuotes(operation) !== operation))
     throw refuse("these quotes are part of the operation; did you mean", operations);
+}
+
+/** Advice for an answered request that probably did not do what the user meant, or null. */
+export function hintAbout(
+  cluster: Cluster,
+  { operations, results }: Pick<SubmitOutcome, "operations" | "results">,
+): string | null {
+  for (const [index, operation] of operations.entries()) {
+    const hint = results[index]?.ok ? storedSignHint(cluster, operation) : refusalHint(cluster, operation);
+    if (hint !== null) return hint;
+  }
+  return null;
+}
+
+/** The value of `set` is the rest of the line, so `set x = 5` stores `= 5`. */
+function storedSignHint({ dir, config }: Cluster, operation: string): string | null {
+  const [, key, stored, meant] = /^set (\S+) (:?= +(\S.{0,80}))$/.exec(operation) ?? [];
+  if (key === undefined || config.service !== "kv" || config.module !== null) return null;
+  const instead = `bft submit${dirFlag(dir)} ${quoted(`set ${key} ${meant}`)}`;
+  return printable(`this has stored "${stored}", because set needs no equals sign; try: ${instead}`);
+}
+
+function refusalHint(cluster: Cluster, operation: string): string | null {
+  const instead = insteadOf(cluster, operation);
+  return instead && `the replicas agreed to refuse it${whyRefused(cluster, wordOf(operation))}; try: ${instead}`;
+}
+
+function whyRefused({ dir, config }: Cluster, word: string): string {
+  if (config.module !== null) return "";
+  if (config.service === "kv" && word === "put") return ", because put is the gateway's form of set, with a deadline";
+  const forms = formsIn(serviceInUse(dir, config).usage);
+  return !forms.has(word) && forms.has(word.toLowerCase()) ? ", because operations are in lower case" : "";
 }
 
 /** What to submit instead of an operation that the service has refused. Null if the operation looks right. */

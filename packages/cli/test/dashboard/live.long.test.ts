@@ -142,15 +142,16 @@ describe("the dashboard on a running cluster", () => {
   });
 
   it("says which replica keeps its link faults after X", async () => {
+    type("1X");
+    await until("replica 1 is cut off", () => isIdle() && isIsolated(1, store.state.cluster.replicas));
     type("2P");
     await until("replica 2 is paused", () => isIdle() && states()[2] === "paused");
     type("1X");
-    await until("replica 1 is cut off", () => isIdle() && isIsolated(1, store.state.cluster.replicas));
-    type("X");
     await until("the problem is told", () => isIdle() && isInFeed("replica 2 could not be reached"));
     expect(isInFeed("all replicas can reach each other again")).to.equal(false);
     type("2P");
     await until("replica 2 is back", () => states()[2] === "backup");
+    await lab.heal();
   });
 
   it("makes a replica lie, and then makes it honest again", async () => {

@@ -60,9 +60,15 @@ export function unlessLinksFail(checked: CheckLine, { replicas, facts }: Cluster
   return { ...checked, verdict: "unknown", why: `${checked.why}; ${REPAIR}` };
 }
 
-/** Replicas at the same checkpoint must have the same state (§4.3). */
+/**
+ * Replicas at the same checkpoint must have the same state (§4.3). If too few have never lied, former liars are
+ * compared too. They can confirm the state, but a difference proves nothing against the protocol.
+ */
 export function stateLine({ replicas }: ClusterModel, liars: readonly number[]): CheckLine {
-  const judged = replicas.filter(isHonest).filter(({ id }) => !liars.includes(id));
+  const honest = replicas.filter(isHonest);
+  const correct = honest.filter(({ id }) => !liars.includes(id));
+  const needsFormerLiars = correct.length < 2 && stateConflict(machinesOf(honest)) === null;
+  const judged = needsFormerLiars ? honest : correct;
   const checked = line("state", `the last checkpoints of ${judged.length === 0 ? "no replica" : replicasNamed(judged)}`);
   const conflict = stateConflict(machinesOf(judged));
   const latest = Math.max(0, ...machinesOf(judged).map(({ checkpoint }) => checkpoint.seq));

@@ -17,12 +17,14 @@ import {
 } from "@bft/core";
 import { Batch, makeBatch } from "@bft/core/pbft";
 import { type Behaviour, type Effects, inHalves, type Liar } from "../lie.js";
+import { rivalBatch } from "./rivals.js";
 import { batchOf, Certificate, isOwn, read, type Said, write } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /**
  * The lie `collude` for a DAG. The liar answers a correct replica's block with a copy under its own name, which only
- * that half of the correct replicas gets. So it votes as each half does. Only the first half's copies have requests.
+ * that half of the correct replicas gets. So it votes as each half does. Only the first half's copies have requests,
+ * unless those have rivals.
  */
 export function colluding(liar: Liar): Behaviour {
   const { protocol, ports, config } = liar;
@@ -47,7 +49,7 @@ export function colluding(liar: Liar): Behaviour {
     const byAuthor = getOrCreate(originals, `${own.epoch} ${said["round"]}`, () => new Map()).set(author, said);
     if (!halves.some(([first]) => first === author) || !halves.every(([first]) => byAuthor.has(first))) return [];
     return halves.flatMap((half) => {
-      const lie = { ...byAuthor.get(half[0]), batch: half === halves[0] ? latest : empty };
+      const lie = { ...byAuthor.get(half[0]), batch: half === halves[0] ? latest : (rivalBatch(liar, latest) ?? empty) };
       const block = blockBy(config.self, lie, own);
       copies.set(block.id, { block, half });
       return liar.tell([...half, ...accomplices], write(lie, own));

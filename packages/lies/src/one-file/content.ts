@@ -2,6 +2,7 @@ import { getOrCreate, LatestMap, objectOf, type ReplicaId, range, without } from
 import { makeBatch } from "@bft/core/pbft";
 import { type Behaviour, firstTimeCheck, inGroup, type Liar, type Lies } from "../lie.js";
 import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
+import { rivalBatch } from "./rivals.js";
 import {
   batchOf,
   type Certificate,
@@ -59,9 +60,9 @@ const DECEITS: ContentLies = {
         if (speaker.isProposal(truth, toAll)) {
           // People see the harm of an empty batch at once.
           const isEmptied = liar.context.isWatched && batchOf(truth)?.requests.length === 1;
-          const lie = isEmptied
-            ? speaker.insisting(truth, speaker.changed(truth, { batch: makeBatch([], liar.ports) }))
-            : speaker.withOtherRequests(truth);
+          const batch = rivalBatch(liar, batchOf(truth)) ?? (isEmptied ? makeBatch([], liar.ports) : null);
+          const lie =
+            batch === null ? speaker.withOtherRequests(truth) : speaker.insisting(truth, speaker.changed(truth, { batch }));
           proposals = [truth, lie];
           // Some replicas hear both proposals, at once or later.
           // They must vote only once, even if they restart in between.

@@ -4,9 +4,12 @@ import { jsonIn } from "@bft/core";
 import { readAs } from "@bft/modules";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
+import { recentBatchesSchema } from "./recent-batch.js";
 import { classicValueSchema, type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;
+
+export const RIVALS_MAX = 8;
 
 const integer = v.pipe(v.number(), v.safeInteger());
 const replicas = listOf(integer);
@@ -52,6 +55,10 @@ export const REQUESTS = {
   state: request({ seq: integer, save: v.boolean() }, { digest: text }),
   /** What the service has stored under these keys now, for people to compare. Long values are cut off. */
   values: request({ keys: v.pipe(v.array(v.string()), v.maxLength(16)) }, { values: listOf(text) }),
+  /** The latest executed batches, oldest first. */
+  log: request({}, { lastExecuted: integer, batches: recentBatchesSchema }),
+  /** Tells a liar that these clients are about to send rival requests (race-gate.ts). */
+  race: request({ clients: v.pipe(v.array(integer), v.maxLength(RIVALS_MAX)) }, {}),
   /** Deletes the file that `state` has saved. */
   "forget-state": request({}, {}),
   /** Reads the clock that the replica's trace uses. */

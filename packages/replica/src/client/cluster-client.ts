@@ -15,6 +15,7 @@ import {
   mostMissing,
   type Outcome,
   type Ports,
+  type ReplicaId,
   range,
   SESSIONS,
   sharingSession,
@@ -23,7 +24,7 @@ import {
   totalStake,
   without,
 } from "@bft/core";
-import { ClientDriver, type Keyring, portsOf, type TimeAhead } from "@bft/net";
+import { ClientDriver, type Keyring, portsOf, setRealTimer, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
@@ -32,6 +33,7 @@ import { replyComparison } from "../evidence/proofs.js";
 import { ClientHistory } from "../trace/client-history.js";
 import { Conditions } from "./conditions.js";
 import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
+import { liarsAmong } from "./liars.js";
 import { NoQuorumError, noQuorum, StoppedError, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
@@ -226,11 +228,26 @@ export class ClusterClient {
     if (this.#isRefused) throw this.#inUse();
   }
 
+  /** Like `untilReady`. If that takes long, a liar might withhold its answer, so this finds out who is set to lie. */
+  async untilSession(timeoutMs: number): Promise<void> {
+    const askForLiars = async () => {
+      const replicas = await this.liars();
+      if (!this.#hasStopped) this.#driver.input({ kind: "liars", replicas });
+    };
+    const cancel = setRealTimer(() => void askForLiars(), this.config.timeouts.clientRetryMs);
+    await this.untilReady(timeoutMs).finally(cancel);
+  }
+
+  /** The connected replicas that say that they are set to lie. Only a client with the cluster's folder can ask. */
+  async liars(): Promise<readonly ReplicaId[]> {
+    return this.#paths === null ? [] : liarsAmong(this.#paths.dir, [...this.#linksUp]);
+  }
+
   async submit(operations: readonly string[], options: SubmitOptions = {}): Promise<SubmitOutcome> {
     this.check(operations);
     const { timeoutMs = SUBMIT_TIMEOUT_MS, linger = true } = options;
     // The replicas must first say which timestamps are free.
-    if (!this.#machine.hasSession) await this.untilReady(timeoutMs);
+    if (!this.#machine.hasSession) await this.untilSession(timeoutMs);
     if (this.#hasStopped) throw this.#stopped();
     if (this.#isRefused) throw this.#inUse();
     if (!this.#machine.hasSession) throw this.noQuorum(timeoutMs, null);
@@ -313,7 +330,7 @@ export class ClusterClient {
   }
 
   #submit(operations: readonly string[], options: SubmitOptions) {
-    const { readOnly = false, linger = true, inOrder = false, onSent } = options;
+    const { readOnly = false, linger = true, inOrder = false, toAllProposers = false, onSent } = options;
     const shared = options.shared === true && this.canShare;
     const pending: Pending = {
       operations,
@@ -325,7 +342,15 @@ export class ClusterClient {
       accepted: null,
     };
     this.#submitting = pending;
-    this.#driver.input({ kind: "submit", operations, readOnly, replies: linger ? "all" : "enough", inOrder, shared });
+    this.#driver.input({
+      kind: "submit",
+      operations,
+      readOnly,
+      replies: linger ? "all" : "enough",
+      inOrder,
+      shared,
+      toAllProposers,
+    });
     this.#submitting = null;
     if (pending.timestamp === null) throw this.#stopped();
     return pending as Pending & { readonly timestamp: Timestamp };
@@ -419,6 +444,8 @@ export interface SubmitOptions {
   readonly inOrder?: boolean;
   /** Each operation is a separate call. Without `canShare`, histories and replicas report them as one call. */
   readonly shared?: boolean;
+  /** In a DAG, all replicas get the request at once, instead of one. */
+  readonly toAllProposers?: boolean;
   /** Gets the request's timestamp, and the new one if the client has to submit the request again. */
   readonly onSent?: (timestamp: number) => void;
 }

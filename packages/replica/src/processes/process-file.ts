@@ -24,6 +24,8 @@ const fileSchema = v.object({
   execution: v.optional(natural, 1),
   node: v.optional(v.string()),
   engine: v.optional(v.string()),
+  /** A paused replica can't be asked for this. Missing in earlier releases. */
+  hasLinkFaults: v.optional(v.boolean()),
 });
 
 /**
@@ -106,6 +108,7 @@ export class LocalProcessFile {
   readonly #path: string;
   readonly #self: ProcessIdentity;
   readonly #held: HeldFile;
+  #hasLinkFaults = false;
 
   constructor(path: string) {
     this.#path = path;
@@ -137,6 +140,12 @@ export class LocalProcessFile {
     this.#write({ kind: "serving" });
   }
 
+  noteLinkFaults(hasLinkFaults: boolean): void {
+    if (hasLinkFaults === this.#hasLinkFaults) return;
+    this.#hasLinkFaults = hasLinkFaults;
+    if (orNull(() => this.serves()) === null) this.#held.overwrite(this.#text({ kind: "serving" }));
+  }
+
   failed(why: string): void {
     // After a move, the first sign can be the error of a write.
     const phase: Phase = { kind: "failed", why: this.#held.whyLost() ?? why };
@@ -152,7 +161,7 @@ export class LocalProcessFile {
   }
 
   #text(phase: Phase): string {
-    return JSON.stringify({ ...this.#self, phase, ...VERSIONS } satisfies ProcessFile);
+    return JSON.stringify({ ...this.#self, phase, ...VERSIONS, hasLinkFaults: this.#hasLinkFaults } satisfies ProcessFile);
   }
 
   #write(phase: Phase): void {

@@ -32,6 +32,10 @@ export class LinkControl extends LinkFaults {
       this.#report({ kind: "link-fault", replicas, fault: this.faultOf(replicas[0]) });
   }
 
+  get hasFaults(): boolean {
+    return this.#others.some((id) => this.faultOf(id) !== null);
+  }
+
   copy(before: LinkControl): void {
     for (const id of this.#others) this.set(id, before.faultOf(id));
   }

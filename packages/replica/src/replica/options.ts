@@ -6,6 +6,7 @@ import type { ClusterConfig } from "../cluster/config.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import type { MetricsPlace } from "../metrics/server.js";
 import type { LocalProcessFile } from "../processes/process-file.js";
+import type { RaceGate } from "./race-gate.js";
 import type { ReplicaDisk } from "./replica-disk.js";
 
 export interface BehaviourContext {
@@ -17,6 +18,7 @@ export interface BehaviourContext {
   readonly state: Snapshot;
   /** All replicas that lie together, including this one, in ascending order. */
   readonly accomplices: readonly ReplicaId[];
+  readonly rivals: RaceGate["rivals"];
 }
 
 export interface ReplicaProcessOptions {

@@ -42,6 +42,8 @@ import { type HeldState, heldState } from "./held-state.js";
 import { faultText, LinkControl, withDistance } from "./link-control.js";
 import { timedService } from "./load.js";
 import type { ReplicaParts, Succeeded } from "./options.js";
+import { RaceGate } from "./race-gate.js";
+import { RecentBatches } from "./recent-batches.js";
 import { Waiting } from "./waiting.js";
 
 const NO_LOG: DurableLog = {
@@ -80,6 +82,8 @@ export class ReplicaProcess {
   #admin: SocketServer | null = null;
   #metrics: MetricsServer | null = null;
   readonly #events = new EventFeed();
+  readonly #recent = new RecentBatches();
+  readonly #race = new RaceGate();
   readonly #held: HeldState;
   #executed = new ExecutedFeed();
   #lie: Asked<"behave"> | null = null;
@@ -105,7 +109,11 @@ export class ReplicaProcess {
       },
     );
     const recover = (found: SavedState, records: number) =>
-      protocol.replica(config, ports, service, { ...found, records: own.reporting(found.records, records) });
+      protocol.replica(config, ports, service, {
+        ...found,
+        records: own.reporting(found.records, records),
+        onReplayed: this.#recent.note,
+      });
     const opened = log === null ? null : Storage.open(this.#storageOptions(log), recover);
     const saved = opened?.saved ?? NOTHING_SAVED;
     const machine = opened?.recovered ?? recover(saved, 0);
@@ -123,6 +131,7 @@ export class ReplicaProcess {
     this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
     this.#linkControl = new LinkControl(id, cluster.replicas.length, (event) => {
       this.#auditTrail.trace.linkFault(event.replicas, event.fault && faultText(event.fault));
+      own.noteLinkFaults(this.#linkControl.hasFaults);
       this.#report(event);
     });
     const { filter } = this.#linkControl;
@@ -134,6 +143,7 @@ export class ReplicaProcess {
       keyring,
       log: this.#auditTrail.trace.watchLog(this.#storage ?? NO_LOG),
       filter: cluster.regions === null ? filter : withDistance(cluster.regions, id, filter),
+      postpones: this.#race.takes,
       limits: { handshakeTimeoutMs: crowding * DEFAULT_NET_LIMITS.handshakeTimeoutMs },
       encryption: cluster.encryption,
       ...resultsDependOn(cluster),
@@ -164,7 +174,8 @@ export class ReplicaProcess {
     this.#behave = ({ behaviour: name, accomplices: others, code }) => {
       const accomplices = accomplicesOf(id, others, config.replicas);
       if (name !== null && code !== null) writeLie(paths, name, code);
-      const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices };
+      const { rivals } = this.#race;
+      const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices, rivals };
       const lie = name === null ? null : parts.behaviour(name, context);
       this.#auditTrail.trace.behaviourChanged(name);
       this.#driver.setBehaviour(lie);
@@ -191,6 +202,8 @@ export class ReplicaProcess {
         return { after: machine.inspect().lastExecuted };
       },
       values: ({ keys }) => ({ values: keys.map((key) => trieGet(machine.state(), `s/${key}`)?.slice(0, VALUE_SHOWN) ?? null) }),
+      log: () => ({ lastExecuted: machine.inspect().lastExecuted, batches: this.#recent.latest() }),
+      race: ({ clients }) => this.#race.expect(clients),
       behave: this.#behave,
       begin: (asked) => this.#beginInstance(asked),
       link: ({ change }) => this.#linkControl.apply(change),
@@ -321,6 +334,7 @@ export class ReplicaProcess {
   /** `before` ran this replica until the members changed. */
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
+    this.#recent.continueFrom(before.#recent);
     this.#linkControl.copy(before.#linkControl);
     if (before.#lie !== null) this.#behave(before.#lie);
   }
@@ -373,6 +387,7 @@ export class ReplicaProcess {
     if (effect.kind === "evidence" && this.cluster.auth === "none") return;
     this.#metrics?.note(effect);
     this.#auditTrail.note(effect);
+    this.#recent.note(effect);
     if (effect.kind === "executed") {
       const { seq, requests } = effect;
       for (const { operations } of requests) this.#operationsExecuted += operations.length;

@@ -83,7 +83,9 @@ function resultOf({ links, isRepair }: LinkPlan, outcomes: readonly Outcome[]): 
 }
 
 async function tell(dir: string, id: number, change: LinkChange): Promise<Unreachable | null> {
-  if (replicaProcess(dir, id)?.state === "paused") return "paused";
+  const found = replicaProcess(dir, id);
+  const changesNothing = change.kind === "clear" && found?.hasLinkFaults === false;
+  if (found?.state === "paused") return changesNothing ? null : "paused";
   try {
     await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
     return null;

@@ -110,7 +110,8 @@ function executeAgain(r: ReplicaState, record: PbftRecord & { kind: "executed" }
     const prepared = slot.certificate?.prePrepare.message.view === view ? slot.certificate : null;
     slot.committed = { batch, view, commits, prepared };
   }
-  executeBatch(r, seq, batch);
+  const requests = executeBatch(r, seq, batch);
+  r.emit({ kind: "executed", seq, view, digest: batch.digest, requests });
   enterEpoch(r);
   takeCheckpoint(r);
 }

@@ -51,7 +51,11 @@ export type ClientInput = Readonly<
       replies?: "all" | "enough";
       inOrder?: boolean;
       shared?: boolean;
+      /** Where each replica proposes, a client usually asks only one. With this, it asks all. */
+      toAllProposers?: boolean;
     }
+  /** The user knows that these replicas lie, so the client need not wait for them before it begins its session. */
+  | { kind: "liars"; replicas: readonly ReplicaId[] }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
   /** Switches the client to the next cluster, or to new settings. The client has no links to the replicas yet. */

@@ -1,4 +1,4 @@
-import { range, sum } from "../../base/collections.js";
+import { range, sum, without } from "../../base/collections.js";
 import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../../base/ids.js";
 import type { Ports, Signed, SignedOf } from "../../base/messages.js";
 import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.js";
@@ -47,6 +47,7 @@ export class Client {
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
   /** How often the client has asked for its last session since a link went up or down. */
   #sessionTries = 0;
+  #knownLiars: readonly ReplicaId[] = [];
   /** The sessions of other programs that are known to be older than the current session. */
   #earlier: ReadonlySet<SessionId> = new Set();
   #answered: { readonly replica: ReplicaId; readonly view: number } | null = null;
@@ -103,6 +104,7 @@ export class Client {
     else if (input.kind === "message") this.#onMessage(input.signed);
     else if (input.kind === "timer-fired") this.#onTimer(input.timer);
     else if (input.kind === "succeed") this.#succeed(input);
+    else if (input.kind === "liars") this.#knownLiars = input.replicas;
     else if (input.up) this.#onLinkUp(input);
     else this.#onLinkDown(input.replica);
     const effects = this.#effects;
@@ -132,7 +134,8 @@ export class Client {
     return pending?.accepted ? this.#outcomeOf(pending, pending.accepted) : null;
   }
 
-  #submit({ operations, readOnly = false, replies = "all", inOrder = false, shared = false }: Submission): Timestamp {
+  #submit(submission: Submission): Timestamp {
+    const { operations, readOnly = false, replies = "all", inOrder = false, shared = false, toAllProposers } = submission;
     const { self: client, window, reads, retryMs } = this.#config;
     if (this.#after === null || !this.canSubmit)
       throw new RangeError(`the client must know its session, and can have at most ${window} outstanding requests`);
@@ -143,7 +146,7 @@ export class Client {
     // Until this session has begun, an earlier program's requests could still execute. So reads are ordered until then.
     const isFastRead = readOnly && reads === "fast" && this.#hasBegun;
     const previous = inOrder && !isFastRead ? this.#lastInOrder : null;
-    const primary = this.#primary();
+    const primary = toAllProposers && this.#config.asks === "one" ? null : this.#primary();
     const asksSome = replies === "enough" && !isFastRead && !this.#onlyLeaderReplies;
     const request = this.#sign<Request>({
       kind: "request",
@@ -332,7 +335,8 @@ export class Client {
     if (this.hasSession) return;
     this.#sessionTries += 1;
     const { liars, quorum } = this.#config;
-    const reached = stakeOf(this.#config, this.#linksUp);
+    const silentLiars = this.#knownLiars.filter((id) => !this.#lastSessions.has(id));
+    const reached = stakeOf(this.#config, without([...this.#linksUp], ...silentLiars));
     const answered = stakeOf(this.#config, this.#lastSessions.keys());
     const canReachSome = reached > liars && reached < quorum;
     if (canReachSome && this.#sessionTries >= SESSION_TRIES && answered > liars) return this.#beginSession();

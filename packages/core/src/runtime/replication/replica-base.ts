@@ -40,6 +40,8 @@ export interface SavedState {
   readonly powerFailed?: boolean;
   /** A new random number for each process. A replica that lost its disk needs it (joining.ts). */
   readonly session?: SessionId;
+  /** Lets the driver see the effects of the records, which it must not carry out again. */
+  readonly onReplayed?: (effect: Effect) => void;
 }
 
 export const NOTHING_SAVED: SavedState = { state: null, records: [], lost: false };
@@ -162,7 +164,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   /** Also restores the standing. */
-  *savedRecords({ records }: SavedState): Iterable<R> {
+  *savedRecords({ records, onReplayed }: SavedState): Iterable<R> {
     let count = 0;
     for (const bytes of records) {
       const decoded = this.#records.decode(bytes);
@@ -171,7 +173,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
       if (event !== null) this.changeStanding(event);
       yield decoded.message;
       // The driver already carried out these effects before the restart.
-      this.takeEffects();
+      for (const effect of this.takeEffects()) onReplayed?.(effect as Effect);
       count += 1;
     }
     this.#read = null;

@@ -1,0 +1,22 @@
+import { explainUnanswered } from "@bft/cluster/explain/explain";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { faultsText } from "@bft/cluster/model/fault-list";
+import { NoQuorumError } from "@bft/replica";
+import type { Output } from "../command-line/output.js";
+import { shortLines } from "../explain/lines.js";
+import { faultsNow } from "../faults/warning.js";
+import { running } from "../running/running.js";
+
+/** Says why a request has no answer. Throws any other error again. */
+export async function explainFailure(error: unknown, cluster: Cluster, output: Output): Promise<void> {
+  if (!(error instanceof NoQuorumError)) throw error;
+  const { code, what, request } = error;
+  const [explanation, faults] = await Promise.all([request && explainUnanswered(cluster, request), faultsNow(running(cluster))]);
+  const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
+  output.object({ error: { code, message, faults, explanation } });
+  if (!output.json) {
+    output.note(`error: ${message}`);
+    for (const line of explanation === null ? [] : shortLines(explanation)) output.note(`  ${line}`);
+    if (faults.some((fault) => !message.includes(fault))) output.note(`  ${faultsText(faults)}`);
+  }
+}

@@ -1,0 +1,87 @@
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
+import { printable } from "@bft/cluster/base/text";
+import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { classicNamed } from "@bft/core/protocols";
+import { AdminClient, ClusterClient, RIVALS_MAX, type SubmitOutcome } from "@bft/replica";
+import { type Output, outputWidth } from "../command-line/output.js";
+import { span } from "../terminal/line.js";
+import { explainFailure } from "./failure.js";
+import { findingsAbout, standingOf } from "./lies.js";
+import { hintAbout } from "./mistyped.js";
+import { findingLines, outcomeLines } from "./submit.js";
+
+/** One request of a race, with its answer or with the reason why it has none. */
+type Rival = Readonly<{ operation: string; client: number } & ({ outcome: SubmitOutcome } | { failure: unknown })>;
+
+export function refuseUnfitRace(cluster: AnyCluster, operations: readonly string[]): void {
+  if (isNodes(cluster)) throw misuse("--race works only for bft's own replicas, and this cluster runs nodes; omit --race");
+  const { protocol } = cluster.config;
+  if (classicNamed(protocol) !== null) throw misuse(`${protocol} is a single-shot protocol, and has no clients; omit --race`);
+  if (operations.length >= 2 && operations.length <= RIVALS_MAX && !operations.includes("-")) return;
+  const example = 'bft submit --race "cas seat free Alice" "cas seat free Bob"';
+  throw misuse(`--race needs 2 to ${RIVALS_MAX} operations in quotes, such as: ${example}`);
+}
+
+/** Gives each operation its own client. No request leaves before all clients, and the liars, are ready. */
+export async function race(dir: string, operations: readonly string[], timeoutMs: number): Promise<readonly Rival[]> {
+  const entrants: Readonly<{ operation: string; client: ClusterClient }>[] = [];
+  try {
+    for (const operation of operations) entrants.push({ operation, client: await ClusterClient.open(dir) });
+    for (const { operation, client } of entrants) client.check([operation]);
+    const clients = entrants.map(({ client }) => client);
+    await Promise.all(clients.map((client) => client.untilSession(timeoutMs)));
+    const unready = clients.find(({ canSubmit }) => !canSubmit);
+    if (unready !== undefined) throw unready.noQuorum(timeoutMs, null);
+    await tellLiars(dir, clients);
+    return await Promise.all(entrants.map(({ operation, client }) => submitRival(client, operation, timeoutMs)));
+  } finally {
+    await Promise.all(entrants.map(({ client }) => client.close()));
+  }
+}
+
+/** A liar that can't be told still gets the requests, but might propose the first too early. */
+async function tellLiars(dir: string, clients: readonly ClusterClient[]): Promise<void> {
+  const liars = (await clients[0]?.liars()) ?? [];
+  const tell = (admin: AdminClient) => admin.ask("race", { clients: clients.map(({ id }) => id) });
+  await Promise.allSettled(liars.map((id) => AdminClient.use(dir, id, tell)));
+}
+
+async function submitRival(client: ClusterClient, operation: string, timeoutMs: number): Promise<Rival> {
+  const rival = { operation, client: client.id };
+  try {
+    return { ...rival, outcome: await client.submit([operation], { timeoutMs, toAllProposers: true }) };
+  } catch (failure) {
+    return { ...rival, failure };
+  }
+}
+
+/** Prints the rivals in the order of the command's arguments, and returns the exit code. */
+export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQuiet: boolean, output: Output): Promise<number> {
+  const standing = await standingOf(cluster);
+  for (const rival of rivals) {
+    if (!isQuiet) output.lines([[span(`client ${rival.client}: ${printable(rival.operation)}`, "strong")]]);
+    if ("failure" in rival) {
+      if (isQuiet) output.values([""]);
+      await explainFailure(rival.failure, cluster, output);
+      continue;
+    }
+    output.object(rival.outcome);
+    if (isQuiet) output.values(rival.outcome.results.map(({ value }) => value ?? ""));
+    else output.lines([...outcomeLines(rival.outcome, cluster.config.protocol, standing), []]);
+  }
+  const outcomes = rivals.flatMap((rival) => ("outcome" in rival ? rival.outcome : []));
+  if (!isQuiet && !output.json) {
+    // The race is decided at the lowest sequence number.
+    const [first] = outcomes.toSorted((a, b) => a.seq - b.seq);
+    const isLiedAbout = first !== undefined && standing.liars.length > 0;
+    if (isLiedAbout) output.lines(findingLines(await findingsAbout(cluster, first, standing), outputWidth(100)));
+    // A fork can take until now to show.
+    const { warnings = [] } = isLiedAbout ? await standingOf(cluster) : standing;
+    output.warn(...warnings);
+    for (const hint of outcomes.flatMap((outcome) => hintAbout(cluster, outcome) ?? [])) output.hint(hint);
+    output.hint(`to compare what the replicas have executed: bft status --log${dirFlag(cluster.dir)}`);
+  }
+  const accepted = outcomes.filter(({ results }) => results.every(({ ok }) => ok));
+  return accepted.length === rivals.length ? 0 : 1;
+}
