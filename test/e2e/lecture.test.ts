@@ -89,9 +89,12 @@ describe("docs/learn/lecture.md", () => {
     for (const { line, expected, words } of text.split("\n").map(commandOf)) {
       // A reader is slower than the liar's last vote.
       if (words[0] === "evidence") await until("there is a proof", async () => /^convicted: /m.test(await lab.ok("evidence")));
+      // The reader is told to wait for the view change, for which a test needs less time.
+      if (words[0] === "heal") expect(await lab.leader()).not.to.equal(0);
+      const hurried = words.map((word, index) => (words[index - 1] === "--view-timeout" ? "8s" : word));
       // The test of bft compare runs the same comparison on real processes.
       const isReal = words[0] === "compare" && !words.includes("--sim");
-      const { code, stdout, stderr } = await lab.run(...words, ...(isReal ? ["--sim"] : []));
+      const { code, stdout, stderr } = await lab.run(...hurried, ...(isReal ? ["--sim"] : []));
       expect(code, `${line}\n${stdout}\n${stderr}`).to.equal(expected);
       outputs.push(stdout);
     }

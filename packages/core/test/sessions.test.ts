@@ -99,6 +99,14 @@ describe("sessions: a program that takes over a client's key", () => {
     expect(client.canSubmit).to.equal(true);
   });
 
+  it("a new program doesn't count on the answer of a replica that is known to lie", () => {
+    const client = newProgram([0, 1, 2]);
+    receive(client, lastOf(0, 40), lastOf(1, 40));
+    client.step({ kind: "liars", replicas: [2 as never] });
+    for (let tries = 0; tries < 4; tries++) client.step({ kind: "timer-fired", timer: "session" });
+    expect(timestampsIn(submit(client, "x"))).to.deep.equal([firstAfter(40)]);
+  });
+
   it("a program ignores replies to another program's request", () => {
     const client = newProgram();
     receive(client, lastOf(0, 40), lastOf(1, 40), lastOf(2, 40));

@@ -204,10 +204,11 @@ const MARKS: Marks = {
   healed: () => ["note", "the network heals"],
 };
 
-/** A trace says `delayMs 50, drop 0.1`. A chart says `50 ms late, 10% dropped`. */
+/** A trace says `delayMs 50, drop 0.1` or `drop 1 of commit`. A chart says `50 ms late, 10% dropped`. */
 function storedFaultInWords(fault: string): string {
-  const fields = [...fault.matchAll(/(\w+) (\d[^,]*)/g)].map(([, name, value]) => [name, Number(value)]);
-  return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields) });
+  const fields = [...fault.matchAll(/(\w+) (\d[^, ]*)/g)].map(([, name, value]) => [name, Number(value)]);
+  const kind = / of ([^,]+)$/.exec(fault)?.[1];
+  return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields), kind });
 }
 
 function markOf(event: TraceEvent, table: Marks, words: ProtocolWords): Description | null {

@@ -58,7 +58,7 @@ export function compareLogs(logs: readonly ReplicaLog[]): ComparedLogs {
   const numbers = ascending(new Set(logs.flatMap(({ batches }) => batches.map(({ seq }) => seq))));
   const all = numbers.map((seq) => rowAt(seq, logs));
   const hasOperation = ({ entries }: LogRow) => entries.some((entry) => entry.kind === "executed" && entry.count > 0);
-  const latest = all.filter((row) => row.differs || hasOperation(row)).slice(-ROWS);
+  const latest = all.filter(hasOperation).slice(-ROWS);
   const firstDifferent = all.find(({ differs }) => differs);
   return {
     replicas: logs.map(({ batches: _, ...replica }) => replica),

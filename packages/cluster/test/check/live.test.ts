@@ -178,6 +178,12 @@ describe("bft check on running replicas", () => {
       ).to.equal("holds");
     });
 
+    it("compares former liars if it has nobody else, but doesn't blame the protocol for their states", () => {
+      const equal = all(() => state(256, "bb"));
+      const different = all((id) => state(256, id === 2 ? "aa" : "bb"));
+      expect([equal, different].map((model) => stateLine(model, [0, 1, 2]).verdict)).to.deep.equal(["holds", "unknown"]);
+    });
+
     it("cannot reach a verdict from one replica alone", () => {
       expect(stateLine(seen([...allUp(), ...[1, 2, 3].map((id) => isDown(id))]), []).verdict).to.equal("unknown");
     });
