@@ -24,7 +24,7 @@ import { inRoot } from "./paths.mjs";
  * @property {Bug[]} bugs
  */
 
-const NO_SOURCE = /^(\..*|engine\.json|versions|target|replica)$/;
+const NO_SOURCE = /^(\..*|engine\.json|versions|target|replica|Thumbs\.db|[dD]esktop\.ini)$/;
 
 /** @public A test calls this. */
 export function adapterNames() {

@@ -12,7 +12,7 @@ const folder = inRoot("packages", "core", "src", "protocols", "lessons");
 export function lessons() {
   const whole = readFileSync(path.join(folder, "..", "one-file", "pbft.ts"), "utf8");
   return readdirSync(folder)
-    .filter((file) => file.endsWith(".diff"))
+    .filter((file) => file.endsWith(".diff") && !file.startsWith("."))
     .map((file) => {
       const change = readFileSync(path.join(folder, file), "utf8");
       const [title, ...places] = change.trimEnd().split("\n\n");

@@ -48,7 +48,8 @@ export function filesIn(dir) {
   if (!existsSync(dir)) return [];
   return readdirSync(dir, { withFileTypes: true }).flatMap((entry) => {
     if (entry.isDirectory()) return filesIn(path.join(dir, entry.name)).map((file) => path.join(entry.name, file));
-    return entry.isFile() ? [entry.name] : [];
+    // On some disks, macOS puts a file ._x.ts beside each x.ts.
+    return entry.isFile() && !entry.name.startsWith("._") ? [entry.name] : [];
   });
 }
 

@@ -11,7 +11,7 @@ const findSources = () =>
   new Map(
     ["one-file", "classics", "flaws"].flatMap((folder) =>
       readdirSync(inRoot("packages", "core", "src", "protocols", folder))
-        .filter((file) => file.endsWith(".ts") && file !== "index.ts")
+        .filter((file) => file.endsWith(".ts") && !file.startsWith(".") && file !== "index.ts")
         .map((file) => [path.basename(file, ".ts"), `src/protocols/${folder}/${file}`]),
     ),
   );

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { builtModule } from "@bft/modules";
@@ -93,6 +93,20 @@ describe("bft in a git repository", () => {
     await use("--node", inProject("test", "e2e", "nodes", "stand-in.ts"), "--app", app);
     new UserFiles(lab.dir).add(".bft/replica-0/node/key.json");
     expect(staged().filter((name) => name.includes("/node/"))).to.deep.equal([]);
+  });
+
+  it("git clean exposes no key of bft init, also if an earlier release wrote the .gitignore", async () => {
+    const secretsAfterClean = () => {
+      git("clean", "-fd", "--exclude", "cluster.json");
+      return git("ls-files", "--others", "--exclude-standard").match(/.*(keys\/|kubernetes).*/g);
+    };
+    await lab.ok("init", "--hosts", "a,b,c,d", "--kubernetes", "--dir", "a");
+    expect(readFileSync(join(lab.dir, "a", "kubernetes.yaml"), "utf8")).to.contain("kubectl apply --server-side -f");
+    expect(secretsAfterClean()).to.equal(null);
+    const file = join(lab.dir, "a", ".gitignore");
+    writeFileSync(file, readFileSync(file, "utf8").replace("/.gitignore\n", "").replace("2 lines", "1 lines"));
+    await lab.ok("allow", "--dir", "a/operator");
+    expect(secretsAfterClean()).to.equal(null);
   });
 
   it("the keys of bft init are ignored, and those of an earlier release after a command of the operator", async () => {

@@ -131,7 +131,9 @@ describe("a cluster's processes and its folder", () => {
     expect(nodesIn(join(after, ".bft"))?.config.cwd).to.equal(after);
   });
 
-  it("bft down ends a paused supervisor whose files are gone, and says so", async () => {
+  it("bft down ends a paused supervisor whose files are gone, and says so", async function () {
+    // Only /proc shows a process whose files are gone.
+    if (process.platform !== "linux") this.skip();
     await up(...NODES);
     for (const pid of pids) process.kill(pid, "SIGSTOP");
     rmSync(lab.cluster, { recursive: true, maxRetries: 5 });
@@ -139,7 +141,9 @@ describe("a cluster's processes and its folder", () => {
     expect(pids.filter(isAlive)).to.deep.equal([]);
   });
 
-  it("if the folder is emptied, the replicas end, and bft down ends a paused one", async () => {
+  it("if the folder is emptied, the replicas end, and bft down ends a paused one", async function () {
+    // Only /proc shows a process whose files are gone.
+    if (process.platform !== "linux") this.skip();
     await up();
     await lab.ok("pause", "2");
     for (const name of readdirSync(lab.cluster)) rmSync(join(lab.cluster, name), { recursive: true, maxRetries: 5 });

@@ -170,3 +170,14 @@ export function ignoring<T>(codes: readonly string[], work: () => T): T | null {
     throw error;
   }
 }
+
+/** Yarn's Plug'n'Play replaces the file handles of Node.js with its own, which lack what a cluster needs. */
+export function whyNotUnderYarn(): string | null {
+  if (process.versions["pnp"] === undefined) return null;
+  return `bft can't keep a cluster's files under Yarn's Plug'n'Play; add "nodeLinker: node-modules" to .yarnrc.yml, then run: yarn install`;
+}
+
+export function refuseUnderYarn(): void {
+  const why = whyNotUnderYarn();
+  if (why !== null) throw new ClusterError("refused", why);
+}

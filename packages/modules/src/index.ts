@@ -1,3 +1,4 @@
+export { ensureFolder, holdsOnlyLitter, isLitter } from "./folders.js";
 export { beginsLike, entryAt, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
 export {
   decodeText,

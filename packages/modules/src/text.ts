@@ -4,7 +4,6 @@ import {
   chmodSync,
   closeSync,
   fsyncSync,
-  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -17,6 +16,7 @@ import {
 import { ignoring, orNull } from "@bft/basics/errors";
 import { ascending, jsonIn } from "@bft/core";
 import * as v from "valibot";
+import { ensureFolder, isLitter } from "./folders.js";
 
 /** `message` names the line and the column of the mistake. */
 export class TextError extends Error {
@@ -106,8 +106,9 @@ export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: s
   return readAs(schema, jsonIn(text));
 }
 
+/** Omits the litter of file managers. */
 export function namesIn(folder: string): readonly string[] {
-  return orNull(() => readdirSync(folder)) ?? [];
+  return orNull(() => readdirSync(folder))?.filter((name) => !isLitter(name)) ?? [];
 }
 
 export function numbersIn(names: readonly string[], pattern: RegExp): number[] {
@@ -134,7 +135,7 @@ export function openFile(path: string, flags: string | number = "r"): { readonly
 }
 
 export function makeFolder(path: string): void {
-  mkdirSync(path, { recursive: true, mode: 0o700 });
+  ensureFolder(path, 0o700);
   try {
     chmodSync(path, 0o700);
   } catch (error) {

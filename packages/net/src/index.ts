@@ -16,4 +16,5 @@ export { afterwards, type DurableLog, type Work } from "./outbox.js";
 export { type Cancel, realHrtime, realNextTick, setDeadline, setRealTimer } from "./real-time.js";
 export type { ReceiveRefusal } from "./receive.js";
 export { type EndedCluster, ListenError } from "./server.js";
+export { usualOwnerOf } from "./taken-port.js";
 export { watchForSleep } from "./time-of-day.js";

@@ -8,6 +8,7 @@ import { accepted, newSecureContext } from "./encryption.js";
 import { FrameQueue } from "./frame.js";
 import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.js";
 import { accepting, type ProvenDialler } from "./handshake.js";
+import { usualOwnerOf } from "./taken-port.js";
 
 /** If a peer dials a cluster that has ended, it gets the frame `answer`, which names the next cluster. */
 export type EndedCluster = Readonly<{ keyring: Keyring; answer: Uint8Array }>;
@@ -184,7 +185,7 @@ export class Server {
 
 function listenError(host: string | null, port: number, error: NodeJS.ErrnoException): ListenError {
   const reasons: Readonly<Record<string, string>> = {
-    EADDRINUSE: "another process already uses this port; stop it first",
+    EADDRINUSE: `another process already uses this port${usualOwnerOf(port)}; stop it first`,
     EACCES: "permission denied; choose a port above 1023",
     EADDRNOTAVAIL: "this host does not have that address",
     ENOTFOUND: "this name has no address",

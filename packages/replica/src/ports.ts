@@ -4,6 +4,7 @@ import { existsSync, rmSync } from "node:fs";
 import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
 import { ClusterError, reasonOf, systemCode } from "@bft/basics/errors";
 import { range } from "@bft/core";
+import { usualOwnerOf } from "@bft/net";
 
 export const LOOPBACK = "127.0.0.1";
 
@@ -131,7 +132,10 @@ export async function givenPorts(basePort: number, count: number, flag: PortFlag
 }
 
 export function portBusy(port: string, error: unknown, next: string): ClusterError {
-  const why = systemCode(error) === "EADDRINUSE" ? "is in use by another program" : `cannot be used (${reasonOf(error)})`;
+  const why =
+    systemCode(error) === "EADDRINUSE"
+      ? `is in use by another program${usualOwnerOf(Number.parseInt(port, 10))}`
+      : `cannot be used (${reasonOf(error)})`;
   return new ClusterError("port-busy", `port ${port} ${why}; ${next}`);
 }
 

@@ -5,12 +5,21 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { bootId } from "../src/disk/host-clock.js";
 import { readLogEnd, writeLogEnd } from "../src/disk/segmented-log.js";
-import { lookUpByPs } from "../src/processes/lock.js";
+import { lookUpByPs } from "../src/processes/ps.js";
 import { Folders } from "./support/folders.js";
 
 describe("on a system without /proc", () => {
   const folders = new Folders();
   after(() => folders.remove());
+
+  it("one answer of `ps` serves until the caller awaits something", async () => {
+    const parent = lookUpByPs(process.ppid);
+    const self = lookUpByPs(process.pid);
+    expect(lookUpByPs(process.pid)).to.equal(self);
+    await Promise.resolve();
+    expect(lookUpByPs(process.ppid)).to.deep.equal(parent);
+    expect(lookUpByPs(process.pid), "the new answer has both processes").not.to.equal(self);
+  });
 
   it("`ps` identifies running and paused processes", async () => {
     const self = lookUpByPs(process.pid);

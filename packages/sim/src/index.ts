@@ -43,6 +43,7 @@ export { viewIn } from "./run/fruitless-views.js";
 export { type Invariant, invariantsOf } from "./run/invariants.js";
 export {
   reasonIn,
+  requireCheckersOf,
   type SimulationPause,
   type SimulationReport,
   type SimulationStats,

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { whyNotUnderYarn } from "@bft/basics/errors";
 import { prefixed } from "@bft/cluster/base/text";
 import { COMMANDS, COMMANDS_FOR_REPLICAS, didYouMean, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
 
@@ -23,6 +24,8 @@ export function explainError(error: unknown, line: CommandLine): ErrorReport {
   if (name === "ClusterError") return { code, message, exitCode: 1 };
   // oclif uses exit code 2 for usage errors and 1 for its own failures.
   if ("oclif" in error && oclif?.exit !== 1) return { code: "misuse", message: ofOclif(error as OclifError, line), exitCode: 2 };
+  const underYarn = /not disposable|not implemented/.test(message) ? whyNotUnderYarn() : null;
+  if (underYarn !== null) return { code: "refused", message: underYarn, exitCode: 1 };
   return { code: "unexpected", message: `unexpected error: ${message}; to see where it happened, set DEBUG=1`, exitCode: 1 };
 }
 

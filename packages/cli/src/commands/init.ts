@@ -33,7 +33,7 @@ export default command({
     "bft init --hosts 10.0.0.1,10.0.0.2,[fd00::3]:7001 --protocol raft # addresses instead of names",
     "bft init --hosts node1,node2,node3,node4 --backup monday.backup # continue with the data of another cluster",
     "bft init --hosts bft-0,bft-1,bft-2,bft-3 --kubernetes # also write the manifests",
-    "bft init --hosts localhost:7000,localhost:7001,localhost:7002,localhost:7003 # try it on one host",
+    "bft init --hosts localhost:7100,localhost:7101,localhost:7102,localhost:7103 # try it on one host",
   ],
   flags: {
     hosts: Flags.string({

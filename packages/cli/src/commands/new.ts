@@ -80,11 +80,11 @@ export default command({
   async run({ args, flags, output }) {
     const kind = args.kind as Kind;
     refuseFolderIn(args.name, process.argv.slice(2));
-    const [, name = "", ending] = /^(?:\.\/)?(.*?)(?:\.(ts|js))?$/s.exec(args.name) ?? [];
+    const [, name = "", ending] = /^(?:\.\/)?(.*?)(?:\.(ts|js|yaml))?$/s.exec(args.name) ?? [];
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
       throw misuse(`"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
-    if (ending !== undefined && kind !== "protocol" && args.kind !== "node")
-      throw misuse(`only a protocol has a choice of languages; omit .${ending}`);
+    if (ending !== undefined && !endingsOf(args.kind).includes(ending))
+      throw misuse(`bft new ${kind} writes no .${ending} file; omit .${ending}`);
     if (flags.tolerates !== undefined && kind !== "protocol") throw misuse("--tolerates is only for protocols");
     if (flags.like === "etcd" && args.kind !== "node") throw misuse(`etcd is a node; try: bft new node ${name}.ts --like etcd`);
     if (args.kind === "adapter") return newAdapter(name, flags, output);
@@ -95,7 +95,7 @@ export default command({
       throw misuse(`${flags.like} is an engine; copy its adapter with: bft new adapter ${name} --like ${flags.like}`);
     const isTypeScript = ending === "ts";
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
-    const source = templateOf(like, ending ?? "js");
+    const source = templateOf(like, isTypeScript ? "ts" : "js");
     const isClassic = [...CLASSIC_NAMES, ...MISTAKE_NAMES].includes(like);
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs or .mts.
     const code = `${packageTypeIn(process.cwd()) === "commonjs" ? "m" : ""}${ending ?? "js"}`;
@@ -110,6 +110,12 @@ export default command({
     write({ texts, next }, output);
   },
 });
+
+function endingsOf(kind: string): readonly string[] {
+  if (kind === "protocol" || kind === "node") return ["js", "ts"];
+  if (kind === "experiment" || kind === "scenario") return ["yaml"];
+  return kind === "adapter" ? [] : ["js"];
+}
 
 /** The examples name each other, and the commands to try, by paths from the current folder. */
 function refuseFolderIn(name: string, typed: readonly string[]): void {

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse, whyUnreadable, writingTo } from "@bft/basics/cli-error";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
-import { comparableCode, decodeText, namesIn } from "@bft/modules";
+import { comparableCode, decodeText, ensureFolder, namesIn } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import {
   type Experiment,
@@ -140,7 +140,7 @@ export function storeIn(folder: string, manifest: Manifest, isLive = false): Sto
   function write(name: string, content: string | Uint8Array): void {
     const file = path.join(folder, name);
     writingTo(file, "--out", () => {
-      mkdirSync(path.dirname(file), { recursive: true });
+      ensureFolder(path.dirname(file));
       const unfinished = `${file}.${randomUUID()}.tmp`;
       writeFileSync(unfinished, content);
       renameSync(unfinished, file);

@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { misuse } from "@bft/basics/cli-error";
+import { namesIn } from "@bft/modules";
 import { OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 
 /**
@@ -134,7 +135,8 @@ export function kubernetesFile(dir: string, hosts: readonly ReplicaDriver[], clu
     ({ folder, pod }) => `#   kubectl cp ${folder}/${INITIAL_STATE} ${pod}:${STATE}/${INITIAL_STATE} --container files\n`,
   );
   const [first] = places;
-  const head = `# Keep this file secret, because it contains all keys. Create the cluster with: kubectl apply${operators === null ? "" : " --server-side"} -f kubernetes.yaml
+  // Without --server-side, kubectl copies each Secret into an annotation, which is too small for a large service.
+  const head = `# Keep this file secret, because it contains all keys. Create the cluster with: kubectl apply --server-side -f kubernetes.yaml
 # First build the image, as ${IMAGE_FOLDER}/Dockerfile says, push it to your registry, and replace "image: bft" with its address.
 # If an older cluster has the same names there, first end its pods; their volumes keep its data:
 #   kubectl delete statefulset,pod --selector "app in (bft, bft-operator)"
@@ -148,8 +150,8 @@ ${operators?.packed === null ? `# The data is too large for this file, so the po
 
 function secret(name: string, folder: string, initial: InitialState | null): string {
   const files = [
-    ...readdirSync(folder).filter((file) => /^(cluster\.json|.*\.js)$/.test(file)),
-    ...readdirSync(path.join(folder, "keys"))
+    ...namesIn(folder).filter((file) => /^(cluster\.json|.*\.js)$/.test(file)),
+    ...namesIn(path.join(folder, "keys"))
       .filter((file) => file.endsWith(".json"))
       .map((file) => path.join("keys", file)),
   ];

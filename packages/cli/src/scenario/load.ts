@@ -1,11 +1,10 @@
-import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/basics/cli-error";
 import { manualPage } from "@bft/basics/manual";
 import { counted, printable } from "@bft/cluster/base/text";
 import { requireLog } from "@bft/core/protocols";
-import { decodeText } from "@bft/modules";
+import { decodeText, namesIn } from "@bft/modules";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
@@ -34,7 +33,7 @@ function questionFiles(): ReadonlyMap<string, string> {
 }
 
 function shippedNames(folder = SHIPPED): readonly string[] {
-  const files = readdirSync(folder).filter((file) => file.endsWith(".yaml"));
+  const files = namesIn(folder).filter((file) => file.endsWith(".yaml"));
   return files.map((file) => path.basename(file, ".yaml")).sort();
 }
 

@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { counted, printable } from "@bft/cluster/base/text";
 import { distinct, mapFields, truthy } from "@bft/core";
+import { isLitter } from "@bft/modules";
 import type { Plan, Transcript } from "@bft/sim";
 import { isUnconfirmedStall, outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { programNamed } from "@bft/testing/user-code/custom-code";
@@ -23,6 +24,7 @@ export function isFolder(name: string): boolean {
 function transcriptsIn(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const file = path.join(folder, entry.name);
+    if (isLitter(entry.name)) return [];
     if (entry.isDirectory()) return transcriptsIn(file);
     return entry.name.toLowerCase().endsWith(".txt") ? [file] : [];
   });

@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
-import { isPresent, linkAt, unfinishedFor } from "@bft/modules";
+import { ensureFolder, isPresent, linkAt, unfinishedFor } from "@bft/modules";
 import { saveFile } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
@@ -10,7 +10,7 @@ export class ResultsFolder {
 
   constructor(out: string, now = new Date()) {
     this.path = writingTo(out, "--out", () => {
-      mkdirSync(out, { recursive: true });
+      ensureFolder(out);
       const folder = newFolder(out, stamp(now));
       linkLatest(folder);
       return folder;

@@ -68,7 +68,7 @@ function whyRefused({ dir, config }: Cluster, word: string): string {
 }
 
 /** What to submit instead of an operation that the service has refused. Null if the operation looks right. */
-export function insteadOf(cluster: Cluster, operation: string): string | null {
+function insteadOf(cluster: Cluster, operation: string): string | null {
   const { name, usage } = serviceInUse(cluster.dir, cluster.config);
   const forms = formsIn(usage);
   const meant = SERVICES.get(name)?.usage === usage ? asKnown(operation, forms) : operation;

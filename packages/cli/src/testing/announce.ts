@@ -1,6 +1,6 @@
-import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/basics/cli-error";
+import { ensureFolder } from "@bft/modules";
 import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";
@@ -27,7 +27,7 @@ export async function announce(
 
 export function saveJunit(junit: string | undefined, xml: string): void {
   if (junit === undefined) return;
-  writingTo(junit, "--junit", () => mkdirSync(path.dirname(junit), { recursive: true }));
+  writingTo(junit, "--junit", () => ensureFolder(path.dirname(junit)));
   saveFile(junit, "--junit", xml);
 }
 

@@ -7,6 +7,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import {
   decodeText,
   defaultExportOf,
+  holdsOnlyLitter,
   jsonProblem,
   makeFolder,
   namesIn,
@@ -204,5 +205,6 @@ export async function chooseMetrics(
 
 /** The replicas that have a folder. Works even if the configuration is damaged. */
 export function replicasIn(dir: string): number[] {
-  return numbersIn(readdirSync(dir), /^replica-(\d+)$/);
+  const { replica } = new ClusterPaths(dir);
+  return numbersIn(readdirSync(dir), /^replica-(\d+)$/).filter((id) => !holdsOnlyLitter(replica(id)));
 }

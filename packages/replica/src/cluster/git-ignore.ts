@@ -1,12 +1,12 @@
 // Keeps a cluster out of git. The patterns list bft's names, so that git still sees the user's files beside them.
 
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { distinct, range } from "@bft/core";
-import { beginsLike, namesIn } from "@bft/modules";
+import { beginsLike, namesIn, replaceFile } from "@bft/modules";
 import { contentOf, removeOwn } from "./own-files.js";
-import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, KEY, KEYS, type OwnName } from "./own-names.js";
+import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, isGitIgnore, KEY, KEYS, type OwnName } from "./own-names.js";
 import { ClusterPaths, replicaKeyFiles } from "./paths.js";
 
 const GIT_IGNORE = ".gitignore";
@@ -28,10 +28,13 @@ function patternsOf(row: OwnName, above = "/"): readonly string[] {
   return names.map((name) => above + name.replaceAll("#", "[0-9]*").replaceAll("%", "*"));
 }
 
+function gitIgnoreText(patterns: readonly string[]): string {
+  return [GIT_IGNORE_HEAD, ...patterns, gitIgnoreEnd(patterns), ""].join("\n");
+}
+
 /** Writes a .gitignore, unless the folder has one. A folder that can't be written stays as it is. */
 function ignoreInGit(folder: string, patterns: readonly string[]): void {
-  const text = [GIT_IGNORE_HEAD, ...patterns, gitIgnoreEnd(patterns), ""].join("\n");
-  orNull(() => writeFileSync(join(folder, GIT_IGNORE), text, { flag: "wx", flush: true }));
+  orNull(() => writeFileSync(join(folder, GIT_IGNORE), gitIgnoreText(patterns), { flag: "wx", flush: true }));
 }
 
 const KEY_PATTERNS = KEYS.flatMap((row) => patternsOf(row));
@@ -47,20 +50,29 @@ export function keepKeysOutOfGit(dir: string): void {
  */
 export function keepOperatorOutOfGit(dir: string): void {
   const paths = new ClusterPaths(dir);
-  if (existsSync(join(paths.keys, GIT_IGNORE)) || !beginsLike(paths.operatorKey, KEY) || replicaKeyFiles(dir).length > 0) return;
+  if (!beginsLike(paths.operatorKey, KEY) || replicaKeyFiles(dir).length > 0) return;
   const home = dirname(paths.dir);
+  keepManifestOutOfGit(home);
+  if (existsSync(join(paths.keys, GIT_IGNORE))) return;
   const hasKey = (folder: string) => replicaKeyFiles(folder).some(({ file }) => beginsLike(file, KEY));
   const beside = namesIn(home).map((name) => join(home, name));
   for (const folder of [dir, ...beside.filter(hasKey)]) keepKeysOutOfGit(folder);
-  keepManifestOutOfGit(home);
 }
 
+/** The .gitignore must ignore itself. Otherwise, `git stash -u` and `git clean` remove it, and leave the secrets. */
 function manifestIn(home: string): readonly string[] {
-  return beginsLike(join(home, "kubernetes.yaml"), /contains all keys/) ? ["/kubernetes.yaml"] : [];
+  return beginsLike(join(home, "kubernetes.yaml"), /contains all keys/) ? ["/kubernetes.yaml", `/${GIT_IGNORE}`] : [];
 }
 
 export function keepManifestOutOfGit(home: string): void {
-  if (manifestIn(home).length > 0) ignoreInGit(home, manifestIn(home));
+  const needed = manifestIn(home);
+  if (needed.length === 0) return;
+  const file = join(home, GIT_IGNORE);
+  if (!isGitIgnore(file)) return ignoreInGit(home, needed);
+  // The file of an earlier release doesn't ignore itself.
+  const patterns = readFileSync(file, "utf8").trimEnd().split("\n").slice(1, -1);
+  if (needed.every((pattern) => patterns.includes(pattern))) return;
+  orNull(() => replaceFile(file, gitIgnoreText(distinct([...patterns, ...needed])), true));
 }
 
 /** Lies have the names that their authors chose, so each is listed. */
@@ -91,5 +103,5 @@ export function keepOutOfGit(dir: string): void {
   );
   // In a project's folder, people add their own lines to this file, and then want to commit it.
   const isProject = paths.dir === process.cwd() || (foreign.length > 0 && !basename(paths.dir).startsWith("."));
-  ignoreInGit(dir, isProject ? patterns : [...patterns, `/${GIT_IGNORE}`]);
+  ignoreInGit(dir, isProject ? patterns : distinct([...patterns, `/${GIT_IGNORE}`]));
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { mkdirSync, renameSync, statSync } from "node:fs";
+import { renameSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { ClusterError, dirFlag, reasonOf, shellWord } from "@bft/basics/errors";
+import { ClusterError, dirFlag, reasonOf, refuseUnderYarn, shellWord } from "@bft/basics/errors";
 import {
   areUneven,
   isCustomModule,
@@ -26,7 +26,16 @@ import {
   faultyStakeFor,
   protocolNamed,
 } from "@bft/core/protocols";
-import { type BuiltService, builtModule, defaultExportOf, isPresent, makeFolder, syncFolder, unfinishedFor } from "@bft/modules";
+import {
+  type BuiltService,
+  builtModule,
+  defaultExportOf,
+  ensureFolder,
+  isPresent,
+  makeFolder,
+  syncFolder,
+  unfinishedFor,
+} from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
@@ -201,7 +210,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   refuseUnusable(plan, faults, hosts.length);
   const { config: plain, keys } = withMembers(plan, faults, hosts);
   const config = { ...plain, encryption: "tls" } as const;
-  mkdirSync(dirname(dir), { recursive: true });
+  ensureFolder(dirname(dir));
   using unfinished = unfinishedFor(join(dirname(dir), `.${basename(dir)}`));
   const operatorFolder = join(unfinished.path, OPERATOR_FOLDER);
   const operatorKeys = keys.filter(({ principal }) => principal.role !== "replica");
@@ -222,6 +231,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
 type Plan = ReturnType<typeof planOf>;
 
 function planOf(options: Omit<NewClusterOptions, "faults">) {
+  refuseUnderYarn();
   const { service, initial = null, clients = CLIENTS } = options;
   const settings = {
     ...DEFAULTS,

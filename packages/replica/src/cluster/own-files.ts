@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmdirSync, rmSync, unlinkSync } from "node:f
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { ignoring, orNull } from "@bft/basics/errors";
 import { getOrCreate, isCustomModule, truthy } from "@bft/core";
-import { beginsLike, decodeText, isPresent, linkAt, namesIn, readJson, takenError } from "@bft/modules";
+import { beginsLike, decodeText, isLitter, isPresent, linkAt, namesIn, readJson, takenError } from "@bft/modules";
 import * as v from "valibot";
 import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.js";
 import { ClusterPaths } from "./paths.js";
@@ -108,7 +108,7 @@ export function contentOf(dir: string, part = dir): FolderContent {
     const names = step === undefined ? (ignoring(["ENOENT", "ENOTDIR"], () => readdirSync(folder)) ?? []) : [step];
     for (const name of names) {
       const path = join(folder, name);
-      const row = isPresent(path) ? recognise(path, scope) : null;
+      const row = isPresent(path) && !isLitter(name) ? recognise(path, scope) : null;
       if (row === null) continue;
       if (typeof row === "string") {
         foreign.push({ path, isTaken: row === "taken" });

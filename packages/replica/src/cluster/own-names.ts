@@ -10,7 +10,7 @@ import { basename, dirname, join } from "node:path";
 import { constants, gunzipSync } from "node:zlib";
 import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { beginsLike, entryAt, headOf, linkAt, namesIn, splitOrigin } from "@bft/modules";
+import { beginsLike, entryAt, headOf, holdsOnlyLitter, linkAt, namesIn, splitOrigin } from "@bft/modules";
 import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.js";
 
 /** What is known of the cluster in a folder, even if `cluster.json` is damaged or gone. */
@@ -121,7 +121,7 @@ export function isHistory(path: string): boolean {
 }
 
 /** Once somebody has added a line, the file is theirs. */
-function isGitIgnore(path: string): boolean {
+export function isGitIgnore(path: string): boolean {
   const [head, ...lines] = (textOf(path) ?? "").trimEnd().split("\n");
   const end = lines.pop();
   return head === GIT_IGNORE_HEAD && end === gitIgnoreEnd(lines);
@@ -146,7 +146,7 @@ const isReplicaFolder: Test = (path, { paths, config }, id) => {
   const record = headOf(join(path, "record.json"))?.toString() ?? "";
   if (id >= REPLICAS_MAX || keys.some((key) => key !== undefined && record.includes(`"key":"${key}"`))) return false;
   // A user can prepare the folder, to mount a disk there.
-  const isEmpty = namesIn(path).every((name) => name === "lost+found");
+  const isEmpty = namesIn(path).every((name) => name === "lost+found" || holdsOnlyLitter(join(path, name)));
   const isMarked = RECORD.test(record) || isLock(join(path, "process.json")) || isGitIgnore(join(path, ".gitignore"));
   return isEmpty || isMarked;
 };

@@ -18,6 +18,7 @@ import {
   refuseOtherResults,
   replicaProcess,
 } from "../processes/process-file.js";
+import { expirePsAnswer } from "../processes/ps.js";
 import { whyNoThreads } from "../processes/threads.js";
 
 /** Replaying a whole log can take hours, but no single record takes this long. */
@@ -170,6 +171,7 @@ export async function stopReplica(dir: string, id: number, others: "go-on" | "st
 export function signalReplica(dir: string, id: number, name: NodeJS.Signals): RunningReplica | null {
   const running = replicaHere(dir, id);
   if (running !== null) process.kill(running.pid, name);
+  expirePsAnswer();
   return running;
 }
 
@@ -191,6 +193,7 @@ export async function endProcess(
 ): Promise<boolean> {
   const isThere = () => lookUpProcess(pid)?.started === started;
   if (isThere()) ignoring(["ESRCH"], () => process.kill(pid, name));
+  expirePsAnswer();
   // Count polls instead of time, because this process can be suspended.
   for (let waitedMs = 0; waitedMs < timeoutMs && isThere(); waitedMs += POLL_MS) await setTimeout(POLL_MS);
   return !isThere();

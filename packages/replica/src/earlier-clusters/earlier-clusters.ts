@@ -13,6 +13,7 @@ import {
 } from "@bft/core";
 import {
   decodeText,
+  holdsOnlyLitter,
   linkAt,
   makeFolder,
   namesIn,
@@ -154,6 +155,8 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   // It then describes the deleted cluster.
   const found = clusterIdIn(folder);
   if (found !== null && found !== config.clusterId) removeOwn(contentOf(paths.dir, folder).own);
+  // Litter can have kept the folder of a deleted cluster. It moves into the new one, under a name that is litter too.
+  if (holdsOnlyLitter(folder)) renameIfThere(folder, join(unfinished.path, "._before"));
   renameIfThere(unfinished.path, folder);
   syncFolder(dirname(folder));
 }

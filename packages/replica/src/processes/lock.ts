@@ -1,14 +1,14 @@
-import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { constants, existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { constants, existsSync, linkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { ignoring, orNull } from "@bft/basics/errors";
-import { linkAt, namesIn, openFile, readJson, textIfThere, unfinishedFor } from "@bft/modules";
+import { ignoring } from "@bft/basics/errors";
+import { ensureFolder, linkAt, namesIn, openFile, readJson, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/host-clock.js";
+import { type FoundProcess, lookUpByPs } from "./ps.js";
 
 export const identitySchema = v.object({
   pid: v.number(),
@@ -29,8 +29,6 @@ export const identitySchema = v.object({
 export type ProcessIdentity = v.InferOutput<typeof identitySchema>;
 
 const CONTAINER = containerOfSelf();
-
-type FoundProcess = Readonly<{ started: string; paused: boolean }>;
 
 export interface Lock extends Disposable {
   /** If you rewrite the lock file, include these fields. */
@@ -96,19 +94,9 @@ function areAllThreadsStopped(pid: number): boolean {
   return namesIn(threads).every((id) => /\) t [^)]*$/i.test(textIfThere(`${threads}/${id}/stat`) ?? ""));
 }
 
-/** For macOS, which has no /proc. */
-export function lookUpByPs(pid: number): FoundProcess | null {
-  // The format of the start time depends on the language and the time zone.
-  const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
-  // ps exits with 1 if there is no such process.
-  const line = orNull(() => execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })) ?? "";
-  const [state = "", ...started] = line.trim().split(/\s+/);
-  return state === "" || state.startsWith("Z") ? null : { started: started.join(" "), paused: state.startsWith("T") };
-}
-
 /** Returns null if a running process holds the lock. */
 export function takeLock(path: string, more: object = {}): Lock | null {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  ensureFolder(dirname(path), 0o700);
   if (lockHolder(path) !== null) return null;
   const holder = selfIdentity(path);
   // Open the socket first. Without it, processes in other containers would treat the lock as abandoned.

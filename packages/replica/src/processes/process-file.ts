@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from "node:fs";
-import { ClusterError, dirFlag, orNull, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
+import { ClusterError, dirFlag, orNull, refuseUnderYarn, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
 import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
@@ -111,6 +111,7 @@ export class LocalProcessFile {
   #hasLinkFaults = false;
 
   constructor(path: string) {
+    refuseUnderYarn();
     this.#path = path;
     const phase: Phase = { kind: "starting", replayed: 0, records: 0 };
     const lock = takeLock(path, { phase, ...VERSIONS });

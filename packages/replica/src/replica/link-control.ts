@@ -60,7 +60,7 @@ export function changedFault(before: LinkFault, id: number, change: LinkChange):
   }
 }
 
-/** cli/src/chart/collect.ts reads this text back. */
+/** cli/src/chart reads this text back. */
 export function faultText({ cut, kind, ...impairment }: LinkFault): string {
   if (cut) return "cut";
   const wrong = Object.entries(impairment).filter(([, value]) => value > 0);

@@ -10,7 +10,7 @@ import {
   type Violation,
 } from "@bft/observe";
 import { finished, type Pausable } from "../base/pausable.js";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
+import { lyingReplicas, type Plan, quietPlan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import type { Tested } from "../protocols/sim-protocol.js";
 import { operated } from "../world/clusters.js";
@@ -180,6 +180,13 @@ function judgeFor(plan: Plan): LivenessJudge {
   if (moves !== undefined || resends)
     throw new RangeError(`${plan.protocol} is no protocol of one file, so nothing can be scripted after the end of faults`);
   return new FruitlessViews(plan);
+}
+
+/** A search might simulate no plan at all, so it asks this first. @throws RangeError if a checker doesn't exist */
+export function requireCheckersOf(protocol: string, without: readonly string[]): void {
+  if (simProtocolNamed(protocol).core.classic !== undefined) return;
+  const plan = { ...quietPlan({ protocol, faults: 1, service: "kv", seed: 1 }), without };
+  requireCheckers(plan, [...new Checks(factsOf(plan)).names, ...BEYOND_TRACES]);
 }
 
 function requireCheckers({ protocol, without = [] }: Plan, known: readonly string[]): void {

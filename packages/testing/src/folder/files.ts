@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
-import { beginsLike, decodeText, isPresent, namesIn, unfinishedFor } from "@bft/modules";
+import { beginsLike, decodeText, ensureFolder, isPresent, namesIn, unfinishedFor } from "@bft/modules";
 import type { Doubt } from "../runner/unconfirmed.js";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
@@ -57,7 +57,7 @@ export function removeLogs(folder: string, name: string): void {
 /** A killed process leaves the old file or the new one. Other users, such as a later step of CI, can read it. */
 export function writeWhole(file: string, text: string): void {
   writingTo(file, "--folder", () => {
-    mkdirSync(path.dirname(file), { recursive: true });
+    ensureFolder(path.dirname(file));
     using unfinished = unfinishedFor(file);
     writeFileSync(unfinished.path, text);
     renameSync(unfinished.path, file);

@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { without } from "@bft/core";
+import { isLitter } from "@bft/modules";
 import { pathsIn, readBounded } from "./files.js";
 
 /** The simulator replays transcripts, and real clusters play scenarios. */
@@ -42,6 +43,7 @@ export function formatOf(folder: string, file: string): SavedFormat | null {
 function filesBelow(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const file = path.join(folder, entry.name);
+    if (isLitter(entry.name)) return [];
     if (entry.isDirectory()) return filesBelow(file);
     return LITTER.test(entry.name) ? [] : file;
   });

@@ -1,7 +1,7 @@
-import { lstatSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { lstatSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { linkAt } from "@bft/modules";
+import { ensureFolder, linkAt } from "@bft/modules";
 import { filesBelow } from "@bft/nodes/faults";
 
 /** For all replicas of a finding together. Databases reserve space with zeros, which don't count. */
@@ -49,7 +49,7 @@ function withoutLastZeros(bytes: Buffer): Buffer {
 export function writeData(folder: string, { files, leftOut }: ReplicaData): void {
   for (const { name, bytes, size } of files) {
     const file = path.join(folder, name);
-    mkdirSync(path.dirname(file), { recursive: true });
+    ensureFolder(path.dirname(file));
     writeFileSync(file, bytes);
     truncateSync(file, size);
   }

@@ -1,7 +1,7 @@
-import { accessSync, constants, mkdirSync } from "node:fs";
+import { accessSync, constants } from "node:fs";
 import path from "node:path";
 import { CliError, whyUnreadable, writingTo } from "@bft/basics/cli-error";
-import { refuseUnlessOwn } from "@bft/modules";
+import { ensureFolder, refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
 import { readSaved, savedFilesIn } from "../folder/saved.js";
@@ -24,7 +24,7 @@ export function prepareResults(folder: string): void {
     refuseUnlessOwn(`${file}.html`, /<title>bft test --mutants</, OTHER_FOLDER);
   }
   writingTo(folder, "--folder", () => {
-    mkdirSync(resultsIn(folder), { recursive: true });
+    ensureFolder(resultsIn(folder));
     accessSync(resultsIn(folder), constants.W_OK);
   });
   ignoreIfOwn(resultsIn(folder), /^(?:shards|(?:mutation|selection)\.\w+|.*-[\da-f]{8}\.txt)$/);

@@ -44,7 +44,7 @@ export function commandFor(file: string): string {
   if (interpreter !== undefined) return directCommand(`${interpreter} ${program}`);
   if (isScript)
     throw misuse(
-      `${file} has the line ends of Windows, so its first line names no program; to fix it: sed -i 's/\\r$//' ${file}`,
+      `${file} has the line ends of Windows, so its first line names no program; to fix it: perl -pi -e 's/\\r$//' ${file}`,
     );
   if (isExecutable) return program;
   const built = ext === ".java" ? `--run "java -cp out ${name}"` : "replica";

@@ -36,7 +36,7 @@ describe("the command that runs a student's program", () => {
       return file;
     }) as [string, string];
     expect(commandFor(known)).to.match(/^ruby .*replica\.rb'?$/);
-    expect(() => commandFor(unknown)).to.throw("has the line ends of Windows");
+    expect(() => commandFor(unknown)).to.throw(/has the line ends of Windows.*: perl -pi -e /);
   });
 
   it("is missing if the program must be built first, and the error says how", () => {

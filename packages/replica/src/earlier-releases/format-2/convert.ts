@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync
 import { join } from "node:path";
 import { ClusterError, orNull } from "@bft/basics/errors";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
-import { isPresent, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
+import { holdsOnlyLitter, isLitter, isPresent, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
 import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";
@@ -67,7 +67,7 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   keepKeysOutOfGit(kept);
   rmSync(join(converted, ".gitignore"), { force: true });
   moveAll(converted, paths.dir, () => true);
-  rmdirSync(converted);
+  if (!holdsOnlyLitter(converted)) rmdirSync(converted);
   return kept;
 }
 
@@ -77,7 +77,7 @@ async function portIfFree(basePort: number | undefined, count: number): Promise<
 }
 
 function moveAll(from: string, to: string, isIncluded: (name: string) => boolean): void {
-  const names = readdirSync(from).filter((name) => name !== "cluster.json" && isIncluded(name));
+  const names = readdirSync(from).filter((name) => !isLitter(name) && name !== "cluster.json" && isIncluded(name));
   for (const name of names) {
     if (isPresent(join(to, name))) throw takenError(join(to, name), "delete it");
     renameSync(join(from, name), join(to, name));
