@@ -88,7 +88,8 @@ describe("bft submit", () => {
       expect(stdout)
         .to.match(/^result +refused: kv has no operation /)
         .and.contain(`sequence number ${before + index + 1},`);
-      expect([code, stderr]).to.deep.equal([1, `the replicas agreed to refuse it; try: bft submit "${example}"\n`]);
+      const why = typed === "op" ? "" : ", because operations are in lower case";
+      expect([code, stderr]).to.deep.equal([1, `the replicas agreed to refuse it${why}; try: bft submit "${example}"\n`]);
     }
     expect((await lab.run("submit", "scan")).code).to.equal(0);
   });

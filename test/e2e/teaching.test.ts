@@ -18,6 +18,7 @@ const VOTES = Object.entries({
   hotstuff: "vote",
   tendermint: "precommit",
   bullshark: "ack",
+  mysticeti: "block",
 });
 
 type Row = Readonly<{ seq: number; differs: boolean; entries: readonly { kind: string }[] }>;
@@ -40,7 +41,8 @@ describe("the flags for a lecture", () => {
     it(`a scenario stops ${protocol} by dropping each ${kind}, on real and simulated replicas`, async () => {
       const steps = [
         { submit: "set x 0" },
-        { link: "all all --drop 1 --kind successor" },
+        { link: "0 all --drop 1 --kind successor" },
+        { link: "all 1 --drop 1 --kind successor" },
         { submit: "set x 1" },
         { link: `all all --drop 1 --kind ${kind}` },
         { submit: "set x 2", answer: "none", within: "1s" },

@@ -155,7 +155,15 @@ function parseHeal(words: readonly string[]): Parsed<{ kind: "heal" }> {
 const LINK_DELAY_MS_MAX = 60_000;
 const optionOf = (field: string) => `--${field.replace(/Ms$/, "")}`;
 
-function parseLink<R>([from, to, ...words]: readonly string[], replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+/** A scenario reads `0 all` as one name, like `2 backups`. If no second name follows, these are the link's two ends. */
+function withBothEnds(words: readonly string[]): readonly string[] {
+  const [first = "", ...rest] = words;
+  const ends = /^(.*\d) (\S+)$/.exec(first)?.slice(1);
+  return ends !== undefined && rest[0]?.startsWith("--") ? [...ends, ...rest] : words;
+}
+
+function parseLink<R>(all: readonly string[], replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+  const [from, to, ...words] = withBothEnds(all);
   const example = "such as: link 0 2 --delay 50ms";
   if (from === undefined || to === undefined) return refuse(`link needs two replicas and an option, ${example}`);
   const [a, b] = [replicas.parse(from), replicas.parse(to)];

@@ -151,7 +151,7 @@ describe("the dashboard on a running cluster", () => {
     expect(isInFeed("all replicas can reach each other again")).to.equal(false);
     type("2P");
     await until("replica 2 is back", () => states()[2] === "backup");
-    await lab.heal();
+    await running(cluster).cause({ kind: "heal" });
   });
 
   it("makes a replica lie, and then makes it honest again", async () => {

@@ -274,7 +274,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
       const fault = parseFaultWithOptions(`${verb} ${value ?? ""}`, selectors);
       const kind = fault.ok && fault.value.kind === "link" ? fault.value.impairment?.kind : undefined;
       const noKind = kind === undefined ? null : whyNoMessageKind(protocolNamed(protocol), kind);
-      if (noKind !== null) return refuse(noKind);
+      if (noKind !== null) return refuse(`${noKind}; nodes have no --kind at all`);
       const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
       if (lie === null || isCustomModule(lie)) return fault;
       const known = behavioursOf(protocol).map(({ name }) => name);
