@@ -103,6 +103,7 @@ export * from "./runtime/trace/events.js";
 export * from "./runtime/trace/operation-text.js";
 export { type Proposed, type Statement, shortDigest, type ViewChangeClaim } from "./runtime/trace/statements.js";
 export * from "./runtime/trace/telling.js";
+export * from "./runtime/trace/view-reasons.js";
 export * from "./state/service.js";
 export * from "./state/service-calls.js";
 export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from "./state/service-code.js";

@@ -41,14 +41,21 @@ export interface NodeView {
 }
 
 /** Something that has happened to the cluster, for people. Events are numbered in their order. */
-export type NodeEvent = Readonly<{ number: number; atMs: number; text: string; tone: "plain" | "warn" | "bad" | "lying" }>;
+export type NodeEvent = Readonly<{
+  number: number;
+  atMs: number;
+  text: string;
+  tone: "plain" | "warn" | "bad" | "lying";
+  /** Set if the event is about the process of a replica. */
+  change?: Readonly<{ kind: "down" | "paused" | "resumed"; replica: number }>;
+}>;
 
 /** Everything that the supervisor knows about a cluster of nodes at one moment. */
 export interface NodesView {
   /** False in the view that commands make up for a cluster without a supervisor. */
   readonly isRunning: boolean;
   /** Set in the view that the dashboard makes up when it cannot ask the supervisor. */
-  readonly unreached?: Readonly<{ headline: string; why: string }>;
+  readonly unreached?: Readonly<{ kind: "replaced" } | { kind: "silent"; error: string }>;
   /** Whether the node's file has `position`. */
   readonly hasPositions: boolean;
   /** Those of the present voters (voters.ts). Only a supervisor knows them. */

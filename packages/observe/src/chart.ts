@@ -1,4 +1,5 @@
 import type { OperationResult } from "@bft/core";
+import type { Finding } from "./account/findings.js";
 
 /**
  * A message sequence chart as plain data. `bft trace --json` prints it (docs/clusters/charts.md).
@@ -24,6 +25,8 @@ export interface Chart {
   readonly states: readonly StateChange[];
   /** Who lied, who was deceived, and why the lie failed or worked. Charts of earlier releases lack this. */
   readonly findings?: readonly string[];
+  /** The kind of each of the `findings`. */
+  readonly findingKinds?: readonly Finding["kind"][];
   /** Sentences about events that the chart omits or cannot show. */
   readonly notes: readonly string[];
 }

@@ -62,9 +62,12 @@ export {
 export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.js";
 export { ANSWER_TIMEOUT_MS, answerTimeoutOf, crowdingOf } from "./cluster/timeouts.js";
 export {
+  type Fork,
   type KeptVerdict,
+  keepFork,
   keepInstanceVerdict,
   keepVerdicts,
+  keptFork,
   keptInstanceVerdict,
   keptVerdicts,
   type Lineage,

@@ -2,7 +2,7 @@ import { requestKey } from "@bft/cluster/account/request-key";
 import { liesShownBy } from "@bft/cluster/model/dag";
 import { groupBy, type TraceEvent } from "@bft/core";
 import { type Account, batchName, falsehoodOf, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
-import type { Lane } from "@bft/observe/chart";
+import type { Chart, Lane } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import type { Transmission } from "./pairing.js";
 import type { ChartFacts } from "./selection.js";
@@ -31,9 +31,12 @@ export function accountsOf(facts: ChartFacts, arranged: Arranged): Accounts {
 }
 
 /** The sentences about lies. With several numbers, each sentence begins with its number. */
-export function findingsIn(accounts: Accounts): readonly string[] {
+export function findingsIn(accounts: Accounts): Required<Pick<Chart, "findings" | "findingKinds">> {
   const prefix = ({ seq, rules }: Account) => (accounts.size > 1 ? `At ${rules.words.seq} ${seq}: ` : "");
-  return [...accounts.values()].flatMap((account) => liesShownBy(account).map(({ text }) => prefix(account) + text));
+  const all = [...accounts.values()].flatMap((account) =>
+    liesShownBy(account).map(({ kind, text }) => ({ kind, text: prefix(account) + text })),
+  );
+  return { findings: all.map(({ text }) => text), findingKinds: all.map(({ kind }) => kind) };
 }
 
 /** Marks the lies. If a number has several batches, each proposal and vote also says which one it is for. */

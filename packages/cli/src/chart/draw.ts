@@ -93,7 +93,7 @@ export function chartOfRows(facts: ChartFacts, title: string, arranged: Arranged
       return { row, replica, seq, digest, operations, results: requests.flatMap((request) => request.results) };
     }),
     states,
-    findings: findingsIn(accounts),
+    ...findingsIn(accounts),
     notes: [],
   };
 }

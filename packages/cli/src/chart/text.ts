@@ -1,7 +1,6 @@
 import { counted, glyphs, prefixed, printable, shorten } from "@bft/cluster/base/text";
 import { clamp, distinct, groupBy, listed, runsOf, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { kindOfFinding } from "@bft/observe/account";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/observe/chart";
 import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES } from "../terminal/votes.js";
@@ -34,7 +33,9 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   const hidden = `${counted(relays, "relayed message is", "relayed messages are")} not drawn; --output chart.html shows all of them.`;
   const notes = truthy([relays > 0 && hidden, ...chart.notes]).flatMap((note) => paragraph(note, columns, "dim"));
   const legend = legendLines(chart, columns, isDrawn && width < LONG_NAME);
-  const findings = (chart.findings ?? []).flatMap((text) => paragraph(text, columns, FINDING_TONES[kindOfFinding(text)]));
+  const findings = (chart.findings ?? []).flatMap((text, index) =>
+    paragraph(text, columns, FINDING_TONES[chart.findingKinds?.[index] ?? "lied"]),
+  );
   const all: Line[] = [[span(chart.title, "strong")], ...findings, [], ...body, [], ...legend, ...notes];
   // Operations and results come from clients, so they can contain hostile text.
   const escaped = (line: Line) => line.map(({ text, tone }) => span(printable(text), tone));

@@ -5,7 +5,7 @@ import { idsOf } from "@bft/cluster/base/text";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";
-import { liarsTurns } from "@bft/cluster/model/turns";
+import { liarsTurns, turnText } from "@bft/cluster/model/turns";
 import { truthy, without } from "@bft/core";
 import { classicNamed, DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
@@ -121,7 +121,7 @@ export default folderCommand({
     const undo = `bft byzantine ${replicas.join(",")} --off${dirFlag(cluster.dir)}`;
     // What must hold despite a lie is promised only within f faults.
     const told = behaviour !== null && excess !== null && !trustsLeader(protocol) ? { ...behaviour, holds: "" } : behaviour;
-    const turns = liarsTurns({ ...model, replicas: seen.filter(({ id }) => replicas.includes(id)) });
+    const turns = liarsTurns({ ...model, replicas: seen.filter(({ id }) => replicas.includes(id)) }).map(turnText);
     output.lines(
       told === null
         ? honestLines(replicas)

@@ -1,24 +1,28 @@
 import { manualPage } from "@bft/basics/manual";
+import { isNodes } from "@bft/cluster/folder/cluster";
+import { folderCommand } from "../command-line/command.js";
 import { switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
-import { anyClusterCommand } from "../running/command.js";
-import { logsOf, refuseWithoutOwnLog } from "../status/log.js";
+import { running } from "../running/running.js";
+import { logsOf, refuseWithoutOwnLog, withLoggedFork } from "../status/log.js";
 import { logLines } from "../status/log-lines.js";
 import { whyNoRoom } from "../status/no-room.js";
 import { nodesStatusJson, nodesStatusLines } from "../status/nodes.js";
 import { statusJson, statusLines } from "../status/report.js";
 
-export default anyClusterCommand({
+export default folderCommand({
   summary: "show the state of each replica, and whether the cluster is working",
   description: [
     `Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. ${manualPage("dashboard-legend")} describes each column. The last line says whether the cluster serves, or why not. It says "might serve" if nobody can know, for example because a liar's vote decides, or because requests wait and nothing is executed.`,
-    "With --json: {dir, clusterId, protocol, service, faults, quorum, auth, crypto, view, primary, verdict: {kind, serves, up, of, quorum, headline, why}, replicas: [{id, address, state, role, pid, replay, whyDown, status}]}. All protocols use these names: view also holds the ballot or term, and primary the leader. status is null if a replica does not answer, and serves is null if it cannot be known. A protocol with a budget for crashes adds crashes.",
+    'With --json: {dir, clusterId, protocol, service, faults, quorum, auth, crypto, view, primary, verdict: {kind, serves, up, of, quorum, headline, why, cause, sinceMs}, replicas: [{id, address, state, role, pid, replay, whyDown, status}]}. All protocols use these names: view also holds the ballot or term, and primary the leader. status is null if a replica does not answer, and serves is null if it cannot be known. cause has the reason as data, such as {kind: "fork", seq, replicas}, and sinceMs the time since which it holds, or null. A protocol with a budget for crashes adds crashes.',
     "With --log, a second table has the replicas' latest operations and results side by side, and ≠ marks where they differ. It omits batches without operations. With --json, that adds log: {replicas: [{id, state, lastExecuted}], rows: [{seq, differs, entries: [{replica, kind, digest, count, operations: [{operation, ok, value}]}]}]}. kind is executed, not-yet, in-state or unknown. Nodes and single-shot protocols have no --log.",
     "For nodes (bft up --node): {dir, clusterId, system, app, faults, quorum, verdict, replicas: [{id, address, state, pid, height, position, isReady, failure, hasHalted, whyDown, problem, log}], twins, links, liars, evidence, fork}. A stopped cluster lacks the last three.",
   ],
   examples: ["bft status", "bft status --log # what has each replica executed?", "bft status --json"],
   flags: { log: switchFlag("also show the latest operations of all replicas side by side") },
-  async run({ flags, cluster, output }) {
+  async run({ flags, openAny, output }) {
+    const opened = await openAny();
+    const cluster = running(opened);
     if (flags.log) refuseWithoutOwnLog(cluster.facts);
     const model = await cluster.lookUntilSure();
     const { nodes } = model;
@@ -26,7 +30,8 @@ export default anyClusterCommand({
     if (nodes !== undefined)
       return output.answer(nodesStatusJson(model, nodes), nodesStatusLines(model, nodes, outputWidth(160)));
     const log = flags.log ? await logsOf(model) : null;
-    output.answer({ ...statusJson(model), ...(log && { log }) }, statusLines(model, outputWidth(160)));
+    const judged = log === null || isNodes(opened) ? model : withLoggedFork(opened, model, log);
+    output.answer({ ...statusJson(judged), ...(log && { log }) }, statusLines(judged, outputWidth(160)));
     if (log !== null) output.lines([[], ...logLines(log, model.facts.protocol, outputWidth(160))]);
   },
 });

@@ -2,10 +2,12 @@ import { misuse } from "@bft/basics/cli-error";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
+import { rememberFork } from "@bft/cluster/look/fork-memory";
 import { classicNamed } from "@bft/core/protocols";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
+import { warnOfFork } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { submitToClassic } from "../submit/classic.js";
@@ -34,7 +36,7 @@ export default folderCommand({
     "With --race, each operation is a request of a separate client, and all leave at the same time. A primary that lies with equivocate or collude plays them against each other. The results have the order of the arguments. Nodes and single-shot protocols have no --race.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
-    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
+    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. Once a command has seen a fork, each object also has fork: {seq, replicas, differs, areCorrect, seenAtMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
     `For a single-shot protocol, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a property is violated, and 2 without a verdict. ${manualPage("classic-clusters")} describes the JSON.`,
   ],
@@ -86,6 +88,7 @@ export default folderCommand({
     if (process.stderr.isTTY) output.warn(warning);
     let first = true;
     let standing = ALL_WELL;
+    const { fork } = rememberFork(cluster, null);
     const options = { timeoutMs, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
@@ -104,7 +107,7 @@ export default folderCommand({
     }
     const { accepted, failure, ...counts } = await submitAll(cluster.dir, requestsUntil, options, async (outcome) => {
       isWaiting = false;
-      output.object(outcome);
+      output.object(fork === null ? outcome : { ...outcome, fork });
       if (flags.quiet) return output.values(outcome.results.map(({ value }) => value ?? ""));
       if (output.json) return;
       // With standard input, asking the replicas after each line would take longer than the lines do.
@@ -114,12 +117,12 @@ export default folderCommand({
       if (fromInput) return;
       if (standing.liars.length > 0)
         output.lines(findingLines(await findingsAbout(cluster, outcome, standing), outputWidth(100)));
-      output.warn(...(standing.warnings ?? []));
       const hint = hintAbout(cluster, outcome);
       if (hint !== null) output.hint(hint);
     });
     isWaiting = false;
     process.off("SIGINT", interrupt);
+    warnOfFork(cluster, output, standing.fork);
     if (failure === null) return accepted ? 0 : 1;
     if (fromInput) output.warn(submittedText(counts));
     await explainFailure(failure, cluster, output);

@@ -1,9 +1,12 @@
 import { shellWord } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
-import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
+import { readTrace } from "@bft/cluster/explain/trace-search";
+import { beforeOf, beforeText, type Cluster, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
-import { isCustomModule } from "@bft/core";
+import { rememberForkIn } from "@bft/cluster/look/fork-memory";
+import { isCustomModule, truthy } from "@bft/core";
 import { classicNamed, isProtocol } from "@bft/core/protocols";
+import type { Chart } from "@bft/observe/chart";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
@@ -80,6 +83,7 @@ export default folderCommand({
       const one: Selection = view === undefined ? { kind: "last", count } : { kind: "view", view };
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
       const chart = await chartFrom(source, selection, cluster);
+      if (cluster !== null) rememberChartedFork(cluster, chart);
       await writeChart(chart, format, file, flags.width, output);
       // Only suggest the flag.
       // A trace file can name any module, so loading that module unasked could run a stranger's code.
@@ -91,3 +95,10 @@ export default folderCommand({
     if (before !== null) output.hint(beforeText(before, "trace --events"));
   },
 });
+
+function rememberChartedFork(cluster: Cluster, { executions, findingKinds = [] }: Chart): void {
+  if (!findingKinds.includes("broken")) return;
+  const { seq } =
+    executions.find((one) => executions.some((other) => one.seq === other.seq && one.digest !== other.digest)) ?? {};
+  if (seq !== undefined) rememberForkIn(cluster, truthy([readTrace(cluster, { kind: "seq", seq }, seq).account]));
+}

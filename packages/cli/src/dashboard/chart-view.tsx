@@ -25,7 +25,7 @@ export function wantedChart(state: DashboardState, atMs: number): number | null 
 
 function canGrow({ replicas, feed }: ClusterModel, { seq, atMs }: DrawnChart): boolean {
   const behind = replicas.some(({ answers, status }) => answers && (status?.machine.lastExecuted ?? seq) < seq);
-  const latest = feed.entries.findLast(({ executed }) => executed !== null && executed.to >= seq);
+  const latest = feed.entries.findLast(({ fact }) => fact.kind === "executed" && fact.to >= seq);
   return behind || atMs - (latest?.atMs ?? 0) < GROWS_MS;
 }
 

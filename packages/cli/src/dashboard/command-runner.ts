@@ -3,6 +3,7 @@ import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
+import { prefixed } from "@bft/cluster/base/text";
 import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
@@ -21,6 +22,7 @@ import { hintAbout } from "../submit/mistyped.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
 import { INSTANCE_TONES } from "../terminal/instance.js";
+import { movingOnly } from "./cut-off.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const LATE_MS = 1_000;
@@ -47,14 +49,29 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     onAction({ kind: "busy", replica, doing: DOING[fault.kind] });
     try {
       // Each key stands alone, like a command, because other terminals can change the faults in between.
-      await makeFault(running(cluster), fault);
-      if (fault.kind === "partition") note(`replica ${replica} is cut off from the others; clients still reach it`, "warn");
-      if (fault.kind === "heal") note("all replicas can reach each other again", "plain");
+      await (fault.kind === "partition" || fault.kind === "heal"
+        ? move(replica, fault.kind === "partition")
+        : makeFault(running(cluster), fault));
       const warning = faultWarnings(await client.look(BRIEFLY_MS));
-      if (warning.length > 0) note(warning.join("; "), "bad");
+      // The verdict says the same for as long as it is true.
+      if (warning.length > 0) note(warning.join("; "), "bad", { kind: "detail" });
     } finally {
       onAction({ kind: "busy", replica, doing: null });
     }
+  }
+
+  let moving = Promise.resolve();
+
+  /** Cuts one replica off, or reconnects it. Each move waits for the one before, because it builds on its groups. */
+  function move(replica: number, isCutOff: boolean): Promise<void> {
+    const moved = moving.then(async () => {
+      await makeFault(running(cluster), movingOnly(replica, isCutOff, await client.look()));
+      // Our own replicas report their links themselves.
+      if (isNodes(cluster))
+        note(`replica ${replica} was ${isCutOff ? "cut off from the others" : "reconnected"}.`, "warn", { kind: "news" });
+    });
+    moving = moved.catch(() => {});
+    return moved;
   }
 
   async function send(operation: string) {
@@ -65,9 +82,18 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     return client.submit([operation], { timeoutMs: client.answerTimeoutMs });
   }
 
+  const late = new Map<NodeJS.Timeout, string>();
+  const tellLate = () => onAction({ kind: "late", operations: [...late.values()] });
+
   async function submit(operation: string): Promise<void> {
-    const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
-    const outcome = await send(operation).finally(() => clearTimeout(late));
+    const timer = setTimeout(() => {
+      late.set(timer, operation);
+      tellLate();
+    }, LATE_MS);
+    const outcome = await send(operation).finally(() => {
+      clearTimeout(timer);
+      if (late.delete(timer)) tellLate();
+    });
     if ("verdict" in outcome) {
       const { instance, verdict } = outcome;
       return note(`instance ${instance}: ${verdictText(outcome)}`, INSTANCE_TONES[verdict.kind], { kind: "instance", instance });
@@ -85,7 +111,8 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     for (let count = 1; !stop.aborted; count++) {
       const operation = await client.sample(count);
       if (operation === null) return note("there is no operation to submit: the nodes are down, or have no sample()", "warn");
-      if (count === 1) note(`submitting operations such as "${operation}"; T stops that`, "plain");
+      if (count === 1)
+        note(`submitting operations such as "${operation}"; T stops that`, "plain", { kind: "traffic", sample: operation });
       await send(operation).catch(() => null);
       await sleep(TRAFFIC_PAUSE_MS, null, { ref: false });
     }
@@ -97,14 +124,15 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
       if (command.kind === "traffic") {
         traffic.abort();
         traffic = new AbortController();
-        return command.isOn ? keepSubmitting(traffic.signal) : note("stopped submitting", "plain");
+        return command.isOn
+          ? keepSubmitting(traffic.signal)
+          : note("stopped submitting", "plain", { kind: "traffic", sample: null });
       }
       const doing = command.kind === "submit" ? submit(command.operation) : cause(command.replica, command.fault);
       await doing.catch(async (error: unknown) => {
-        note(reasonOf(error), "bad");
         const isUnanswered = command.kind === "submit" && error instanceof ClusterError && !closing.signal.aborted;
-        const faults = isUnanswered ? faultsText(await faultsNow(client)) : null;
-        if (faults !== null) note(faults, "warn");
+        const faults = isUnanswered ? await faultsNow(client) : [];
+        note(reasonOf(error) + prefixed("; ", faultsText(faults)), "bad", { kind: "failure", error: reasonOf(error), faults });
       });
     },
     close(): Promise<void> {

@@ -89,7 +89,7 @@ function indented(lines: readonly Line[]): readonly Line[] {
 function replayPage({ story, replay, page }: FindingState, account: Account, rows: number, columns: number): readonly Line[] {
   const all = stepsOf(account);
   // The last sentence of a live request says what to do with the cluster. Here, the cause takes its place.
-  const steps = all.map((step, index) => (index === all.length - 1 ? { ...step, text: "" } : step));
+  const steps = all.map((step, index) => (index === all.length - 1 ? { ...step, text: "", parts: [] } : step));
   const isLast = replay.step >= steps.length - 1;
   const playing = { replay, accounts: [account] };
   const figure =

@@ -1,14 +1,19 @@
 import type { Fault } from "@bft/basics/faults";
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
 import { isDag } from "@bft/cluster/model/dag";
+import { withForksIn } from "@bft/cluster/model/fork";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
 import { observe } from "@bft/cluster/model/observe";
+import { PATIENCE_MS } from "@bft/cluster/model/quorum";
+import { verdictOf } from "@bft/cluster/model/verdict";
+import { without } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
-import { isComplete } from "@bft/observe/account";
+import { type Account, isComplete } from "@bft/observe/account";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";
 import { afterKey, played, withNews } from "./figure/replay.js";
+import { begunAtMs } from "./history/timeline.js";
 import { instanceKey } from "./overview/rounds-panel.js";
 import { reachOf } from "./sections/slots-page.js";
 import { select, typedDigit, unknownReplica } from "./selection.js";
@@ -29,9 +34,11 @@ import { pasted, startTyping, typingKey } from "./typing.js";
 export function reduce(state: DashboardState, action: DashboardAction): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "paste") return next(pasted(state, action.text));
-  if (action.kind === "accounts") return next(playing(withAccounts(state, action.news), action.atMs));
+  if (action.kind === "accounts")
+    return next(playing(withoutAbandoned(withAccounts(state, action.news, action.atMs)), action.atMs));
   if (action.kind === "instances") return next({ ...state, instances: action.instances });
   if (action.kind === "values") return next({ ...state, values: action.values });
+  if (action.kind === "late") return next({ ...state, late: action.operations });
   if (action.kind === "resize") return next({ ...state, size: action.size });
   if (action.kind === "chart") return next({ ...state, chart: action.drawn, isDrawing: false });
   if (action.kind === "busy") {
@@ -41,7 +48,7 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   const seen = { ...state, cluster: observe(state.cluster, action) };
   if (action.kind === "replaced") return afresh(seen);
   if (action.kind === "members") return next(withNewMembers(seen));
-  return action.kind === "tick" ? withChart(playing(seen, action.atMs), action.atMs) : next(seen);
+  return action.kind === "tick" ? withChart(playing(withoutAbandoned(seen), action.atMs), action.atMs) : next(seen);
 }
 
 /**
@@ -57,9 +64,33 @@ function withNewMembers(state: DashboardState): DashboardState {
 /** Enough for each replica's reason for the latest few views. */
 const REASONS_MAX = 128;
 
-function withAccounts(state: DashboardState, news: AccountNews): DashboardState {
+function withAccounts(state: DashboardState, news: AccountNews, atMs: number): DashboardState {
   const reasons = news.reasons === undefined ? state.reasons : [...state.reasons, ...news.reasons].slice(-REASONS_MAX);
-  return { ...state, accounts: withNews(state.accounts, news), reasons, clockBeganMs: news.clockBeganMs ?? state.clockBeganMs };
+  const cluster = withForksIn(state.cluster, news.accounts, atMs);
+  return {
+    ...state,
+    cluster,
+    accounts: withNews(state.accounts, news),
+    reasons,
+    clockBeganMs: news.clockBeganMs ?? state.clockBeganMs,
+  };
+}
+
+/**
+ * No trace says that a client has given up, or that a crash has lost a request. But if the cluster works, and no
+ * replica has a request in its queue, then a number that has been open for a while waits for nothing.
+ */
+function withoutAbandoned(state: DashboardState): DashboardState {
+  const { cluster, accounts } = state;
+  const lastNewsMs = (account: Account) =>
+    Math.max(begunAtMs(state, account), state.clockBeganMs + (account.acts.at(-1)?.at ?? 0));
+  const isOld = (account: Account) => cluster.nowMs - lastNewsMs(account) > (account.request === null ? 0 : PATIENCE_MS);
+  const open = accounts.filter(
+    (account) => account.seq > cluster.executedTo && account.executions.length === 0 && isOld(account),
+  );
+  if (open.length === 0 || cluster.waitingSinceMs !== null) return state;
+  const { kind } = verdictOf(cluster);
+  return kind === "agrees" || kind === "serves" ? { ...state, accounts: without(accounts, ...open) } : state;
 }
 
 /** Keeps only the user's settings. Traffic that was meant for the earlier cluster stops. */

@@ -37,8 +37,8 @@ function isPasted(input: string, { mode }: DashboardState): boolean {
   const characters = charactersOf(input.split("\u001a")[0] ?? "");
   if (characters.length < 2 || mode.kind === "typing") return false;
   if (mode.kind === "behaviours") return /[\r\n]/.test(input);
-  // Select a replica, and act on it.
-  if (/^[jk\d]{1,3}[KRPXL]$/.test(input)) return false;
+  // On a busy host, several steps of selecting a replica and acting on it arrive together.
+  if (/^[KRPX]?([jk\d]{1,3}[KRPX])*([jk\d]{1,3}L?)?$/.test(input)) return false;
   return /[A-Zq/s\r\n]/.test(input) || (characters.length > 3 && new Set(characters).size > 1);
 }
 

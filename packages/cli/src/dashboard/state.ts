@@ -78,6 +78,8 @@ export interface DashboardState {
   readonly values: Values | null;
   /** True while the dashboard keeps submitting operations. */
   readonly hasTraffic: boolean;
+  /** The operations that the user has typed, and that have been waiting for a while. */
+  readonly late: readonly string[];
   readonly chart: DrawnChart | null;
   readonly isDrawing: boolean;
   readonly mode: Mode;
@@ -117,6 +119,7 @@ export type DashboardAction = Readonly<
   | { kind: "accounts"; news: AccountNews; atMs: number }
   | { kind: "instances"; instances: readonly InstanceRun[] }
   | { kind: "values"; values: Values }
+  | { kind: "late"; operations: readonly string[] }
   | { kind: "resize"; size: Size }
   | { kind: "chart"; drawn: DrawnChart }
   /** `doing` is null when the command on the replica has ended. */
@@ -165,6 +168,7 @@ export function initialState(given: Given): DashboardState {
     stillDag: null,
     values: null,
     hasTraffic: false,
+    late: [],
     chart: null,
     isDrawing: false,
     mode: { kind: "watch" },

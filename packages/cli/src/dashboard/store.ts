@@ -4,6 +4,7 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import isEqual from "react-fast-compare";
 import { stateSpan } from "../status/replica-cells.js";
 import { hasReplay, reduce } from "./reducer.js";
+import { pendingChangeText } from "./sections/progress.js";
 import type { Command, DashboardAction, DashboardState } from "./state.js";
 
 /** If only counters such as messages per second have changed, the screen is redrawn only this often. */
@@ -29,13 +30,13 @@ function newsIn({ cluster, replay, ...all }: DashboardState) {
   const { feed, replicas, waitingSinceMs, changingSinceMs, nowMs } = cluster;
   const verdict = verdictOf(cluster);
   const hasWaited = waitingSinceMs !== null && waitingSinceMs < nowMs - TRAFFIC_MS;
-  const waits = verdict.kind === "waits" || hasWaited || changingSinceMs !== null;
+  const waits = verdict.kind === "waits" || hasWaited || changingSinceMs !== null || pendingChangeText(cluster) !== null;
   return {
     ...others,
     verdict,
     second: waits || others.page === "replica" ? Math.floor(nowMs / 1000) : 0,
     replay: hasReplay(others) && [replay.account?.seq, replay.step, replay.isPaused, replay.speed],
-    events: feed.entries.findLast(({ executed }) => executed === null),
+    events: feed.entries.findLast(({ fact }) => fact.kind !== "executed"),
     turns: liarsTurns(cluster),
     transfers: replicas.map(({ status }) => status?.machine.transfer),
     states: replicas.map(stateSpan),

@@ -44,7 +44,8 @@ export function typingKey(state: DashboardState, mode: Typing, press: Press): Tr
   if (press.rightArrow) return move(mode.cursor + 1);
   if (press.home || (ctrl && input === "a")) return move(0);
   if (press.end || (ctrl && input === "e")) return move(characters.length);
-  if (press.backspace || press.delete) return edit(before.slice(0, -1), after);
+  if (press.backspace) return edit(before.slice(0, -1), after);
+  if (press.delete) return edit(before, after.slice(1));
   if (ctrl && input === "u") return edit([], after);
   if (ctrl && input === "k") return edit(before, []);
   if (ctrl && input === "w") return edit(charactersOf(before.join("").replace(/\S+\s*$/, "")), after);

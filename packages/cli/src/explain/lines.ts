@@ -3,10 +3,10 @@ import type { Explanation, ReplicaProgress } from "@bft/cluster/explain/explain"
 import { KINDS, type Point, type Refusal } from "@bft/cluster/explain/situation";
 import type { Upcoming } from "@bft/cluster/explain/upcoming";
 import { isDag } from "@bft/cluster/model/dag";
+import { distrustText } from "@bft/cluster/model/fault-count";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import { capital, groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { kindOfFinding } from "@bft/observe/account";
 import { lieInWords } from "../status/known-lies.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES, slotsText } from "../terminal/votes.js";
@@ -18,7 +18,7 @@ const IDS_LISTED_MAX = 5;
 const DETAIL_WIDTH_MIN = 24;
 
 export function explainLines(explanation: Explanation, width: number): readonly Line[] {
-  const { verdict, kind, causes, refusals, next, advice, chart, notes } = explanation;
+  const { verdict, kind, causes, refusals, next, advice, chart, notes, fork, dir } = explanation;
   const indented = (text: string, tone: Tone) => paragraph(text, width, tone, span(" ".repeat(INDENT)), INDENT);
   const whole = (text: string, tone: Tone) => paragraph(text, width, tone, span(""), INDENT);
   const section = (title: string, rows: readonly Line[]): readonly Line[] =>
@@ -29,10 +29,11 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   const steps = next.slice(0, SHOWN_MAX).flatMap((step) => indented(nextText(step), "plain"));
   const lies = [
     ...liarTexts(explanation).flatMap((text) => indented(text, "lying")),
-    ...explanation.lies.flatMap((text) => indented(text, FINDING_TONES[kindOfFinding(text)])),
+    ...explanation.lies.flatMap((text, index) => indented(text, FINDING_TONES[explanation.lieKinds[index] ?? "lied"])),
   ];
   return [
     ...whole(withSection(verdict), KINDS[kind]),
+    ...truthy([kind !== "diverged" && fork && distrustText(fork, dir)]).flatMap((text) => whole(text, "bad")),
     ...requestTexts(explanation).flatMap((text) => whole(text, "dim")),
     ...section("lies", lies),
     ...section("replicas", replicaLines(explanation, width)),
@@ -46,9 +47,9 @@ export function explainLines(explanation: Explanation, width: number): readonly 
 }
 
 /** Says in words what the liars do, unless the traces show their lies about this very number. */
-function liarTexts({ protocol, replicas, lies }: Explanation): readonly string[] {
-  if (lies.some((text) => kindOfFinding(text) === "lied")) return [];
-  const byWords = groupBy(replicas, ({ note }) => lieInWords(protocol, /lies: ([^,]+)/.exec(note)?.[1] ?? ""));
+function liarTexts({ protocol, replicas, lieKinds }: Explanation): readonly string[] {
+  if (lieKinds.includes("lied")) return [];
+  const byWords = groupBy(replicas, ({ behaviour }) => lieInWords(protocol, behaviour ?? ""));
   return [...byWords].flatMap(([words, liars]) =>
     words === null ? [] : `${capital(replicasThat(liars, "is set to lie: it", "are set to lie: each"))} ${words}.`,
   );

@@ -1,10 +1,13 @@
 import { replicasThat } from "@bft/cluster/base/text";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { rememberFork } from "@bft/cluster/look/fork-memory";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
-import { faultWarnings } from "@bft/cluster/model/fault-count";
+import { faultWarnings, forkWarnings } from "@bft/cluster/model/fault-count";
 import { faultList } from "@bft/cluster/model/fault-list";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { hasSlowDisk } from "@bft/cluster/running/replicas/disk";
+import { type Fork, isSpread } from "@bft/replica";
 import type { Output } from "../command-line/output.js";
 
 const FAILED_LOOK_MS = 1_800;
@@ -12,6 +15,12 @@ const FAILED_LOOK_MS = 1_800;
 /** Says so if the cluster now has more faults than its protocol tolerates, or if they have broken it. */
 export async function warnOfExcess(cluster: RunningCluster, output: Output): Promise<void> {
   output.warn(...faultWarnings(await cluster.look(BRIEFLY_MS)));
+}
+
+/** Says so if some command has seen a fork. `seen` is one that this command could not save. */
+export function warnOfFork(cluster: Cluster, output: Output, seen: Fork | null = null): void {
+  const fork = rememberFork(cluster, null).fork ?? seen;
+  output.warn(...forkWarnings(fork, { dir: cluster.dir, isSpread: isSpread(cluster.config) }));
 }
 
 /** For a request that has failed. Never throws, because the caller already has an error to report. */

@@ -1,8 +1,13 @@
 // Lines up the replicas' latest batches by sequence number. Each replica answers from a bounded list in its memory, so
 // the cost doesn't grow with the log. Only batches that two replicas both remember are compared: a replica that is
 // behind, or that has a batch only as a part of a checkpoint, differs from nobody.
+
 import { misuse } from "@bft/basics/cli-error";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { rememberFork } from "@bft/cluster/look/fork-memory";
+import { withForkInLogs } from "@bft/cluster/model/fork";
 import type { ClusterFacts, ClusterModel, Observation } from "@bft/cluster/model/model";
+import { observe } from "@bft/cluster/model/observe";
 import { ascending, groupBy } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
@@ -44,6 +49,14 @@ export function refuseWithoutOwnLog({ hasNodes, protocol }: ClusterFacts): void 
 
 export async function logsOf({ facts, replicas }: ClusterModel): Promise<ComparedLogs> {
   return compareLogs(await Promise.all(replicas.map((replica) => askForLog(facts.dir, replica))));
+}
+
+/** Adds the fork that the logs show to the model, and saves it. */
+export function withLoggedFork(cluster: Cluster, model: ClusterModel, { rows }: ComparedLogs): ClusterModel {
+  const executed = rows.flatMap(({ seq, entries }) =>
+    entries.flatMap((entry) => (entry.kind === "executed" ? { id: entry.replica, seq, digest: entry.digest } : [])),
+  );
+  return observe(model, rememberFork(cluster, withForkInLogs(model, executed).fork));
 }
 
 async function askForLog(dir: string, { id, answers, process, status }: Observation): Promise<ReplicaLog> {

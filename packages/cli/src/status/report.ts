@@ -6,7 +6,6 @@ import { isOfClassic } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
 import { linksByFault, ONLY_OPERATOR } from "@bft/cluster/model/links";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "@bft/cluster/model/model";
-import { divergence } from "@bft/cluster/model/slots";
 import { toneOf, type Verdict, verdictOf } from "@bft/cluster/model/verdict";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
@@ -45,6 +44,7 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
     ...table,
     ...upgradeLines(model, verdict),
     ...strandedLines(model),
+    ...(model.forkProblem === null ? [] : [[span(model.forkProblem, "warn")]]),
     [span(servesText(model, verdict), verdictTone(verdict))],
   ];
 }
@@ -54,12 +54,12 @@ export function verdictTone(verdict: Verdict): "good" | "warn" | "bad" {
   return verdict.kind === "waits" ? "warn" : toneOf(verdict);
 }
 
-function servesText({ facts, replicas }: ClusterModel, { kind, serves, up, of, headline, why }: Verdict): string {
+function servesText({ facts, replicas }: ClusterModel, { kind, serves, up, of, headline, why, cause }: Verdict): string {
   const answering = replicas.filter(({ answers }) => answers);
   const stake = stakeNote(facts, heldBy(facts, answering));
   if (serves) return `serves: ${up} of ${of} up${stake}, ${neededText(facts)}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
-  return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed(divergence(replicas)?.isFork ? "; a fork: " : "; ", why)}`;
+  return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed(cause.kind === "fork" && cause.differs === "batch" ? "; a fork: " : "; ", why)}`;
 }
 
 /** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages cut off)`. */

@@ -6,10 +6,10 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { dagOf, isDag, liesShownBy } from "@bft/cluster/model/dag";
-import { forkWarnings } from "@bft/cluster/model/fault-count";
-import { isLying } from "@bft/cluster/model/model";
+import { faultsOf } from "@bft/cluster/model/fault-count";
+import { forkOf } from "@bft/cluster/model/fork";
 import { type Finding, isComplete } from "@bft/observe/account";
-import { ClusterPaths, type SubmitOutcome } from "@bft/replica";
+import { ClusterPaths, type Fork, type SubmitOutcome } from "@bft/replica";
 
 /** A deceived replica needs a moment to learn the decision, and its trace another one to show that. */
 const WAIT_MS_MAX = 2500;
@@ -19,8 +19,9 @@ const POLL_MS = 100;
 export interface Standing {
   readonly liars: readonly number[];
   readonly down: readonly number[];
-  /** Why the answer cannot be trusted. */
-  readonly warnings?: readonly string[];
+  readonly paused?: readonly number[];
+  readonly cutOff?: readonly number[];
+  readonly fork?: Fork | null;
 }
 
 export const ALL_WELL: Standing = { liars: [], down: [] };
@@ -30,8 +31,15 @@ export async function standingOf(cluster: Cluster): Promise<Standing> {
   const looking = lookAt(cluster, BRIEFLY_MS).catch(() => null);
   const model = await Promise.race([looking, setTimeout(BRIEFLY_MS, null, { ref: false })]);
   if (model === null) return ALL_WELL;
-  const down = idsOf(model.replicas.filter(({ process }) => process === "down"));
-  return { liars: idsOf(model.replicas.filter(isLying)), down, warnings: forkWarnings(model) };
+  const faults = faultsOf(model);
+  const having = (fault: string) => idsOf(model.replicas.filter((replica) => faults.get(replica) === fault));
+  return {
+    liars: having("lying"),
+    down: having("down"),
+    paused: having("paused"),
+    cutOff: having("cut off"),
+    fork: forkOf(model),
+  };
 }
 
 /** What the traces say about the lies on a request's number. Waits until all correct replicas have executed it. */
@@ -55,5 +63,5 @@ export async function findingsAbout(cluster: Cluster, { seq, ordered }: SubmitOu
   }
   const model = isDag(cluster.config.protocol) ? await lookAt(cluster, BRIEFLY_MS).catch(() => null) : null;
   const rivals = model && dagOf(model).rivalsText();
-  return rivals === null ? findings : [{ kind: "lied", text: rivals } as const, ...findings];
+  return rivals === null ? findings : [{ kind: "lied", lead: rivals, text: rivals } as const, ...findings];
 }

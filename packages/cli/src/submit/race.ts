@@ -5,6 +5,7 @@ import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/clus
 import { classicNamed } from "@bft/core/protocols";
 import { AdminClient, ClusterClient, RIVALS_MAX, type SubmitOutcome } from "@bft/replica";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { warnOfFork } from "../faults/warning.js";
 import { span } from "../terminal/line.js";
 import { explainFailure } from "./failure.js";
 import { findingsAbout, standingOf } from "./lies.js";
@@ -58,7 +59,7 @@ async function submitRival(client: ClusterClient, operation: string, timeoutMs: 
 
 /** Prints the rivals in the order of the command's arguments, and returns the exit code. */
 export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQuiet: boolean, output: Output): Promise<number> {
-  const standing = await standingOf(cluster);
+  let standing = await standingOf(cluster);
   for (const rival of rivals) {
     if (!isQuiet) output.lines([[span(`client ${rival.client}: ${printable(rival.operation)}`, "strong")]]);
     if ("failure" in rival) {
@@ -66,7 +67,7 @@ export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQ
       await explainFailure(rival.failure, cluster, output);
       continue;
     }
-    output.object(rival.outcome);
+    output.object({ ...rival.outcome, ...(standing.fork && { fork: standing.fork }) });
     if (isQuiet) output.values(rival.outcome.results.map(({ value }) => value ?? ""));
     else output.lines([...outcomeLines(rival.outcome, cluster.config.protocol, standing), []]);
   }
@@ -77,11 +78,11 @@ export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQ
     const isLiedAbout = first !== undefined && standing.liars.length > 0;
     if (isLiedAbout) output.lines(findingLines(await findingsAbout(cluster, first, standing), outputWidth(100)));
     // A fork can take until now to show.
-    const { warnings = [] } = isLiedAbout ? await standingOf(cluster) : standing;
-    output.warn(...warnings);
+    if (isLiedAbout) standing = await standingOf(cluster);
     for (const hint of outcomes.flatMap((outcome) => hintAbout(cluster, outcome) ?? [])) output.hint(hint);
     output.hint(`to compare what the replicas have executed: bft status --log${dirFlag(cluster.dir)}`);
   }
+  warnOfFork(cluster, output, standing.fork);
   const accepted = outcomes.filter(({ results }) => results.every(({ ok }) => ok));
   return accepted.length === rivals.length ? 0 : 1;
 }

@@ -176,11 +176,20 @@ function agreedText(honest: readonly number[], liars: readonly number[]): string
   return honest.length === 1 && liars.length > 0 ? `${replicasNamed(honest)}, and only liars with it` : replicasNamed(honest);
 }
 
-function replyLines({ agreed, disagreed, silent }: SubmitOutcome, protocol: string, { liars, down }: Standing): readonly Line[] {
+function replyLines(
+  { agreed, disagreed, silent }: SubmitOutcome,
+  protocol: string,
+  { liars, down, paused = [], cutOff = [] }: Standing,
+): readonly Line[] {
   const { primary } = wordsOf(protocol);
   const among = (ids: readonly number[], others: readonly number[]) => ids.filter((id) => others.includes(id));
   const [honest, agreeingLiars] = [without(agreed, ...liars), among(agreed, liars)];
-  const [dead, mute, slow] = [among(silent, down), among(silent, liars), without(silent, ...down, ...liars)];
+  const [dead, mute, slow] = [
+    among(silent, down),
+    among(silent, liars),
+    without(silent, ...down, ...liars, ...paused, ...cutOff),
+  ];
+  const away = (name: string, ids: readonly number[]) => ids.length > 0 && row(name, replicasNamed(ids), "warn");
   const from = row("from", `${replicasNamed(agreed)}, the ${primary}`, agreeingLiars.length > 0 ? "lying" : "good");
   return truthy([
     trustsLeader(protocol) ? from : row("agreed", agreedText(honest, agreeingLiars), honest.length === 0 ? "bad" : "good"),
@@ -192,6 +201,8 @@ function replyLines({ agreed, disagreed, silent }: SubmitOutcome, protocol: stri
     }),
     mute.length > 0 && row("liar", `${replicasThat(mute, "is", "are")} set to lie, and sent no result in time`, "lying"),
     dead.length > 0 && row("down", replicasNamed(dead), "bad"),
+    away("paused", among(silent, paused)),
+    away("cut off", among(silent, cutOff)),
     slow.length > 0 && !trustsLeader(protocol) && row("later", `the client did not wait for ${replicasNamed(slow)}`, "dim"),
   ]);
 }

@@ -50,6 +50,7 @@ import { numberFlag, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import type { Signals } from "../command-line/signals.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
+import { warnOfFork } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
@@ -130,6 +131,7 @@ function announce({ cluster, created, output }: Start): void {
   output.warn(classic && sizeWarning(classic, { replicas: config.replicas.length, faults: config.faults }, "run"));
   noteUnauthenticated(output, config);
   // A new cluster has just copied its protocol, so skip the slow comparison.
+  warnOfFork({ dir, config }, output);
   output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
 }
 

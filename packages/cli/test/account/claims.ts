@@ -13,9 +13,10 @@ export interface Place {
 }
 
 const IDS = "[Rr]eplicas? (\\d+(?:(?:, | and | to )\\d+)*)";
-const QUOTED = '(?:two copies of )?"[^"]*"(?: then "[^"]*"| and \\d+ more)?';
-const UNQUOTED = "(?:made-up proposal|proposal of unknown content|empty proposal)";
-const NAME = `((?:(?:another )?${QUOTED}|(?:an?|another) ${UNQUOTED})(?: \\(\\d+\\))?)`;
+const QUOTED = '(?:(?:two|3) copies of )?"[^"]*"(?: then "[^"]*"| and \\d+ more)?';
+const UNQUOTED =
+  "(?:made-up proposal|proposal of unknown content|proposal without new requests|replica's request to join|empty proposal)";
+const NAME = `((?:(?:another |a falsified )?${QUOTED}|(?:an?|another) ${UNQUOTED})(?: \\(\\d+\\))?)`;
 const SEQ = "(?:[Ss]equence number|[Ii]ndex|[Ii]nstance|[Hh]eight)";
 const VALUE = '"?([^"]*)"?';
 
@@ -106,8 +107,58 @@ const CLAIMS: readonly Claim[] = [
     ({ truth, view }, ids) =>
       every(
         ids,
-        (id) => truth.hasCrashed(id) || !truth.said.some((each) => each.view === view && each.place === 1 && each.from === id),
+        (id) => truth.wasFaulty(id) || !truth.said.some((each) => each.view === view && each.place === 1 && each.from === id),
       ),
+  ],
+  [
+    "Replica (\\d+), the \\w+, gives SEQ (\\d+) to NAME(?:, and tells (?:the others|only IDS))?",
+    ({ truth, view }, id, seq, name) => +seq === truth.seq && truth.messages(0, view, name).some(({ from }) => from === +id),
+  ],
+  [
+    "Replica (\\d+) lies: it proposes NAME",
+    ({ truth, view }, id, name) => truth.wasSetToLie(+id) && truth.messages(0, view, name).some(({ from }) => from === +id),
+  ],
+  [
+    "Replica (\\d+) was set to lie \\(\\S+\\), and as the \\w+, it (?:did not get the request decided in time|sent its proposal only to IDS)",
+    ({ truth }, id, ids) => {
+      const told = new Set(truth.messages(0, null).flatMap(({ from, to }) => (from === +id ? to : [])));
+      const wasReplaced = truth.all("view-entered").some(({ primary }) => primary !== +id);
+      return (
+        truth.wasSetToLie(+id) &&
+        wasReplaced &&
+        (ids === undefined || (every(ids, (to) => told.has(to)) && told.size === idsIn(ids).length))
+      );
+    },
+  ],
+  [
+    "Replica (\\d+) was set to lie \\(\\S+\\), and proposed the same request as SEQ (\\d+), too",
+    ({ truth }, id, seq) =>
+      new Truth(truth.run, +seq, truth.events)
+        .messages(0, null)
+        .some(({ from, digest }) => from === +id && truth.executed.some((event) => event.digest === digest)),
+  ],
+  [
+    "Replica (\\d+) was set to lie \\(\\S+\\), and its vote in \\w+ (\\d+) was missing",
+    ({ truth }, id, view) => {
+      const isInTime = (said: Said) =>
+        truth.all("sent").some((each) => each.id === said.id && each.at < (truth.executed[0]?.at ?? Infinity));
+      const votes = truth.said.filter((each) => each.from === +id && each.to.length > 0 && each.view === +view);
+      return truth.wasSetToLie(+id) && !votes.some(isInTime);
+    },
+  ],
+  [
+    "Replica (\\d+), a liar, gets (\\d+) matching \\w+, but no correct replica does",
+    ({ truth, view, place }, id, count) => truth.wasSetToLie(+id) && truth.voters(+id, place, view, null).length >= +count,
+  ],
+  [
+    "Replica (\\d+) gets \\d+ \\w+, but has not become the \\w+ with them",
+    ({ truth, view }, id) => !truth.all("view-entered").some((each) => each.view === view && each.primary === +id),
+  ],
+  [
+    "IDS (?:was|were) set to lie \\(.*\\), and IDS timed out, and gave up on a \\w+",
+    ({ truth }, liars, ids) =>
+      every(liars, (id) => truth.wasSetToLie(id)) &&
+      every(ids, (id) => truth.all("timer-fired").some(({ replica }) => replica === id)),
   ],
   ["Replica (\\d+) lies: it proposes (.*)", (p, id, text) => hasSent(p, 0, id, text)],
   ["Replica (\\d+) votes twice: it sends a (\\S+) for (.*)", (p, id, kind, text) => hasSent(p, placeOf(p, kind), id, text)],
@@ -254,7 +305,7 @@ const CLAIMS: readonly Claim[] = [
   ],
   ["(?:The lie worked: )?([Rr]eplicas? .* (?:executed|skipped) .*)", hasDiverged],
   [
-    "There are (\\d+) liars, but the cluster tolerates only f = 1",
+    "There are (\\d+) liars, but the cluster tolerates only f = \\d",
     ({ truth }, count) => range(truth.run.replicas).filter((id) => truth.wasSetToLie(id)).length >= Number(count),
   ],
   ["In this protocol, everybody believes the leader", ({ truth }) => /raft|multipaxos/.test(truth.run.protocol)],

@@ -1,4 +1,4 @@
-import { EMPTY_DIGEST } from "@bft/core";
+import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH, without } from "@bft/core";
 import { historyItems } from "../../src/dashboard/history/history.js";
 import { lineText } from "../../src/terminal/line.js";
 import { idsIn, pattern } from "./claims.js";
@@ -16,11 +16,16 @@ const hasEntered = (truth: Truth, id: string, view: string) =>
 function isReason(truth: Truth, reason: string): boolean {
   if (reason.startsWith("a request timed out after ")) return hasAsked(truth, /^request \S+ was not executed within/);
   if (reason === "the new cluster had no leader") return hasAsked(truth, /^no leader was elected/);
+  if (/^no leader .*was heard until the timeout$/.test(reason)) return hasAsked(truth, /^no leader was elected|has no leader$/);
+  if (reason === "a liar asked for it") return truth.all("view-change-started").some(({ replica }) => truth.wasSetToLie(replica));
+  const [, others] = /^(\d+) replicas had given up on the primary$/.exec(reason) ?? [];
+  if (others !== undefined) return hasAsked(truth, new RegExp(`^${others} replicas ask for view`));
+  if (reason.endsWith(" handed over before it stopped")) return hasAsked(truth, / hands over$| about to stop$/);
   const [, slow] = /^(replica \d+) sent no new-view within /.exec(reason) ?? [];
-  const [, silent] = /^(.*) was silent until the timeout$/.exec(reason) ?? [];
+  const [, silent] = /^(.*) was not heard until the timeout$/.exec(reason) ?? [];
   if (slow !== undefined) return hasAsked(truth, new RegExp(`^no new-view from ${slow} `));
   if (silent !== undefined) return hasAsked(truth, new RegExp(`^no message from ${silent}`));
-  return truth.all("view-change-started").some(({ because }) => because === reason);
+  return truth.all("view-change-started").some(({ because }) => because.startsWith(reason));
 }
 
 function hasCorrectTimeout(truth: Truth): boolean {
@@ -51,13 +56,21 @@ const CLAUSES: readonly HistoryClaim[] = [
 function isRequestTrue(truth: Truth, text: string): boolean {
   if (text.startsWith("a fork: "))
     return new Set(truth.executed.map(({ digest, requests }) => digest + JSON.stringify(requests))).size > 1;
-  if (/ waits in |waits for a new /.test(text)) return truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
+  if (/ waits\b| no correct replica has executed it$/.test(text))
+    return truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
   const [first = "", ...clauses] = text.replace(/ in [\d.]+ m?s/, "").split(/, (?=[a-z])/);
   const [name = "", value] = first.replace(": the client accepted a wrong answer", "").split(" → ");
   const isAnswered =
     value === undefined || truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value);
   const isExecuted = name.endsWith("…") || truth.executed.some(({ digest }) => truth.isCalled(digest, name));
   return isAnswered && isExecuted && clauses.every((clause) => holds(CLAUSES, truth, clause));
+}
+
+function hasChanged(truth: Truth, from: string, to: string, what: string): boolean {
+  const changes = truth.all("link-fault").filter(({ fault }) => (fault ?? "healed") === what);
+  return every(from, (id) =>
+    every(to, (other) => changes.some(({ replica, towards }) => replica === id && towards.includes(other))),
+  );
 }
 
 const isEmptyAt = ({ run, events }: Truth, seq: number) =>
@@ -70,25 +83,48 @@ const CLAIMS: readonly HistoryClaim[] = [
       isEmptyAt(truth, +seq) && (before === undefined || hasCommitted(new Truth(truth.run, +seq, truth.events), before)),
   ],
   ["\\w[\\w ]*s (\\d+ to \\d+)  empty proposals", (truth, numbers) => every(numbers, (seq) => isEmptyAt(truth, seq))],
+  [
+    "\\w[\\w ]*s (\\d+ to \\d+)  \\d+ operations, executed",
+    (truth, numbers) => every(numbers, (number) => truth.all("executed").some(({ seq }) => seq === number)),
+  ],
+  [
+    "A new epoch begins whenever a replica joins or leaves: \\w+ (\\d+) is \\w+ (\\d+) of epoch (\\d+)(?:, with \\w+ (\\d+))?\\.",
+    (truth, view, own, epoch, id) =>
+      +view === +epoch * VIEWS_PER_EPOCH + +own && (id === undefined || hasEntered(truth, id, view)),
+  ],
   ["SEQ (\\d+)  (.*)", ({ run, events }, seq, text) => isRequestTrue(new Truth(run, Number(seq), events), text)],
   ["IDS(?:, the \\w+,)? went down\\.", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
     "IDS came back\\.",
     (truth, ids) => every(ids, (id) => truth.all("started").filter(({ replica }) => replica === id).length > 1),
   ],
+  ["IDS (?:was|were) paused\\.", (truth, ids) => every(ids, (id) => truth.hasSuffered(id, "pause"))],
+  ["IDS continued\\.", (truth, ids) => every(ids, (id) => truth.hasSuffered(id, "resume"))],
   ["IDS (?:was|were) set to lie.*\\.", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
   [
     "IDS stopped lying\\.",
     (truth, ids) => every(ids, (id) => truth.all("behaves").some((each) => each.replica === id && each.behaviour === null)),
   ],
   [
-    "The links from IDS to IDS were cut\\.",
-    (truth, from, to) =>
-      every(from, (id) =>
-        truth
-          .all("link-fault")
-          .some((each) => each.replica === id && each.fault === "cut" && every(to, (other) => each.towards.includes(other))),
+    "The links from IDS to IDS(?:, and from IDS to IDS|(, and back,))? were (cut|healed)\\.",
+    (truth, from, to, also, alsoTo, back, what) =>
+      hasChanged(truth, from, to, what) &&
+      (also === undefined || hasChanged(truth, also, alsoTo, what)) &&
+      (back === undefined || hasChanged(truth, to, from, what)),
+  ],
+  [
+    "Links between IDS were (cut|healed)\\.",
+    (truth, ids, what) =>
+      every(ids, (id) =>
+        idsIn(ids).some((other) => hasChanged(truth, `${id}`, `${other}`, what) || hasChanged(truth, `${other}`, `${id}`, what)),
       ),
+  ],
+  [
+    "Replica (\\d+) was cut off from the others\\.",
+    (truth, id) => {
+      const others = without(range(truth.run.replicas), +id).join(", ");
+      return hasChanged(truth, id, others, "cut") && hasChanged(truth, others, id, "cut");
+    },
   ],
   ["Link faults were removed\\.", (truth) => truth.all("link-fault").some(({ fault }) => fault === null)],
   [
@@ -103,7 +139,7 @@ const CLAIMS: readonly HistoryClaim[] = [
       every(ids, (id) => truth.all("view-change-started").some((each) => each.replica === id && each.view === +view)),
   ],
   [
-    "View change: (.*?)(?:, so primary (\\d+) was replaced)?\\. The replicas take turns, so replica (\\d+) became the primary of view (\\d+)\\.",
+    "View change: (.*?)(?:, so (?:the lying )?primary (\\d+) was replaced)?\\. The replicas take turns, so replica (\\d+) became the primary of view (\\d+)\\.",
     (truth, reason, former, id, view) =>
       isReason(truth, reason) &&
       hasEntered(truth, id, view) &&
@@ -111,7 +147,7 @@ const CLAIMS: readonly HistoryClaim[] = [
       +id === +view % truth.run.replicas,
   ],
   [
-    "[\\w ]+: (.*)\\. Replica (\\d+) got a quorum of votes, and became the leader of \\w+ (\\d+)\\.",
+    "[\\w ]+: (.*)\\. Replica (\\d+) (?:got a quorum of votes, and )?became the leader of \\w+ (\\d+)\\.",
     (truth, reason, id, view) => isReason(truth, reason) && hasEntered(truth, id, view),
   ],
   [
@@ -130,6 +166,8 @@ function holds(claims: readonly HistoryClaim[], truth: Truth, text: string): boo
     return groups !== undefined && isTrue(truth, ...groups);
   });
 }
+
+export const isTrueItem = (truth: Truth, text: string) => holds(CLAIMS, truth, text);
 
 /** Returns the items of the dashboard's history that are false, or that no claim knows. */
 export function falseHistory(run: RandomRun): readonly string[] {

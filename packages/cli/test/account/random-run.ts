@@ -49,6 +49,10 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = 
   "a primary that is paused": [[{ kind: "pause", replicas: [0] }], [{ kind: "resume", replicas: [0] }]],
   "a liar that skips a number": [[lying("seq-gap", 0)]],
   "two liars with the same false reply": [[lying("wrong-reply", 0, 1)]],
+  "a liar that copies a request": [[lying("seq-off-by-one", 0)]],
+  "a liar that tells too few": [[lying("too-few", 0)]],
+  "a silent primary": [[lying("silent", 0)]],
+  "two liars beside a dead replica": [[killing(3), lying("equivocate", 0, 1)]],
   "a dead victim": [[killing(3), lying("equivocate", 0)]],
   "a lie after a restart": [[killing(0)], [{ kind: "restart", replicas: [0] }, lying("equivocate", 1)]],
 };

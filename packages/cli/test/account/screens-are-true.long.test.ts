@@ -3,8 +3,6 @@ import {
   type Account,
   type AccountStep,
   batchName,
-  findingsOf,
-  kindOfFinding,
   Ledger,
   outcomeOf,
   rulesOf,
@@ -216,15 +214,10 @@ function countedIn({ acts }: Account): readonly string[] {
   );
 }
 
-/** Also checks that a sentence about lies gets the colour of its kind, although charts keep only its text. */
 function falseSummary(account: Account, truth: Truth): readonly string[] {
-  const miscoloured = findingsOf(account).flatMap(({ kind, text }) => (kindOfFinding(text) === kind ? [] : `${kind}: ${text}`));
   const sentences = outcomeOf(account).kind === "open" ? [] : summaryOf(account);
   const viewOf = (kind: string) => (kind === "plain" ? (shownRound(account)?.view ?? null) : null);
-  return [
-    ...miscoloured,
-    ...sentences.flatMap(({ kind, text }) => falseSentences(text, { ...account.rules, truth, view: viewOf(kind), place: 1 })),
-  ];
+  return sentences.flatMap(({ kind, text }) => falseSentences(text, { ...account.rules, truth, view: viewOf(kind), place: 1 }));
 }
 
 function problemsIn(run: RandomRun): readonly string[] {
@@ -283,6 +276,7 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
     });
 
   it("have said nearly all their sentences in these runs", () => {
-    expect(used.filter(({ count }) => count === 0).map(({ text }) => text)).to.have.length.below(6);
+    const unused = used.filter(({ count }) => count === 0).map(({ text }) => text);
+    expect(unused, unused.join("\n")).to.have.length.below(6);
   });
 });

@@ -51,8 +51,15 @@ export class Truth {
 
   /** Batches with the same content are told apart by "another", which says nothing about the content. */
   isCalled(digest: string, name: string): boolean {
-    const bare = (text: string) => text.replaceAll('"', "").replace(/^(another|an?) | \(\d+\)$/g, "");
+    const bare = (text: string) => text.replaceAll('"', "").replace(/^(another|a falsified|an?) | \(\d+\)$/g, "");
     if (digest === EMPTY_DIGEST) return bare(name) === "empty proposal";
+    if (bare(name) === "replica's request to join") return this.run.contents.get(digest)?.includes("join") === true;
+    if (bare(name) === "proposal without new requests")
+      return this.executed.some((event) => event.digest === digest && event.requests.length === 0);
+    const [, copied, more = "0"] = /^3 copies of (.*?)(?: and (\d+) more)?$/.exec(bare(name)) ?? [];
+    const operations = this.run.contents.get(digest) ?? [];
+    if (copied !== undefined)
+      return operations.length === 3 + Number(more) && operations.slice(0, 3).every((each) => each === copied);
     return bare(this.#contentOf(digest)) === bare(name);
   }
 
@@ -95,7 +102,7 @@ export class Truth {
     const place = Math.max(...this.said.map((each) => each.place));
     const votes = this.messages(place, null).filter((each) => each.digest === execution.digest && this.hasTaken(replica, each));
     const counts = [...groupBy(votes, ({ view }) => view).values()].map((some) => new Set(some.map(({ from }) => from)).size);
-    return this.wasFaulty(replica) || counts.every((count) => count < this.run.replicas - 1);
+    return this.wasFaulty(replica) || counts.every((count) => count < (this.run.rules?.quorum ?? this.run.replicas - 1));
   }
 
   hasSkipped(replica: number, name: string): boolean {
@@ -112,6 +119,11 @@ export class Truth {
 
   hasCrashed(replica: number): boolean {
     return this.all("crashed").some((event) => event.replica === replica);
+  }
+
+  /** For what no trace shows, such as a pause. */
+  hasSuffered(replica: number, kind: string): boolean {
+    return this.run.deeds?.some((deed) => deed.replica === replica && deed.kind === kind) ?? false;
   }
 
   /** True if the replica has crashed or was cut off. What it hears while it catches up is in no account. */

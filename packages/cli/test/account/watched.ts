@@ -9,7 +9,7 @@ import { reduce } from "../../src/dashboard/reducer.js";
 import { type DashboardAction, type DashboardState, initialState, type Size } from "../../src/dashboard/state.js";
 
 /** The event that a replica reports along with this event of its trace. */
-function reportOf(event: TraceEvent): ReplicaEvent["event"] | null {
+export function reportOf(event: TraceEvent): ReplicaEvent["event"] | null {
   if (event.kind === "view-change-started" || event.kind === "view-entered") return event;
   if (event.kind === "behaves") return { kind: "behaviour", behaviour: event.behaviour };
   if (event.kind === "evidence") {

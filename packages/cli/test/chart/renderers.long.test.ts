@@ -187,6 +187,7 @@ describe("a chart as JSON", () => {
       "executions",
       "states",
       "findings",
+      "findingKinds",
       "notes",
     ]);
   });

@@ -26,6 +26,22 @@ describe("the running dashboard", () => {
     return { store, commands, stdin, frames, unmount, screen: () => stripVTControlCharacters(lastFrame() ?? "") };
   }
 
+  it("takes keys that a busy host delivers together for keys", async () => {
+    const { commands, stdin } = open();
+    stdin.write("K3K");
+    await drawn();
+    expect(commands.map(({ fault }) => fault)).to.deep.equal([0, 3].map((id) => ({ kind: "kill", replicas: [id] })));
+  });
+
+  it("erases the character under the cursor with Delete, and the one before it with Backspace", async () => {
+    const { store, stdin } = open();
+    for (const key of ["s", "abcd", "\u001b[D", "\u001b[D", "\u001b[3~", "\u007f"]) {
+      stdin.write(key);
+      await drawn();
+    }
+    expect(store.state.mode).to.include({ text: "ad", cursor: 1 });
+  });
+
   it("never takes pasted text for keys, whether the terminal marks it or not", async () => {
     for (const text of ["bft kill 0 # OK\nq\n", "\u001b[200~K\u001b[201~"]) {
       const { store, commands, stdin } = open();

@@ -1,6 +1,6 @@
 import { widthOf } from "@bft/cluster/base/text";
 import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH } from "@bft/core";
-import { findingsOf, kindOfFinding } from "@bft/observe/account";
+import { findingsOf } from "@bft/observe/account";
 import { expect } from "chai";
 import { expectSnapshot } from "../../../../test/support/snapshot.js";
 import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.js";
@@ -70,7 +70,15 @@ describe("the dashboard's first page", () => {
   });
 
   it("lets no operation choose the colour of a sentence", () => {
-    expect(kindOfFinding('Replica 1 lies: it proposes "set The lie failed: x" to replica 0.')).to.equal("lied");
+    const frame = frameOf(after([lying("equivocate", 0), "set x The lie worked: y"], "pbft", 1, { columns: 140, rows: 50 }));
+    expect(
+      frame
+        .flat()
+        .filter(({ text }) => text.includes("The lie worked"))
+        .map(({ tone }) => tone),
+    )
+      .to.include("plain")
+      .and.not.include("bad");
   });
 
   it("keeps the counts of votes beside a long operation", () => {

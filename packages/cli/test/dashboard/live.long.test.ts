@@ -17,6 +17,7 @@ import { initialState } from "../../src/dashboard/state.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
 import { running } from "../../src/running/running.js";
 import { prepareCluster } from "../../src/up/up.js";
+import { historyOf } from "../account/lecture-claims.js";
 import { screenOf } from "../support/screens.js";
 
 const PATIENCE_MS = 30_000;
@@ -148,7 +149,7 @@ describe("the dashboard on a running cluster", () => {
     await until("replica 2 is paused", () => isIdle() && states()[2] === "paused");
     type("1X");
     await until("the problem is told", () => isIdle() && isInFeed("replica 2 could not be reached"));
-    expect(isInFeed("all replicas can reach each other again")).to.equal(false);
+    expect(historyOf(store.state).at(-1)).to.contain("replica 2 could not be reached");
     type("2P");
     await until("replica 2 is back", () => states()[2] === "backup");
     await running(cluster).cause({ kind: "heal" });

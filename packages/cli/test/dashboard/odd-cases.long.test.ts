@@ -61,7 +61,7 @@ describe("the dashboard after a replica has joined", () => {
     const state = dashboard([...allUp(), ...rejoining]);
     expect(textOf(state))
       .to.match(
-        /went down\. Replica 2 came back\. Replica 2 has no record .* Replica 2 joined again.* view 1:1 is view 1 of epoch 1/,
+        /went down\. Replica 2 came back\. Replica 2 had no record .* Replica 2 joined again.* view 1:1 is view 1 of epoch 1/,
       )
       .and.not.contain("View change");
   });
@@ -191,15 +191,16 @@ describe("the dashboard's cells", () => {
 });
 
 describe("the dashboard's history", () => {
-  it("says what a number waits for during an election without a request", () => {
+  it("lets no number wait during an election without a request", () => {
     // Each order takes 600 ms, so these let the timeout pass.
     const idling: Orders = range(8).map(() => ({ kind: "heal" }));
     const state = after(["set x 1", { kind: "kill", replicas: [0, 1] }, ...idling], "raft");
-    expect(textOf(state)).to.match(/index \d waits for a new leader/);
+    expect(textOf(state)).to.contain("Replica 2 asked for term 2").and.not.contain("waits");
   });
 
   it("doesn't present the faults behind an unanswered request as the present ones", () => {
-    const note = { kind: "note", atMs: START_MS + 200, text: "faults: replica 3 is paused", tone: "warn" } as const;
-    expect(textOf(dashboard([...allUp(), note]))).to.contain("Faults at that time: replica 3 is paused");
+    const fact = { kind: "failure", error: "no answer", faults: ["replica 3 is paused"] };
+    const note = { kind: "note", atMs: START_MS + 200, text: "", tone: "bad", fact } as const;
+    expect(textOf(dashboard([...allUp(), note]))).to.contain("no answer (faults at that time: replica 3 is paused)");
   });
 });

@@ -13,7 +13,11 @@ const dashboard: typeof overview = (...given) => ({ ...overview(...given), page:
 type Orders = Parameters<typeof accountsAfter>[0];
 
 const told = (state: DashboardState, orders: Orders, from = 0) =>
-  reduce(state, { kind: "accounts", news: { accounts: accountsAfter(orders).slice(from), gone: [] }, atMs: 0 }).state;
+  reduce(state, {
+    kind: "accounts",
+    news: { accounts: accountsAfter(orders).slice(from), gone: [], clockBeganMs: state.cluster.nowMs },
+    atMs: 0,
+  }).state;
 const watching = (...orders: Orders) => told(dashboard(allUp()), orders);
 const heading = (state: DashboardState) => screenOf(state).find((row) => row.startsWith("── sequence number ")) ?? "";
 const press = (state: DashboardState, ...presses: (string | Partial<Press>)[]) =>

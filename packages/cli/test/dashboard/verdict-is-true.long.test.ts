@@ -145,9 +145,9 @@ const CLAIMS: readonly Claim[] = [
     "A fork at SEQ 1: (correct )?replicas (\\d) and (\\d) executed different things",
     (world, correct, first, second) =>
       differ(world, first, second, "forked", "former liar") &&
-      !!correct === are(world, `${first}, ${second}`, "up", "forked", "drifted", "recovering"),
+      !!correct === are(world, `${first}, ${second}`, "up", "forked", "drifted", "recovering", "paused", "busy"),
   ],
-  ["Replicas (\\d) and (\\d) have different states at SEQ 1", (world, first, second) => differ(world, first, second, "drifted")],
+  ["Replicas (\\d) and (\\d) had different states at SEQ 1", (world, first, second) => differ(world, first, second, "drifted")],
   ["Answers cannot be trusted; see: bft check", (world) => idsWith(world, "forked", "drifted", "former liar").length > 0],
   [
     "Only (\\d) of (\\d) replicas can vote, but a quorum is (\\d)",

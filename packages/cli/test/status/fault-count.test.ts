@@ -74,7 +74,7 @@ describe("counting faults against f", () => {
     const executed = (id: number, digest: string) =>
       reported(status(id, 4, { liesTold: id < 2 ? 1 : 0, machine: { slots: [slot(1, 4, { digest })] } }));
     expect(warning(after(executed(0, "a"), executed(1, "b"), executed(2, "a"), executed(3, "b")))).to.deep.equal([
-      "replicas 2 and 3 disagree for good, so answers cannot be trusted; see: bft check",
+      "replicas 2 and 3 have diverged, so answers cannot be trusted; see: bft check",
       "to delete the data and start again: bft down, then bft up --fresh",
     ]);
   });

@@ -1,5 +1,5 @@
 import { unreached } from "@bft/cluster/look/look";
-import { remedyFor } from "@bft/cluster/model/absence";
+import { remedyCommand, remedyFor } from "@bft/cluster/model/absence";
 import { ONLY_OPERATOR } from "@bft/cluster/model/links";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
@@ -96,7 +96,7 @@ describe("the folder of one replica's host", () => {
   it("advises bft run for its replica if that is down, because bft restart does not work there", () => {
     const state = dashboard([isDown(0), ...[1, 2, 3].map((id) => silent(id, ONLY_OPERATOR))]);
     const cluster = { ...state.cluster, facts: { ...state.cluster.facts, isSpread: true } };
-    expect(remedyFor(cluster, 1)?.command).to.equal("bft run");
+    expect(remedyCommand(remedyFor(cluster, 1), cluster.facts)).to.equal("bft run");
     const text = screenOf({ ...state, cluster, page: "replica", selected: 0 }).join(" ");
     expect(text).to.contain("replica 0 is down; start it with: bft run");
   });

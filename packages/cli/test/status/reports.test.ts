@@ -56,6 +56,11 @@ describe("the output of bft submit", () => {
     expect(outcomeLines(outcome, "multipaxos").map(lineText)[1]).to.equal("order    instance 12, ballot 0");
   });
 
+  it("says that a silent replica is paused or cut off, and not that the client did not wait", () => {
+    const lines = outcomeLines(outcomeWith({ silent: [1, 2] }), "pbft", { liars: [], down: [], paused: [1], cutOff: [2] });
+    expect(lines.map(lineText).slice(-3, -1)).to.deep.equal(["paused   replica 1", "cut off  replica 2"]);
+  });
+
   it("names the replicas that answered differently or not at all", () => {
     const lines = outcomeLines(
       outcomeWith({ disagreed: [{ replica: 2, results: [{ ok: true, value: "evil\u001b[2J" }] }], silent: [1] }),

@@ -12,7 +12,7 @@ import { newModel } from "../model/observe.js";
 import { checkClients } from "./history.js";
 import { SEARCH_MS } from "./limits.js";
 import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
-import { lastingIn, remembering, withEarlier } from "./memory.js";
+import { lastingIn, remembering, seenFork, withEarlier } from "./memory.js";
 import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
 import { judgedNow } from "./suspects.js";
 import { checkTrace } from "./trace.js";
@@ -63,7 +63,8 @@ async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: str
   const earlier = predecessors.flatMap((each) => lastingIn(recordsOf(each, until, searchMs)));
   const checks = withEarlier([...lines, clients, kept, ...last], earlier, "before the members changed");
   const since = sinceOf(trace);
-  const report = reportOf(remembering(cluster, checks, since?.seq), liars, since, await beforeOf(cluster));
+  const known = withEarlier(remembering(cluster, checks, since?.seq), seenFork(cluster, liars), "found earlier");
+  const report = reportOf(known, liars, since, await beforeOf(cluster));
   const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
   return {
     report: { dir: cluster.dir, auth: cluster.config.auth, ...report, summary: `${report.summary}${but}` },

@@ -3,9 +3,9 @@ import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { idsOf, replicasNamed, timeSpan } from "../base/text.js";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { excessOf } from "../model/fault-count.js";
+import { stateConflict } from "../model/fork.js";
 import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes } from "../model/model.js";
 import { coreOf } from "../model/quorum.js";
-import { stateConflict } from "../model/slots.js";
 import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";
 
 const REPAIR = "some links are faulty; heal them with: bft heal";

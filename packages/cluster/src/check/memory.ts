@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { whyUnwritable } from "@bft/basics/cli-error";
 import { groupBy } from "@bft/core";
-import { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "@bft/replica";
+import { type KeptVerdict, keepVerdicts, keptFork, keptVerdicts, type Lineage } from "@bft/replica";
+import { replicasNamed } from "../base/text.js";
 import { type CheckLine, doubted, line, wordFor } from "./report.js";
 
 // What was violated stays violated, although records roll over, and witnesses crash or begin to lie.
@@ -21,6 +22,16 @@ export function remembering(cluster: Lineage, checks: readonly CheckLine[], firs
     const unsaved = `this could not be saved for later checks: ${whyUnwritable(error)}`;
     return joined.map((check) => (isLasting(check) ? { ...check, why: `${check.why}; ${unsaved}` } : check));
   }
+}
+
+/** The fork that another command has seen, as the verdict of a check. Checks don't judge former `liars`. */
+export function seenFork(cluster: Lineage, liars: readonly number[]): readonly KeptVerdict[] {
+  const fork = keptFork(cluster);
+  if (fork === null || !fork.areCorrect || fork.replicas.some((id) => liars.includes(id))) return [];
+  const { seq, replicas, differs } = fork;
+  const [name, differ] =
+    differs === "batch" ? ["agreement", "executed different batches at"] : ["state", "had different states after"];
+  return [{ name, verdict: "violated", why: `${replicasNamed(replicas)} ${differ} sequence number ${seq}`, replicas, seq }];
 }
 
 /** A stall can end. A classic that has broken an assumption has the verdict "unknown". */

@@ -2,17 +2,19 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
 import { ascending, type RequestName, requestText, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
-import { isSpread, type ReplicaStatus } from "@bft/replica";
+import type { Finding } from "@bft/observe/account";
+import { type Fork, isSpread, type ReplicaStatus } from "@bft/replica";
 import { idsOf, missingText, printable } from "../base/text.js";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.js";
 import { collectFiles } from "../folder/collect.js";
 import { submitToTry } from "../folder/examples.js";
 import { unsignedKinds } from "../folder/unsigned.js";
+import { rememberForkIn } from "../look/fork-memory.js";
 import { lookAt } from "../look/look.js";
 import { liesShownBy } from "../model/dag.js";
 import { faultList } from "../model/fault-list.js";
-import { isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.js";
-import { divergence } from "../model/slots.js";
+import { forkOf } from "../model/fork.js";
+import { type ClusterModel, isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.js";
 import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.js";
@@ -65,7 +67,7 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   onStep("asking the replicas");
   const model = await lookAt(cluster);
   const { replicas } = model;
-  const subject = asked ?? subjectNow(replicas);
+  const subject = asked ?? subjectNow(model);
   if (subject === null) {
     if (replicas.some(({ answers }) => answers))
       throw new CliError("nothing-to-explain", `there has been no request yet; submit one with: ${submitToTry(cluster)}`);
@@ -75,15 +77,16 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS, onStep });
   onStep("reading the traces");
   const trace = readTrace(cluster, subject, shownSeq(replicas, subject));
+  rememberForkIn(cluster, truthy([trace.account]));
   const gap = truthy([...missing, trace.gap]).join("; ") || null;
   return explainSlot(situationOf(cluster.config, model, subject, { ...trace, gap }));
 }
 
-export function subjectNow(replicas: readonly Observation[]): Subject | null {
+export function subjectNow(model: ClusterModel): Subject | null {
   // After a fork, nothing that the cluster does later can be trusted.
-  const fork = divergence(replicas);
+  const fork = forkOf(model);
   if (fork !== null) return { kind: "seq", seq: fork.seq };
-  const machines = machinesOf(replicas.filter(isHonest));
+  const machines = machinesOf(model.replicas.filter(isHonest));
   const [oldest] = machines.flatMap(({ waiting }) => waiting.slice(0, 1));
   if (oldest !== undefined) return { kind: "request", ...oldest };
   const slots = machines.flatMap((machine) => machine.slots);
@@ -142,6 +145,10 @@ export interface Explanation {
   readonly batch: string | null;
   /** Who lied about the number, who was deceived, and why the lie failed or worked. */
   readonly lies: readonly string[];
+  /** The kind of each sentence in `lies`. */
+  readonly lieKinds: readonly Finding["kind"][];
+  /** Set once the cluster has forked, at whichever number. */
+  readonly fork: Fork | null;
   readonly replicas: readonly ReplicaProgress[];
   /** The likeliest cause comes first. */
   readonly causes: readonly Point[];
@@ -164,6 +171,7 @@ export function explainSlot(s: Situation): Explanation {
   // A number far ahead has no cause of its own, unless the window is full. Then it is merely unused.
   const isFinal = FINAL.includes(kind) || (kind === "beyond-window" && causes.length === 0);
   const [only, ...others] = trace.account?.batches.filter(({ operations }) => operations !== null) ?? [];
+  const findings = trace.account === null ? [] : liesShownBy(trace.account);
   const named = others.length === 0 ? only?.digest : undefined;
   return {
     dir,
@@ -175,7 +183,9 @@ export function explainSlot(s: Situation): Explanation {
     seq,
     ...requestsIn(s),
     batch: named === undefined ? null : batchOf(s, named),
-    lies: trace.account === null ? [] : liesShownBy(trace.account).map(({ text }) => text),
+    lies: findings.map((finding) => finding.text),
+    lieKinds: findings.map((finding) => finding.kind),
+    fork: forkOf(s),
     replicas: replicas.map((replica) => progressOf(s, replica)),
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     faults: faultList(s),
@@ -233,6 +243,8 @@ export interface ReplicaProgress {
   }> | null;
   /** The replicas that have voted for another digest. */
   readonly contrary: readonly number[];
+  /** The lie that the replica is set to tell now. */
+  readonly behaviour: string | null;
   readonly note: string;
 }
 
@@ -251,6 +263,7 @@ function progressOf(s: Situation, replica: Observation): ReplicaProgress {
     batch: slot?.digest ? batchOf(s, slot.digest) : null,
     votes: slot && (phase === "pre-prepared" || phase === "prepared") ? votesAwaited(s, replica, slot) : null,
     contrary: slot?.contrary ?? [],
+    behaviour: status?.behaviour ?? null,
     note: status === null ? traceNote(s, replica.id, phase) : noteOf(s, replica.id, status, phase),
   };
 }

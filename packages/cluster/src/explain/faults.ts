@@ -2,7 +2,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { amountText, distinct, groupBy, listed } from "@bft/core";
 import { idsOf, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
-import { absences, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
+import { absences, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { isCut, isUnreached, linkOf, linksByFault } from "../model/links.js";
 import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.js";
 import { quorumOutlook } from "../model/quorum.js";
@@ -73,8 +73,8 @@ export function adviceFor(s: Situation, kind: ExplainKind): string | null {
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
   const remedy = remedyFor(s, Math.max(1, needed.voters - heldBy(s, voters)));
-  const reason = remedy?.isRescue ? ", which saves the data, because too many disks are lost" : "";
-  const advice = remedy === null ? null : remedy.command + reason;
+  const reason = remedy?.kind === "rescue" ? ", which saves the data, because too many disks are lost" : "";
+  const advice = remedy === null ? null : remedyCommand(remedy, s.facts) + reason;
   if (heldBy(s, voters) < needed.voters) {
     if (advice !== null) return advice;
     const lost = replicas.find((replica) => isUnreached(replica, replicas));

@@ -3,9 +3,9 @@ import { awaitedChange, decidedByText, divergenceText, outcomeOf } from "@bft/ob
 import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being, both, whyAbsent, whyNotVoting } from "../model/absence.js";
+import { executedBatches, stateConflict } from "../model/fork.js";
 import { isCut } from "../model/links.js";
 import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../model/model.js";
-import { executedBatches, stateConflict } from "../model/slots.js";
 import { blockerOf, faultsOf, primaryProblem } from "./faults.js";
 import { batchOf, type Judgement, type Situation, slotOf, voteAwaited } from "./situation.js";
 
@@ -48,7 +48,8 @@ function divergenceIn(s: Situation, has: readonly Reporter[], seq: number): stri
   const executed = executedBatches(machinesOf(has)).filter((batch) => batch.seq === seq);
   const [first] = executed;
   const other = executed.find(({ digest }) => digest !== first?.digest);
-  if (first === undefined || other === undefined) return null;
+  const kept = s.fork?.seq === seq && s.fork.differs === "batch" ? s.fork : null;
+  if (first === undefined || other === undefined) return kept && `${replicasNamed(kept.replicas)} executed different batches`;
   return [first, other].map(({ id, digest }) => `replica ${id} executed ${batchOf(s, digest)}`).join(", but ");
 }
 
@@ -63,8 +64,8 @@ function judgeDivergence(s: Situation, has: readonly Reporter[], seq: number): J
 }
 
 /** Once the replicas have forgotten the batches of a fork, their checkpoints still show it. */
-function judgeStates({ sections }: Situation, has: readonly Reporter[], seq: number): Judgement | null {
-  const conflict = stateConflict(machinesOf(has));
+function judgeStates({ sections, fork }: Situation, has: readonly Reporter[], seq: number): Judgement | null {
+  const conflict = fork?.seq === seq ? fork : stateConflict(machinesOf(has));
   if (conflict?.seq !== seq) return null;
   const text = `has left ${replicasNamed(conflict.replicas)} with different states, so they diverged there or earlier`;
   return { kind: "diverged", text, section: sections.checkpoint };

@@ -8,6 +8,7 @@ import { type ClusterModel, factsOf } from "../model/model.js";
 import { stoppedView } from "../model/nodes.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
 import { verdictOf, WAITING_MS } from "../model/verdict.js";
+import { rememberFork } from "./fork-memory.js";
 
 /** For callers that keep to a schedule, or that look again. */
 export const BRIEFLY_MS = 800;
@@ -33,7 +34,8 @@ export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
 
 async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
-  return seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
+  const model = seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
+  return observe(model, rememberFork(cluster, model.fork));
 }
 
 export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: number): Promise<WatchAction<"nodes">> {

@@ -10,7 +10,6 @@ import { lookAtNodes } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
 const SILENT_MS = 5_000;
-const REPLACED = { headline: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
 
 export function watchNodes(given: NodeCluster, report: (action: WatchAction) => void): Watcher {
   const cluster = { ...given };
@@ -23,7 +22,7 @@ export function watchNodes(given: NodeCluster, report: (action: WatchAction) => 
     try {
       latest = (await lookAtNodes(cluster, SILENT_MS)).view;
       const isReplaced = !latest.isRunning && existsSync(new ClusterPaths(cluster.dir).config) && nodesIn(cluster.dir) === null;
-      return isReplaced ? { ...latest, unreached: REPLACED } : latest;
+      return isReplaced ? { ...latest, unreached: { kind: "replaced" } } : latest;
     } catch (error) {
       return unansweredView(latest, reasonOf(error));
     }

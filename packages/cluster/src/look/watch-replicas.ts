@@ -1,9 +1,10 @@
-import { AdminClient, accessTo } from "@bft/replica";
+import { AdminClient, accessTo, type Fork } from "@bft/replica";
 import { type Cluster, newMembers } from "../folder/cluster.js";
 import { followedCluster } from "../folder/followed-cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
-import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
+import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
+import { rememberFork } from "./fork-memory.js";
 import { lookAtProcess, stateIn, unreached, whyUnreached } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
@@ -19,14 +20,32 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
   const heardAtMs = new Map<number, number>();
   const running = new Set<number>();
   let stopped = false;
-  const onAction = (action: WatchAction) => {
-    if (!stopped) report(action);
-  };
+  /** Only for finding forks, so it gets no events. */
+  let seen = newModel(factsOf(cluster));
+  let problem: string | null = null;
+
+  function onAction(action: WatchAction): void {
+    if (stopped) return;
+    const before = seen.fork;
+    seen = observe(seen, action.kind === "status" ? { ...action, events: [] } : action);
+    report(action);
+    // A fork is saved only when it appears, because `bft up --fresh` deletes the file while this program runs.
+    if (action.kind === "status" && seen.fork !== before) exchangeFork(seen.fork);
+  }
+
+  /** Saves a new fork, and learns of one that another command has saved. */
+  function exchangeFork(found: Fork | null): void {
+    if (seen.facts.clusterId !== cluster.config.clusterId) return;
+    const known = rememberFork(cluster, found);
+    if (found !== null) problem = known.problem;
+    onAction({ ...known, problem: known.problem ?? (seen.fork && problem) });
+  }
 
   /** If `all` is false, skips the replicas that have just reported. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
+    exchangeFork(null);
     for (const { id } of cluster.config.replicas) {
       if (access[id] === "network") {
         if (!admins.has(id)) void connect(id);
@@ -39,13 +58,13 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
         continue;
       }
       if (!all && running.has(id) && Date.now() - (heardAtMs.get(id) ?? 0) < 2 * TICK_MS) continue;
-      const seen = lookAtProcess(dir, id);
-      if (stateIn(seen) === "running") running.add(id);
+      const looked = lookAtProcess(dir, id);
+      if (stateIn(looked) === "running") running.add(id);
       else running.delete(id);
-      onAction(seen);
+      onAction(looked);
       // Otherwise, a status that is still on its way would mark the replica as running again.
-      if (stateIn(seen) === "down") admins.get(id)?.close();
-      if (stateIn(seen) === "running" && !admins.has(id)) void connect(id);
+      if (stateIn(looked) === "down") admins.get(id)?.close();
+      if (stateIn(looked) === "running" && !admins.has(id)) void connect(id);
     }
   }
 

@@ -1,10 +1,10 @@
 import { dirFlag } from "@bft/basics/errors";
-import { firstWith, groupBy, type Said } from "@bft/core";
+import { firstWith, groupBy, type Said, truthy, without } from "@bft/core";
 import type { ReplayProgress } from "@bft/replica";
 import { exact, idsOf, printable, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { connectedTo } from "./links.js";
-import { absenceOf, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";
+import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";
 
 export const both = (words: string): Said => ({ one: words, many: words });
 export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
@@ -52,27 +52,67 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
   return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
 }
 
-/** Returns the command that helps most if voters with the stake `needed` are missing. */
-export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
-  const remedy = (purpose: string, command: string) => ({
-    purpose,
-    command: `bft ${command}${dirFlag(facts.dir)}`,
-    isRescue: false,
-  });
-  // On several hosts, a replica shows as down only on its own host, where `bft up` and `bft restart` don't work.
-  const start = (command: string) => (facts.isSpread ? "run" : command);
+/** What a user can do about a missing quorum. */
+export type Remedy = Readonly<
+  | { kind: "start" }
+  | { kind: "bring-back"; restart: readonly number[]; resume: readonly number[] }
+  /** If fewer than a quorum still have their disks, the others can never rejoin. The user can only save the data. */
+  | { kind: "rescue"; replica: number }
+  /** The replica has stopped by itself, and a restart shows why. */
+  | { kind: "examine"; replica: number }
+>;
+
+/** Returns what helps most if voters with the stake `needed` are missing. */
+export function remedyFor({ replicas, facts }: ClusterModel, needed: number): Remedy | null {
   const down = replicas.filter(({ process }) => process === "down");
-  if (down.length === replicas.length) return remedy("start the cluster with", start("up"));
-  const sound = firstWith(facts, idsOf(down.filter(({ whyDown }) => whyDown === null)), needed);
-  if (sound.length > 0)
-    return remedy(`bring ${sound.length === 1 ? "one" : sound.length} back with`, start(`restart ${sound.join()}`));
-  const paused = replicas.find(({ process }) => process === "paused");
-  if (paused) return remedy("resume one with", `resume ${paused.id}`);
-  // If fewer than a quorum still have their disks, the others can never rejoin. The user can only save the data.
+  if (down.length === replicas.length) return { kind: "start" };
+  const sound = idsOf(down.filter(({ whyDown }) => whyDown === null));
+  const paused = idsOf(replicas.filter(({ process }) => process === "paused"));
+  const chosen = firstWith(facts, [...sound, ...paused], needed);
+  if (chosen.length > 0) return { kind: "bring-back", restart: without(chosen, ...paused), resume: without(chosen, ...sound) };
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
-  if (heldBy(facts, withDisks) < votersNeeded(facts) && furthest !== undefined)
-    return { ...remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`), isRescue: true };
+  if (heldBy(facts, withDisks) < votersNeeded(facts) && furthest !== undefined) return { kind: "rescue", replica: furthest.id };
   const [broken] = down;
-  return broken ? remedy(`to see why replica ${broken.id} is down`, start(`restart ${broken.id}`)) : null;
+  return broken ? { kind: "examine", replica: broken.id } : null;
+}
+
+export function remedyCommand(remedy: Remedy, { dir, isSpread }: ClusterFacts): string {
+  const command = (words: string) => `bft ${words}${dirFlag(dir)}`;
+  // On several hosts, a replica shows as down only on its own host, where `bft up` and `bft restart` don't work.
+  const start = (words: string) => command(isSpread ? "run" : words);
+  switch (remedy.kind) {
+    case "start":
+      return start("up");
+    case "bring-back": {
+      const { restart, resume } = remedy;
+      return truthy([restart.length > 0 && start(`restart ${restart}`), resume.length > 0 && command(`resume ${resume}`)]).join(
+        ", then ",
+      );
+    }
+    case "rescue":
+      return command(`backup rescued --from ${remedy.replica}`);
+    case "examine":
+      return start(`restart ${remedy.replica}`);
+  }
+}
+
+export function remedyText(remedy: Remedy, facts: ClusterFacts): string {
+  return `${purposeOf(remedy)}: ${remedyCommand(remedy, facts)}`;
+}
+
+function purposeOf(remedy: Remedy): string {
+  switch (remedy.kind) {
+    case "start":
+      return "start the cluster with";
+    case "bring-back": {
+      const count = remedy.restart.length + remedy.resume.length;
+      const some = count === 1 ? "one" : count;
+      return remedy.restart.length === 0 ? `resume ${some} with` : `bring ${some} back with`;
+    }
+    case "rescue":
+      return "disks are lost; save the data";
+    case "examine":
+      return `to see why replica ${remedy.replica} is down`;
+  }
 }

@@ -1,15 +1,16 @@
 import { dirFlag } from "@bft/basics/errors";
 import { listed, mostMissing, type Said, truthy, without } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
+import type { Fork } from "@bft/replica";
 import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being } from "./absence.js";
 import { isOfClassic } from "./classic.js";
+import { forkOf } from "./fork.js";
 import { isUnreached } from "./links.js";
 import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, type Observation, votes } from "./model.js";
 import { nodeWarnings } from "./nodes.js";
 import { uncutGroup } from "./quorum.js";
-import { divergence } from "./slots.js";
 
 /** How a replica counts against f. */
 type Fault = "down" | "paused" | "out of reach" | "cut off" | "abstaining" | "lying";
@@ -134,7 +135,7 @@ function remediesFor({ facts }: ClusterModel, faults: ReadonlyMap<Observation, F
 export function faultWarnings(model: ClusterModel): readonly string[] {
   if (model.nodes !== undefined) return nodeWarnings(model.nodes, model.facts);
   const excess = excessOf(model);
-  const fork = forkWarnings(model);
+  const fork = forkWarnings(forkOf(model), model.facts);
   if (excess === null) return fork;
   const { count, faults, lost, remedies } = excess;
   const outlook = truthy([lost, remedies.length > 0 && `to get back: ${remedies.join(", then ")}`]);
@@ -142,12 +143,15 @@ export function faultWarnings(model: ClusterModel): readonly string[] {
 }
 
 /** Ending the faults doesn't undo the harm that they have done. */
-export function forkWarnings({ replicas, facts }: ClusterModel): readonly string[] {
-  const fork = divergence(replicas);
+export function forkWarnings(fork: Fork | null, facts: Pick<ClusterFacts, "dir" | "isSpread">): readonly string[] {
   if (fork === null) return [];
   const at = dirFlag(facts.dir);
   return truthy([
-    `${replicasNamed(fork.replicas)} disagree for good, so answers cannot be trusted; see: bft check${at}`,
+    distrustText(fork, facts.dir),
     !facts.isSpread && `to delete the data and start again: bft down${at}, then bft up --fresh${at}`,
   ]);
+}
+
+export function distrustText({ replicas }: Fork, dir: string): string {
+  return `${replicasNamed(replicas)} have diverged, so answers cannot be trusted; see: bft check${dirFlag(dir)}`;
 }

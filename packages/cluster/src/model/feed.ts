@@ -1,4 +1,4 @@
-import { ascending, operationText, untimedEventText, viewName, withoutIds, withViewNames } from "@bft/core";
+import { ascending, operationText, untimedEventText, viewName, without, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { EMPTY_NAME, internalName } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
@@ -23,8 +23,14 @@ function isSameSecond(entry: FeedEntry, atMs: number): boolean {
   return Math.floor(entry.atMs / 1000) === Math.floor(atMs / 1000);
 }
 
-export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain", fact?: FeedFact): Feed {
-  return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null, ...(fact && { fact }) });
+export function withNote(
+  feed: Feed,
+  atMs: number,
+  text: string,
+  tone: Tone = "plain",
+  fact: FeedFact = { kind: "remark" },
+): Feed {
+  return append(feed, { atMs, tone, key: "note", replicas: [], text, fact });
 }
 
 /**
@@ -35,7 +41,7 @@ const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
   const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !entry.isReconnection;
-  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, executed: null, fact: { kind: "members" } };
+  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, fact: { kind: "members" } };
   return append({ ...feed, entries: feed.entries.filter(isNews) }, entry);
 }
 
@@ -53,8 +59,11 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   // So merge only with the latest entry about that link.
   const same = feed.entries.findLast((entry) => (entry.topic ?? entry.key) === topic);
   if (same?.key !== key || !isSameSecond(same, atMs))
-    return append(feed, { atMs, ...described, ...factIn(event), replicas: [replica], executed: null });
-  return replace(feed, same, { ...same, replicas: ascending(new Set([...same.replicas, replica])), text });
+    return append(feed, { atMs, ...described, fact: factIn(event), replicas: [replica] });
+  const merged = { ...same, replicas: ascending(new Set([...same.replicas, replica])), text };
+  if (atMs >= same.atMs) return replace(feed, same, merged);
+  // An entry has the time at which it first became true, whichever replica has reported first.
+  return append({ ...feed, entries: without(feed.entries, same) }, { ...merged, atMs });
 }
 
 type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
@@ -64,7 +73,7 @@ function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }
   const operation = internalName([first]) ?? operationText(first);
   const next = { ...feed, executedTo: seq };
   const last = feed.entries.at(-1);
-  const range = last?.executed;
+  const range = last?.fact.kind === "executed" ? last.fact : null;
   // In a DAG, almost each number has another round.
   const continues = last && range && (range.view === view || isDag(protocol)) && range.to === seq - 1 && isSameSecond(last, atMs);
   const executed = continues
@@ -72,7 +81,8 @@ function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }
     : { from: seq, to: seq, view, operations };
   const word = wordsOf(protocol).seq;
   const text = `${executed.from === executed.to ? word : plural(word)} ${executedText(executed, operation)}`;
-  const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, executed };
+  const fact: FeedFact = { ...executed, kind: "executed", last: operation };
+  const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, fact };
   return continues ? replace(next, last, { ...entry, atMs: last.atMs }) : append(next, entry);
 }
 
@@ -82,7 +92,7 @@ function executedText({ from, to, operations }: ExecutedRange, first: string): s
   return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
 }
 
-type Described = Omit<FeedEntry, "atMs" | "replicas" | "executed">;
+type Described = Omit<FeedEntry, "atMs" | "replicas" | "fact">;
 
 function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string): Described {
   const words = wordsOf(protocol);
@@ -110,8 +120,10 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
         isReconnection: true,
       };
     }
-    case "behaviour":
-      return event.behaviour === null ? own("plain", "stops lying") : own("lying", `starts to lie: ${event.behaviour}`);
+    case "behaviour": {
+      const told = event.behaviour === null ? own("plain", "stops lying") : own("lying", `starts to lie: ${event.behaviour}`);
+      return { ...told, topic: `behaviour ${replica}` };
+    }
     case "link-fault": {
       const what = event.fault === null ? "no faults" : faultWords(event.fault);
       const text = `${event.replicas.length === 1 ? "link" : "links"} to ${replicasNamed(event.replicas)}: ${what}`;
@@ -137,29 +149,31 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
   }
 }
 
-function factIn(event: ReplicaEvent["event"]): { readonly fact?: FeedFact } {
+function factIn(event: Exclude<ReplicaEvent["event"], Executed>): FeedFact {
   switch (event.kind) {
     case "view-change-started":
-      return { fact: { kind: "asks-for-view", view: event.view, because: event.because } };
+      return { kind: "asks-for-view", view: event.view, because: event.because };
     case "view-entered":
-      return { fact: { kind: "enters-view", view: event.view, primary: event.primary } };
+      return { kind: "enters-view", view: event.view, primary: event.primary };
     case "evidence":
-      return { fact: { kind: "proof", accused: event.accused, message: event.message, seq: event.seq } };
+      return { kind: "proof", accused: event.accused, message: event.message, seq: event.seq };
     case "link":
-      return { fact: { kind: "link", replica: event.replica, isUp: event.up } };
+      return { kind: "link", replica: event.replica, isUp: event.up };
     case "link-fault":
-      return { fact: { kind: "link-fault", to: event.replicas, words: event.fault && faultWords(event.fault) } };
+      return { kind: "link-fault", to: event.replicas, fault: event.fault };
     case "behaviour":
-      return { fact: { kind: "behaviour", behaviour: event.behaviour } };
+      return { kind: "behaviour", behaviour: event.behaviour };
+    case "abstaining":
+      return { kind: "lost-disk" };
     case "votes-again":
-      return { fact: { kind: "joined" } };
+      return { kind: "joined" };
     case "output":
-      return { fact: { kind: "instance", instance: event.instance } };
+      return { kind: "instance", instance: event.instance };
+    case "damaged":
+      return { kind: "news" };
     case "checkpoint-stable":
     case "refused":
-      return { fact: { kind: "detail" } };
-    default:
-      return {};
+      return { kind: "detail" };
   }
 }
 
@@ -172,11 +186,9 @@ function append(feed: Feed, entry: FeedEntry): Feed {
 /** Drops the oldest entry that can be spared. The entries about the latest view stay, because they say why it began. */
 function trimmed(entries: readonly FeedEntry[]): readonly FeedEntry[] {
   if (entries.length <= ENTRIES_MAX) return entries;
-  const routine = entries.filter(
-    ({ executed, fact }) => executed !== null || fact?.kind === "detail" || fact?.kind === "instance",
-  );
-  const latest = Math.max(...entries.map(({ fact }) => (fact?.kind === "enters-view" ? fact.view : 0)));
-  const isOfLatest = ({ fact }: FeedEntry) => fact !== undefined && "view" in fact && fact.view === latest;
+  const routine = entries.filter(({ fact }) => fact.kind === "executed" || fact.kind === "detail" || fact.kind === "instance");
+  const latest = Math.max(...entries.map(({ fact }) => (fact.kind === "enters-view" ? fact.view : 0)));
+  const isOfLatest = ({ fact }: FeedEntry) => fact.kind !== "executed" && "view" in fact && fact.view === latest;
   const oldest = routine.length > ROUTINE_MAX ? routine[0] : (entries.find((entry) => !isOfLatest(entry)) ?? entries[0]);
   return entries.filter((entry) => entry !== oldest);
 }

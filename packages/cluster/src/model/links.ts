@@ -33,6 +33,12 @@ export function areCut(a: Observation, b: Observation): boolean {
   return isCut(a, b) || isCut(b, a);
 }
 
+/** Whether nothing passes between the replica and some of `others`. A link that is only slow or lossy doesn't count. */
+export function isCutFrom(others: readonly Observation[], replica: Observation): boolean {
+  const isBroken = (from: Observation, to: Observation) => isCut(from, to) || linkOf(from, to)?.connected === false;
+  return others.some((other) => isBroken(other, replica) || isBroken(replica, other));
+}
+
 export function isIsolated(id: number, replicas: readonly Observation[]): boolean {
   const replica = replicas[id];
   return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));

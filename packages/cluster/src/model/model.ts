@@ -1,7 +1,8 @@
 import { type MachineStatus, median, type SlotStatus, stakesField, votesToDecide } from "@bft/core";
 import { protocolNamed, trustsLeader } from "@bft/core/protocols";
+import type { LinkFault } from "@bft/net";
 import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
-import { type ClusterConfig, isSpread, quorumsOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
+import { type ClusterConfig, type Fork, isSpread, quorumsOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import { idsOf } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import type { Tone } from "./tone.js";
@@ -20,6 +21,8 @@ export interface ClusterFacts
   /** True if the replicas run on several hosts. */
   readonly isSpread: boolean;
   readonly isTraced: boolean;
+  /** How long replicas wait before they replace a leader. */
+  readonly viewTimeoutMs?: number;
   /** Set if the replicas are nodes. `protocol` is then the title of their system, and `service` their application. */
   readonly hasNodes?: true;
 }
@@ -37,6 +40,10 @@ export interface Observation extends ObservedProcess {
   readonly id: number;
   readonly whyUnknown: string | null;
   readonly stateSinceMs: number | null;
+  /** When this program last looked at the process. */
+  readonly lookedAtMs: number | null;
+  /** False until the process has changed its state in front of this program. */
+  readonly hasChanged: boolean;
   readonly status: ReplicaStatus | null;
   readonly heardAtMs: number | null;
   /** If this is false, `status` can still hold an old status, for example of a paused process. */
@@ -77,25 +84,32 @@ export interface FeedEntry {
   /** True if every change of the members causes such an entry. */
   readonly isReconnection?: boolean;
   readonly replicas: readonly number[];
+  readonly fact: FeedFact;
+  /** The fact in the words of the page of events. */
   readonly text: string;
-  readonly executed: ExecutedRange | null;
-  /** Set if the dashboard's history says this in words of its own, or leaves it out. */
-  readonly fact?: FeedFact;
 }
 
 /** What an entry of the feed reports, as data. */
 export type FeedFact = Readonly<
   /** If `isFirstSight`, the replica went down before this program began to look. */
   | { kind: "down"; replica: number; wasPrimary: boolean; isFirstSight: boolean; why: string | null }
+  | { kind: "starting"; replica: number }
   | { kind: "up"; replica: number }
-  | { kind: "paused"; replica: number }
+  /** Nobody reports these two. They happened between `afterMs` and the entry's time, if this program looked before. */
+  | { kind: "paused"; replica: number; afterMs: number | null }
+  | { kind: "resumed"; replica: number; afterMs: number | null }
+  | { kind: "unreached"; replica: number; why: string }
+  | { kind: "reached"; replica: number }
+  | { kind: "lost-disk" }
+  /** `last` is the first operation of the last batch. */
+  | ({ kind: "executed"; last: string } & ExecutedRange)
   /** The replicas that report this had lost their disks, and vote again. */
   | { kind: "joined" }
   /** The members have changed, as the entry's text says. */
   | { kind: "members" }
   | { kind: "link"; replica: number; isUp: boolean }
-  /** `words` is null if the faults were removed. */
-  | { kind: "link-fault"; to: readonly number[]; words: string | null }
+  /** `fault` is null if the faults were removed. */
+  | { kind: "link-fault"; to: readonly number[]; fault: LinkFault | null }
   | { kind: "asks-for-view"; view: number; because: string }
   | { kind: "enters-view"; view: number; primary: number }
   | { kind: "behaviour"; behaviour: string | null }
@@ -104,6 +118,12 @@ export type FeedFact = Readonly<
   | { kind: "answer"; seq: number }
   /** An instance of a classic has had an output, or has ended. */
   | { kind: "instance"; instance: number }
+  /** The dashboard has begun to submit operations such as `sample`, or has stopped if that is null. */
+  | { kind: "traffic"; sample: string | null }
+  /** A key of the user has failed, while the cluster had these `faults`. */
+  | { kind: "failure"; error: string; faults: readonly string[] }
+  /** Only the entry's text says more. `news` is a sentence, and a `remark` can begin with a user's operation. */
+  | { kind: "news" | "remark" }
   /** Too minor for the history. */
   | { kind: "detail" }
 >;
@@ -128,6 +148,10 @@ export interface ClusterModel {
   readonly changingSinceMs: number | null;
   readonly past: Past;
   readonly executedTo: number;
+  /** Stays set until another cluster replaces this one. Screens read it with `forkOf`. */
+  readonly fork: Fork | null;
+  /** Why a fork cannot be read from the cluster's folder, or saved there. */
+  readonly forkProblem: string | null;
   /** What was last read from a cluster of nodes. Their observations have no `status`. */
   readonly nodes?: NodesView;
 }
@@ -163,6 +187,7 @@ export function factsOf({ dir, config }: Cluster): ClusterFacts {
     crypto,
     isSpread: isSpread(config),
     isTraced,
+    viewTimeoutMs: config.timeouts.viewChangeMs,
   };
 }
 
@@ -210,6 +235,8 @@ export function absenceOf(replica: Observation) {
   return status.machine.abstaining === null ? null : "abstaining";
 }
 
+export type Absence = NonNullable<ReturnType<typeof absenceOf>>;
+
 export function absenceFrom(connected: readonly Observation[], replica: Observation) {
   return absenceOf(replica) ?? (connected.includes(replica) ? null : "cut off");
 }
@@ -228,6 +255,7 @@ export type ShownState =
   | "backup";
 
 export function stateOf(replica: Observation): ShownState {
+  if (isUnheard(replica)) return "unknown";
   const absence = absenceOf(replica);
   if (absence !== null) return absence === "out of reach" ? "unknown" : absence;
   if (replica.status?.machine.transfer) return "catching-up";
@@ -238,6 +266,11 @@ export const LOST_DISK = "has no record of its earlier votes, so it does not vot
 
 export function hasNotReported({ process, status, busy }: Observation): boolean {
   return process === "unknown" || (process === "running" && status === null && !busy);
+}
+
+/** True if the replica might have run for long, and this program has only not heard it yet. */
+export function isUnheard(replica: Observation): boolean {
+  return hasNotReported(replica) && !replica.hasChanged;
 }
 
 /** Maps each proven liar to the honest replicas that hold the proof. */

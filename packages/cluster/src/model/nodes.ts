@@ -1,11 +1,11 @@
 import { dirFlag } from "@bft/basics/errors";
 import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
-import { forkText, mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
-import { counted, idsOf, replicasThat, timeSpan } from "../base/text.js";
-import { stakeNote } from "../folder/stakes.js";
+import { mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
+import { counted, idsOf, replicasThat } from "../base/text.js";
+import type { CauseOfNodes } from "./cause.js";
 import { withNote } from "./feed.js";
 import { isIsolated } from "./links.js";
-import type { ClusterFacts, ClusterModel } from "./model.js";
+import type { ClusterFacts, ClusterModel, FeedFact } from "./model.js";
 
 // The model of a cluster of nodes. It has only what their supervisor has read from them.
 
@@ -44,19 +44,27 @@ export function stoppedView(replicas: number, whyDown: string | null = null): No
 export function unansweredView(latest: NodesView, why: string): NodesView {
   const silent = { process: "running", height: null, position: null } as const;
   const nodes = latest.nodes.map((node) => (latest.isRunning && node.height === null ? node : { ...node, ...silent }));
-  return { ...latest, nodes, unreached: { headline: "NO ANSWER", why } };
+  return { ...latest, nodes, unreached: { kind: "silent", error: why } };
 }
 
 export function withNodes(model: ClusterModel, view: NodesView, atMs: number): ClusterModel {
   const told = model.nodes?.events.at(-1)?.number ?? 0;
   const news = view.events.filter(({ number }) => number > told);
-  const feed = news.reduce((before, event) => withNote(before, event.atMs, event.text, event.tone), model.feed);
+  const feed = news.reduce((before, event) => withNote(before, event.atMs, event.text, event.tone, factOf(event)), model.feed);
   const replicas = model.replicas.map((replica) => {
     const { process = "down", pid = null, height = null } = view.nodes[replica.id] ?? {};
     return { ...replica, process, pid, answers: height !== null, busy: height === null, heardAtMs: atMs };
   });
   const executedTo = Math.max(0, ...replicasOf(view).map(({ height }) => height ?? 0));
   return { ...model, facts: factsNow(model.facts, view), nodes: view, feed, replicas, nowMs: atMs, executedTo };
+}
+
+function factOf({ atMs, change }: NodesView["events"][number]): FeedFact {
+  if (change === undefined) return { kind: "news" };
+  const { kind, replica } = change;
+  return kind === "down"
+    ? { kind, replica, wasPrimary: false, isFirstSight: false, why: null }
+    : { kind, replica, afterMs: atMs };
 }
 
 /** An application can change the validators and their stakes. */
@@ -132,42 +140,32 @@ export function missingText(view: NodesView, facts: Staked, faults: ReadonlyMap<
   return texts.length === 0 ? "" : listed(texts);
 }
 
-export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
-  const judged = <const Kind>(kind: Kind, serves: boolean | null, headline: string, why: string | null) => ({
-    kind,
-    serves,
-    headline,
-    why,
-  });
+export function causeOfNodes(view: NodesView, facts: ClusterFacts): CauseOfNodes {
+  if (view.fork !== null) return { kind: "nodes-fork" };
+  if (view.unreached?.kind === "replaced") return { kind: "nodes-replaced" };
+  if (view.unreached) return { kind: "supervisor-silent", error: view.unreached.error };
+  if (!view.isRunning) return { kind: "nodes-stopped" };
   const replicas = replicasOf(view);
   const faults = nodeFaults(view, facts);
   const able = replicas.filter(({ replica }) => (faults.get(replica) ?? "twin") === "twin");
   const answering = able.filter(({ process, height }) => process === "running" && height !== null);
-  const voters = answering.filter(({ isReady }) => isReady);
-  const those = (nodes: readonly NodeView[], one: string, many: string) => nodes.length > 0 && replicasThat(nodes, one, many);
-  const late = those(without(able, ...answering), "is starting or silent", "are starting or silent");
-  const unready = those(without(answering, ...voters), "answers but takes no part", "answer but take no part");
-  const failed = voters.filter(({ failure }) => failure !== null);
-  const goOn = those(failed, "goes on after a failure", "go on after a failure");
-  const why = truthy([missingText(view, facts, faults), late, unready, goOn]).join("; ") || null;
-  const held = stakeOf(facts, idsOf(voters));
-  const share = `${voters.length} of ${replicas.length}${stakeNote(facts, held)}`;
-  if (view.fork !== null) return judged("diverged", false, "FORK", forkText(view.fork));
-  if (view.unreached) return judged("unknown", null, view.unreached.headline, view.unreached.why);
-  if (!view.isRunning) return judged("stalled", false, "STOPPED", `start it with: bft up${dirFlag(facts.dir)}`);
-  if (stakeOf(facts, idsOf(able)) < facts.quorum) return judged("stalled", false, `STALLED: ${share} can vote`, why);
-  if (stakeOf(facts, twinnedIn(view)) > facts.faults) return judged("beyond", null, "CAN FORK", why);
-  if (held < facts.quorum) return judged("unknown", null, `WAITS: ${share} take part`, why);
-  if (view.isArranging) return judged("waits", true, "SIGNING TWICE", "bft byzantine holds back messages");
+  const ready = answering.filter(({ isReady }) => isReady);
+  const voters = idsOf(ready);
+  const failed = idsOf(ready.filter(({ failure }) => failure !== null));
+  const turnout = { voters, silent: idsOf(without(able, ...answering)), unready: idsOf(without(answering, ...ready)), failed };
+  if (stakeOf(facts, idsOf(able)) < facts.quorum) return { kind: "nodes-no-quorum", ...turnout };
+  if (stakeOf(facts, twinnedIn(view)) > facts.faults) return { kind: "nodes-can-fork", ...turnout };
+  if (stakeOf(facts, voters) < facts.quorum) return { kind: "nodes-wait", ...turnout };
+  if (view.isArranging) return { kind: "nodes-sign-twice" };
   if (view.quietMs !== null && view.quietMs > QUIET_MS)
-    return judged("waits", null, `NO NEW BLOCK for ${timeSpan(Math.floor(view.quietMs / 1000) * 1000)}`, why);
-  if (why !== null) return judged("serves", true, `SERVES with ${share}`, why);
-  const top = Math.max(...voters.map(({ height }) => height ?? 0));
-  const behind = voters.filter(({ height }) => (height ?? 0) < top - BEHIND_BLOCKS);
-  if (behind.length > 0) return judged("unknown", null, `${share} up`, replicasThat(behind, "is behind", "are behind"));
+    return { kind: "nodes-quiet", quietMs: Math.floor(view.quietMs / 1000) * 1000, ...turnout };
+  const lacksVoters = voters.length < replicas.length || missingStake(facts, replicas.length, []) > 0;
+  if (lacksVoters || faults.size > 0 || failed.length > 0) return { kind: "nodes-serve", ...turnout };
+  const top = Math.max(...ready.map(({ height }) => height ?? 0));
+  const behind = ready.filter(({ height }) => (height ?? 0) < top - BEHIND_BLOCKS);
+  if (behind.length > 0) return { kind: "nodes-behind", voters, replicas: idsOf(behind) };
   const unread = replicas.filter(({ problem }) => problem !== null);
-  if (unread.length > 0) return judged("unknown", null, `${share} up`, replicasThat(unread, "cannot be read", "cannot be read"));
-  return judged("agrees", true, `AGREES · ${voters.length}/${replicas.length} up`, null);
+  return unread.length > 0 ? { kind: "nodes-unreadable", voters, replicas: idsOf(unread) } : { kind: "nodes-agree" };
 }
 
 /** What a user must know after changing the faults, one sentence for each line. */

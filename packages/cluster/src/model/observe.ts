@@ -1,9 +1,10 @@
 import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { NodesView } from "@bft/nodes";
-import type { StatusAnswer } from "@bft/replica";
+import type { Fork, StatusAnswer } from "@bft/replica";
 import { counted, prefixed, replicasNamed } from "../base/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
+import { saysMore, withSeenFork } from "./fork.js";
 import {
   type ClusterModel,
   currentPrimary,
@@ -31,6 +32,8 @@ type Observed =
   | { kind: "members"; facts: ClusterModel["facts"]; seq: number; added: readonly number[] }
   /** Another cluster has taken the place of the one that was watched. */
   | { kind: "replaced"; facts: ClusterModel["facts"] }
+  /** What the folder or the traces say about a fork. */
+  | { kind: "fork"; fork: Fork | null; problem: string | null }
   | { kind: "nodes"; view: NodesView }
   | { kind: "note"; text: string; tone: Tone; fact?: FeedFact }
   | { kind: "tick" };
@@ -56,7 +59,7 @@ export const nothingPast: Past = { moments: [], roundTrips: [] };
 
 function unseen(id: number): Observation {
   const process = { process: "unknown", pid: null, replay: null, whyDown: null, whyUnknown: null, stateSinceMs: null } as const;
-  return { id, hasLied: false, ...process, ...UNHEARD };
+  return { id, hasLied: false, lookedAtMs: null, hasChanged: false, ...process, ...UNHEARD };
 }
 
 export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): ClusterModel {
@@ -69,12 +72,15 @@ export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): Clus
     changingSinceMs: null,
     past: nothingPast,
     executedTo: 0,
+    fork: null,
+    forkProblem: null,
   };
 }
 
 export function observe(model: ClusterModel, action: WatchAction): ClusterModel {
   if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone, action.fact);
   if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
+  if (action.kind === "fork") return onFork(model, action);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "members") return onMembers(model, action);
   if (action.kind === "replaced")
@@ -82,14 +88,21 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "round-trips") return { ...model, past: withRoundTrips(model.past, action.tookMs) };
   const before = model.replicas[action.id];
   if (before === undefined) return model;
-  if (action.kind === "status") return withProgress(onStatus(model, before, action));
+  if (action.kind === "status") return withSeenFork(withProgress(onStatus(model, before, action)));
   if (action.kind === "process") return onProcess(model, before, action);
   if (action.kind === "unreached") return onUnreached(model, before, action);
   return withReplica(model, unanswered(before));
 }
 
+/** Of two forks that say as much, the saved one was seen first. */
+function onFork(model: ClusterModel, { fork, problem }: WatchAction<"fork">): ClusterModel {
+  const knowsMore = model.fork !== null && saysMore(model.fork, fork);
+  return { ...model, fork: knowsMore ? model.fork : fork, forkProblem: problem };
+}
+
 function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction<"members">): ClusterModel {
-  const replicas = facts.addresses.map((_, id) => (added.includes(id) ? unseen(id) : (model.replicas[id] ?? unseen(id))));
+  const newcomer = (id: number) => ({ ...unseen(id), hasChanged: true });
+  const replicas = facts.addresses.map((_, id) => (added.includes(id) ? newcomer(id) : (model.replicas[id] ?? newcomer(id))));
   const text = `after ${wordsOf(facts.protocol).seq} ${seq}, the cluster continues with ${counted(replicas.length, "replica")} (f = ${facts.faults})`;
   const news = added.length === 0 ? "" : `; new: ${replicasNamed(added)}`;
   return { ...model, facts, replicas, feed: withMembers(model.feed, atMs, text + news) };
@@ -121,13 +134,15 @@ function onStatus(model: ClusterModel, before: Observation, { id, atMs, status, 
   };
   const next = { ...withReplica(model, after), feed, nowMs: Math.max(model.nowMs, atMs) };
   const isBack = before.process === "elsewhere" && before.heardAtMs !== null;
-  return isBack ? noted(next, atMs, `replica ${id} answers again`) : next;
+  return isBack ? noted(next, atMs, `replica ${id} answers again`, "plain", { kind: "reached", replica: id }) : next;
 }
 
 function onUnreached(model: ClusterModel, before: Observation, { id, atMs, why, isNews }: WatchAction<"unreached">) {
   if (before.process === "elsewhere" && before.whyUnknown === why) return model;
   const next = withReplica(model, { ...before, ...QUIET, process: "elsewhere", whyUnknown: why, stateSinceMs: atMs });
-  return isNews ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn") : next;
+  return isNews
+    ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn", { kind: "unreached", replica: id, why })
+    : next;
 }
 
 function withSample(samples: readonly Sample[], sample: Sample): readonly Sample[] {
@@ -146,21 +161,24 @@ export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark 
 
 function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs, ...seen }: WatchAction<"process">) {
   const { process, pid, whyDown } = seen;
-  if (before.process === process && before.pid === pid) return withReplica(model, { ...before, ...seen });
+  const looked = { ...before, lookedAtMs: atMs };
+  if (before.process === process && before.pid === pid) return withReplica(model, { ...looked, ...seen });
+  const changed = { ...looked, hasChanged: before.hasChanged || before.process !== "unknown" };
   if (process === "paused") {
-    const paused = withReplica(model, { ...before, ...QUIET, process, pid });
-    return noted(paused, atMs, `replica ${id} is paused`, "warn", { kind: "paused", replica: id });
+    const paused = withReplica(model, { ...changed, ...QUIET, process, pid });
+    return noted(paused, atMs, `replica ${id} is paused`, "warn", { kind: "paused", replica: id, afterMs: before.heardAtMs });
   }
   const isSame = process === "running" && before.pid === pid;
-  const next = withReplica(model, { ...before, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs });
+  const next = withReplica(model, { ...changed, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs });
   const note = (text: string, tone?: Tone, fact?: FeedFact) => noted(next, atMs, `replica ${id} ${text}`, tone, fact);
   if (process === "down") {
     const wasPrimary = currentPrimary(model.replicas)?.id === id;
     const fact = { kind: "down", replica: id, wasPrimary, isFirstSight: before.process === "unknown", why: whyDown } as const;
     return note(`is down${prefixed(": ", whyDown)}`, "bad", fact);
   }
-  if (process === "starting") return note("is starting", "plain", { kind: "detail" });
-  if (before.process === "paused") return note("continues");
+  if (process === "starting") return note("is starting", "plain", { kind: "starting", replica: id });
+  if (before.process === "paused")
+    return note("continues", "plain", { kind: "resumed", replica: id, afterMs: before.lookedAtMs });
   // A replica that is seen for the first time gets no note, because it might have started long ago.
   return before.process === "down" || before.process === "starting" ? note("is up", "plain", { kind: "up", replica: id }) : next;
 }

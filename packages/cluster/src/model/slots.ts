@@ -2,44 +2,10 @@ import { ascending, clamp, range, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type Account, deceivedIn, liesIn } from "@bft/observe/account";
 import { idsOf } from "../base/text.js";
-import { isHonest, lastExecutedBy, type Machine, machinesOf, type Observation, type Reporter } from "./model.js";
+import { isHonest, lastExecutedBy, type Observation } from "./model.js";
 
 export function executorsOf(replicas: readonly Observation[], seq: number): readonly number[] {
   return idsOf(replicas.filter((replica) => replica.answers && lastExecutedBy(replica) >= seq));
-}
-
-export function divergence(replicas: readonly Observation[]) {
-  const honest = replicas.filter(isHonest);
-  // A former liar is named only if the others agree.
-  return divergenceOf(honest.filter(({ hasLied }) => !hasLied)) ?? divergenceOf(honest);
-}
-
-function divergenceOf(replicas: readonly Reporter[]) {
-  const machines = machinesOf(replicas);
-  const fork = conflictIn(executedBatches(machines));
-  const conflict = fork ?? stateConflict(machines);
-  // States can also differ without a fork, if the service is not deterministic.
-  return conflict && { ...conflict, isFork: fork !== null };
-}
-
-export function executedBatches(machines: readonly Machine[]) {
-  return machines.flatMap(({ id, slots }) =>
-    slots.flatMap(({ seq, digest, executed }) => (executed && digest !== null ? { id, seq, digest } : [])),
-  );
-}
-
-export function stateConflict(machines: readonly Machine[]) {
-  return conflictIn(machines.map(({ id, checkpoint }) => ({ id, seq: checkpoint.seq, digest: checkpoint.stateDigest })));
-}
-
-function conflictIn(entries: readonly { id: number; seq: number; digest: string }[]) {
-  const firsts = new Map<number, { id: number; digest: string }>();
-  for (const { id, seq, digest } of entries) {
-    const first = firsts.get(seq);
-    if (first === undefined) firsts.set(seq, { id, digest });
-    else if (first.digest !== digest) return { seq, replicas: [first.id, id] };
-  }
-  return null;
 }
 
 /** Returns the progress towards the next checkpoint (§4.3), or null if checkpoints need no votes. */

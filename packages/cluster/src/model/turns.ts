@@ -5,11 +5,13 @@ import { type ClusterModel, isLying } from "./model.js";
 /** The lies that a replica tells only as the leader. The others can begin at once. */
 const LEADERS_LIES: readonly string[] = ["equivocate", "ignore-client", "one-by-one"];
 
+export type LiarsTurn = Readonly<{ when: "now" | "at" | "unknown"; text: string }>;
+
 /**
  * Says when each such liar among `replicas` leads, the earliest first: until then, it has no proposal to lie about.
  * Empty for a DAG, where all replicas propose, and for the built-in protocols that keep their leader.
  */
-export function liarsTurns({ facts: { protocol }, replicas }: Pick<ClusterModel, "facts" | "replicas">): readonly string[] {
+export function liarsTurns({ facts: { protocol }, replicas }: Pick<ClusterModel, "facts" | "replicas">): readonly LiarsTurn[] {
   if (!isProtocol(protocol)) return [];
   const { usesRuntime, hasLinks, words } = protocolNamed(protocol);
   if (!usesRuntime || hasLinks) return [];
@@ -19,12 +21,22 @@ export function liarsTurns({ facts: { protocol }, replicas }: Pick<ClusterModel,
   const order = ({ isPrimary, turn }: (typeof liars)[number]) => (isPrimary ? 0 : (turn?.at ?? Number.MAX_SAFE_INTEGER));
   return liars
     .sort((a, b) => order(a) - order(b))
-    .flatMap(({ id, isPrimary, primary, turn, view, lastExecuted }) => {
-      if (isPrimary) return `now: replica ${id} is the ${words.primary}`;
+    .flatMap(({ id, isPrimary, primary, turn, view, lastExecuted }): LiarsTurn | [] => {
+      if (isPrimary) return { when: "now", text: `replica ${id} is the ${words.primary}` };
       if (primary === null) return [];
-      if (turn === undefined) return `not yet: the ${words.primary} is replica ${primary}, not replica ${id}`;
+      if (turn === undefined) return { when: "unknown", text: `the ${words.primary} is replica ${primary}, not replica ${id}` };
       if (turn.unit === "seq")
-        return `replica ${id} proposes at ${words.seq} ${turn.at}; ${words.seq} ${lastExecuted + 1} is next`;
-      return `replica ${id} proposes in ${words.view} ${viewName(turn.at)}; this is ${words.view} ${viewName(view)}`;
+        return {
+          when: "at",
+          text: `replica ${id} proposes at ${words.seq} ${turn.at}; ${words.seq} ${lastExecuted + 1} is next`,
+        };
+      return {
+        when: "at",
+        text: `replica ${id} proposes in ${words.view} ${viewName(turn.at)}; this is ${words.view} ${viewName(view)}`,
+      };
     });
+}
+
+export function turnText({ when, text }: LiarsTurn): string {
+  return { now: "now: ", at: "", unknown: "not yet: " }[when] + text;
 }

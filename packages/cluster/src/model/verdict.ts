@@ -1,90 +1,67 @@
-import { dirFlag } from "@bft/basics/errors";
-import { listed, replicasDo, shareText, viewName, without } from "@bft/core";
-import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { counted, idsOf, replicasNamed, timeSpan } from "../base/text.js";
-import { heldBy, neededText, stakeNote, votersNeeded } from "../folder/stakes.js";
-import { absences, both, remedyFor, replayText } from "./absence.js";
+import { without } from "@bft/core";
+import { trustsLeader } from "@bft/core/protocols";
+import { idsOf, prefixed } from "../base/text.js";
+import { heldBy, votersNeeded } from "../folder/stakes.js";
+import { remedyFor } from "./absence.js";
+import { PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
 import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { isDag } from "./dag.js";
-import { isUnreached, ONLY_OPERATOR } from "./links.js";
+import { forkOf } from "./fork.js";
+import { isCutFrom, isUnreached, ONLY_OPERATOR } from "./links.js";
 import {
-  absenceFrom,
   absenceOf,
   type ClusterModel,
   currentPrimary,
   currentView,
+  type FeedFact,
   isLying,
+  isUnheard,
+  type Machine,
   machinesOf,
   type Observation,
   type Reporter,
   votes,
 } from "./model.js";
-import { nodesJudgement } from "./nodes.js";
+import { causeOfNodes } from "./nodes.js";
 import { PATIENCE_MS, type QuorumOutlook, quorumOutlook } from "./quorum.js";
-import { divergence } from "./slots.js";
+import { statusWords } from "./verdict-words.js";
 import { awaitedView } from "./view-change.js";
 
-/** Whether a cluster works, in the words of the dashboard and of `bft status`. */
-export interface Verdict extends Judgement {
+/** Whether a cluster works, and why. `bft status --json` prints this object. */
+export interface Verdict extends Prospect {
   /** How many replicas answer, `of` how many. */
   readonly up: number;
   readonly of: number;
   readonly quorum: number;
-}
-
-interface Judgement {
-  readonly kind: "agrees" | "serves" | "waits" | "unknown" | "stalled" | "beyond" | "diverged";
-  /** Whether a request sent now gets an answer that can be trusted, or null if that cannot be known. */
-  readonly serves: boolean | null;
-  /** The dashboard shows `headline` and `why` in one row, so keep them short. */
+  readonly cause: VerdictCause;
+  /** When the cause became true. Null if nothing tells. */
+  readonly sinceMs: number | null;
+  /** The cause in the words of `bft status`. */
   readonly headline: string;
   readonly why: string | null;
 }
-
-function outcome(kind: Judgement["kind"], serves: boolean | null) {
-  return (headline: string, why: string | null): Judgement => ({ kind, serves, headline, why });
-}
-
-const agrees = outcome("agrees", true); // all replicas are up and honest
-const serves = outcome("serves", true); // some are missing, but an honest quorum is up
-const starting = outcome("waits", false); // there is no quorum yet, but replicas are starting
-const waits = outcome("waits", true); // requests must wait, for example during a view change
-const unknown = outcome("unknown", null); // a quorum needs something that might not work, such as a liar's vote
-const stalled = outcome("stalled", false); // no quorum can decide, or requests have waited for `PATIENCE_MS`
-const beyond = outcome("beyond", false); // there are more liars than the protocol tolerates
-const diverged = outcome("diverged", false); // honest replicas executed different batches
 
 /** Requests that wait for less than this are taken to be on their way. */
 export const WAITING_MS = 3000;
 
 export function verdictOf(model: ClusterModel): Verdict {
-  const up = model.replicas.filter(({ answers }) => answers).length;
-  return { up, of: model.replicas.length, quorum: model.facts.quorum, ...judgementOf(model, up) };
-}
-
-function judgementOf(model: ClusterModel, up: number): Judgement {
-  const { nodes, facts } = model;
-  if (nodes !== undefined) return nodesJudgement(nodes, facts);
-  if (isOfClassic(model)) return readiness(model, up);
-  return facts.hasNodes ? unknown("READING the nodes", null) : (distrust(model) ?? judged(model, up));
-}
-
-/** For a classic: whether the next instance would meet its assumptions. Each instance has a verdict of its own. */
-function readiness(model: ClusterModel, up: number): Judgement {
-  const { replicas } = model;
-  const { protocol, faults, dir } = model.facts;
-  const of = `of ${replicas.length}`;
-  const correct = replicas.filter(votes);
-  const faulty = replicas.length - correct.length;
-  const why = faulty === 0 ? null : missing(replicas, correct);
-  const isComing = replicas.some((replica) => absenceOf(replica) === "starting");
-  if (faulty > faults && isComing) return starting(`STARTING: ${up} ${of} up`, null);
-  if (up === 0) return stalled(`STALLED: 0 ${of} up`, why);
-  if (faulty > faults) return beyond(`BEYOND f: ${faulty} ${of} are faulty`, why);
-  if (hasFaultyLinks(model)) return unknown("LINKS are cut or slow", `heal them with: bft heal${dirFlag(dir)}`);
-  const tooFew = tooFewText(protocol, replicas.length, faults);
-  if (tooFew !== null) return unknown(`TOO FEW · ${up}/${replicas.length} up`, tooFew);
-  return serves(faulty === 0 ? `READY · ${up}/${replicas.length} up` : `READY with ${correct.length} ${of}`, why);
+  const { replicas, facts } = model;
+  const cause = causeOf(model);
+  const { kind, serves } = PROSPECTS[cause.kind];
+  // While requests wait for a new leader, nobody knows whether that leader will execute them.
+  const isUnproven = kind === "waits" && serves === true && holdersIn(model, quorumOutlook(model).connected).length > 0;
+  const { label, detail = null, why = null, advice = null } = statusWords(cause, model);
+  return {
+    up: replicas.filter(({ answers }) => answers).length,
+    of: replicas.length,
+    quorum: facts.quorum,
+    kind,
+    serves: isUnproven ? null : serves,
+    headline: label + prefixed(": ", detail),
+    why: why === null ? advice : why + prefixed("; ", advice),
+    cause,
+    sinceMs: sinceOf(cause, model),
+  };
 }
 
 export function toneOf({ serves }: Pick<Verdict, "serves">): "good" | "warn" | "bad" {
@@ -92,156 +69,170 @@ export function toneOf({ serves }: Pick<Verdict, "serves">): "good" | "warn" | "
   return serves ? "good" : "bad";
 }
 
-function judged(model: ClusterModel, up: number): Judgement {
+/** The events that change who can vote, or who leads. */
+const TURNING_POINTS: readonly FeedFact["kind"][] = [
+  "down",
+  "up",
+  "paused",
+  "resumed",
+  "link",
+  "link-fault",
+  "behaviour",
+  "lost-disk",
+  "joined",
+  "members",
+  "enters-view",
+];
+
+function sinceOf(cause: VerdictCause, { feed, nowMs }: ClusterModel): number | null {
+  if (cause.kind === "fork") return cause.seenAtMs;
+  if ("waitedMs" in cause && cause.kind !== "in-doubt") return nowMs - cause.waitedMs;
+  if (cause.kind === "view-change")
+    return feed.entries.find(({ fact }) => fact.kind === "asks-for-view" && fact.view === cause.view)?.atMs ?? null;
+  // The other replicas tell when one went down before this program looked. Nobody tells when one was paused.
+  const points = feed.entries.filter(({ fact }) => TURNING_POINTS.includes(fact.kind));
+  const latest = points.findLast(({ fact }) => fact.kind !== "down" || !fact.isFirstSight);
+  const isUndated = latest?.fact.kind === "paused" && latest.fact.afterMs === null;
+  return latest === undefined || isUndated ? null : latest.atMs;
+}
+
+function causeOf(model: ClusterModel): VerdictCause {
+  const { nodes, facts, replicas } = model;
+  if (nodes !== undefined) return causeOfNodes(nodes, facts);
+  if (facts.hasNodes) return { kind: "nodes-unread" };
+  const fork = forkOf(model);
+  if (fork !== null) return { kind: "fork", ...fork };
+  if (replicas.some(isUnheard)) return { kind: "looking" };
+  return isOfClassic(model) ? readiness(model) : (excessOfLiars(model) ?? availability(model));
+}
+
+/** For a classic: whether the next instance would meet its assumptions. Each instance has a verdict of its own. */
+function readiness(model: ClusterModel): VerdictCause {
+  const { replicas } = model;
+  const { protocol, faults } = model.facts;
+  const voters = idsOf(replicas.filter(votes));
+  const areTooMany = replicas.length - voters.length > faults;
+  if (areTooMany && replicas.some(isStarting)) return { kind: "starting", replaying: null };
+  if (!replicas.some(({ answers }) => answers)) return { kind: "none-up", voters };
+  if (areTooMany) return { kind: "too-many-faults", voters };
+  if (hasFaultyLinks(model)) return { kind: "faulty-links" };
+  if (tooFewText(protocol, replicas.length, faults) !== null) return { kind: "too-few-replicas" };
+  return { kind: "ready", voters };
+}
+
+function isStarting(replica: Observation): boolean {
+  return absenceOf(replica) === "starting";
+}
+
+/** Null unless more replicas lie than the protocol tolerates. */
+export function excessOfLiars({ replicas, facts }: ClusterModel): Extract<VerdictCause, { kind: "too-many-liars" }> | null {
+  const liars = replicas.filter(isLying);
+  const tolerated = trustsLeader(facts.protocol) ? 0 : facts.faults;
+  if (heldBy(facts, liars) <= tolerated) return null;
+  return { kind: "too-many-liars", liars: idsOf(liars), hasLied: liars.some(({ status }) => status.liesTold > 0) };
+}
+
+function availability(model: ClusterModel): VerdictCause {
   const { replicas, facts } = model;
-  const of = `of ${replicas.length}`;
   const outlook = quorumOutlook(model);
   const { certainty, connected } = outlook;
   if (certainty === "certain") {
-    const delay = waiting(model, connected);
+    const delay = delayOf(model, connected);
     if (delay !== null) return delay;
-    if (connected.length === replicas.length) return agrees(`AGREES · ${up}/${replicas.length} up`, aheadText(model));
-    return serves(`SERVES with ${connected.length} ${of}`, missing(replicas, connected));
+    if (connected.length === replicas.length) return { kind: "all-well", ahead: aheadIn(model) };
+    return { kind: "tolerated", voters: idsOf(connected) };
   }
-  const headline = `STARTING: ${up} ${of} up`;
-  if (replicas.some(({ answers, status }) => answers && status?.asks)) {
-    const others = trustsLeader(facts.protocol) ? "all others" : "the others";
-    return starting(headline, `replicas without records first ask ${others} whether they are new`);
-  }
-  if (certainty === "impossible") return noQuorum(model, outlook, up);
-  const coming = replicas.filter((replica) => absenceOf(replica) === "starting");
-  return heldBy(facts, [...connected, ...coming]) >= votersNeeded(facts)
-    ? starting(headline, slowestReplay(replicas))
-    : doubt(model, outlook);
+  if (replicas.some(({ answers, status }) => answers && status?.asks)) return { kind: "first-start" };
+  if (certainty === "impossible") return noQuorum(model, outlook);
+  const willSuffice = heldBy(facts, [...connected, ...replicas.filter(isStarting)]) >= votersNeeded(facts);
+  return willSuffice ? { kind: "starting", replaying: slowestReplay(replicas) } : doubt(model, outlook);
 }
 
-/** A replica that has left the view of the others is up, but no longer votes in that view (§4.4). */
-function aheadText({ replicas, facts }: ClusterModel): string | null {
+function aheadIn({ replicas, facts }: ClusterModel): readonly number[] {
   const view = currentView(replicas);
-  if (view === null || facts.protocol !== "pbft") return null;
-  const ahead = machinesOf(replicas.filter(votes)).filter(({ viewChange }) => viewChange !== null && viewChange.view > view);
-  if (ahead.length === 0) return null;
-  return `${replicasDo(idsOf(ahead), "wait")} for a later view, so only ${replicas.length - ahead.length} vote`;
+  if (view === null || facts.protocol !== "pbft") return [];
+  return idsOf(machinesOf(replicas.filter(votes)).filter(({ viewChange }) => viewChange !== null && viewChange.view > view));
 }
 
-function distrust({ replicas, facts: { protocol, faults, stakes, dir } }: ClusterModel): Judgement | null {
-  const conflict = divergence(replicas);
-  if (conflict !== null) {
-    const differ = conflict.isFork ? "executed different things" : "have different states";
-    const why = `replicas ${listed(conflict.replicas)} ${differ}; see: bft check${dirFlag(dir)}`;
-    return diverged(`DIVERGED at ${conflict.seq}`, why);
-  }
-  const liars = replicas.filter(isLying);
-  // A replica that was told to lie might not have lied yet.
-  const hasLied = liars.some(({ status }) => status.liesTold > 0);
-  const [lies, lie] = hasLied ? ["lies", "lie"] : ["is set to lie", "are set to lie"];
-  const lying = `${liars.length} of ${replicas.length} ${liars.length === 1 ? lies : lie}`;
-  if (liars.length > 0 && trustsLeader(protocol))
-    return beyond(`BEYOND THE MODEL: ${lying}`, `${titleOf(protocol)} tolerates crashes, but not lies`);
-  const held = heldBy({ stakes }, liars);
-  const why = stakes ? `liars hold stake ${held}, but f = ${faults}` : `f = ${faults} tolerates only ${counted(faults, "liar")}`;
-  return held > faults ? beyond(`BEYOND f: ${lying}`, why) : null;
+function slowestReplay(replicas: readonly Observation[]): number | null {
+  const left = ({ replay }: Observation) => (replay === null ? 0 : replay.records - replay.replayed);
+  const [last] = replicas.toSorted((a, b) => left(b) - left(a));
+  return last?.replay ? last.id : null;
 }
 
-function noQuorum(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook, up: number): Judgement {
-  const { replicas } = model;
-  const { dir } = model.facts;
-  const needed = votersNeeded(model.facts);
-  const reached = possible.length - unreached.length;
-  const held = heldBy(model.facts, without(possible, ...unreached));
-  const share = shareText(model.facts, held, heldBy(model.facts, replicas));
-  if (held >= needed) {
-    const next = isLost ? "check the network between the hosts" : `heal them with: bft heal${dirFlag(dir)}`;
-    return stalled(`STALLED: links are cut or slow, ${neededText(model.facts)}`, next);
-  }
-  const only = (state: string) => `STALLED: ${share} ${up > reached ? "vote" : state}, ${neededText(model.facts)}`;
-  if (unreached.length > 0) return stalled(only("can be reached"), `nobody reaches ${replicasNamed(unreached)}`);
-  const remedy = remedyFor(model, needed - held);
-  return stalled(only("up"), remedy ? `${remedy.purpose}: ${remedy.command}` : missing(replicas, replicas));
+function noQuorum(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook): VerdictCause {
+  const reached = without(possible, ...unreached);
+  const lacking = votersNeeded(model.facts) - heldBy(model.facts, reached);
+  if (lacking <= 0) return { kind: "links-cut", isNetwork: isLost };
+  // A liar might vote, but advice must not depend on that.
+  const lying = heldBy(model.facts, reached.filter(isLying));
+  const remedy = unreached.length > 0 ? null : remedyFor(model, lacking + lying);
+  return { kind: "no-quorum", voters: idsOf(reached), unreached: idsOf(unreached), remedy };
 }
 
-function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOutlook): Judgement {
+function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOutlook): VerdictCause {
   const { replicas, facts } = model;
   const own = replicas.filter(({ whyUnknown }) => whyUnknown !== ONLY_OPERATOR);
-  if (own.length < replicas.length)
-    return unknown(`UNKNOWN: this folder shows only ${replicasNamed(own)}`, "the operator's folder shows the whole cluster");
-  if (replicas.every(({ process }) => process === "elsewhere"))
-    return unknown("UNKNOWN: no replica answers here", "they might still serve others");
+  if (own.length < replicas.length) return { kind: "only-own", own: idsOf(own) };
+  if (replicas.every(({ process }) => process === "elsewhere")) return { kind: "no-answer" };
   // The verdict omits unreached replicas if the others could form a quorum.
   const reached = without(possible, ...unreached);
   const doubtful = (heldBy(facts, reached) >= votersNeeded(facts) ? reached : possible).filter((replica) => !votes(replica));
-  let needs = doubtful.length === 0 ? "faulty links" : replicasNamed(doubtful);
-  if (doubtful.length > 0 && doubtful.every(isLying)) needs += doubtful.length === 1 ? ", which lies" : ", which lie";
-  const waitedMs = waitedFor(model);
-  const sure = `${connected.length} of ${replicas.length} are sure to vote${stakeNote(facts, heldBy(facts, connected))}, ${neededText(facts)}`;
-  if (waitedMs < PATIENCE_MS) return unknown(`UNKNOWN: depends on ${needs}`, sure);
-  const why = doubtful.length === 0 ? `heal the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${needs}`;
-  return stalled(`STALLED for ${timeSpan(waitedMs)}`, why);
+  return {
+    kind: isOverdue(model) ? "stuck-in-doubt" : "in-doubt",
+    voters: idsOf(connected),
+    doubtful: idsOf(doubtful),
+    areLiars: doubtful.length > 0 && doubtful.every(isLying),
+    waitedMs: waitedFor(model),
+  };
 }
 
 function waitedFor({ waitingSinceMs, nowMs }: ClusterModel): number {
   return waitingSinceMs === null ? 0 : nowMs - waitingSinceMs;
 }
 
-function slowestReplay(replicas: readonly Observation[]): string | null {
-  const left = ({ replay }: Observation) => (replay === null ? 0 : replay.records - replay.replayed);
-  const [last] = replicas.toSorted((a, b) => left(b) - left(a));
-  return last?.replay ? replayText(last.id, last.replay) : null;
+/** With a long timeout, requests are meant to wait: once for each of f faulty leaders, and longer each time. */
+function isOverdue(model: ClusterModel): boolean {
+  const { viewTimeoutMs = 0, faults } = model.facts;
+  return waitedFor(model) >= Math.max(PATIENCE_MS, 2 ** Math.min(faults, 2) * viewTimeoutMs);
+}
+
+/** The replicas at which requests wait. One that is behind can hold requests that the others have executed. */
+function holdersIn({ waitingSinceMs, executedTo }: ClusterModel, connected: readonly Reporter[]): readonly Machine[] {
+  if (waitingSinceMs === null) return [];
+  return machinesOf(connected).filter(({ queued, lastExecuted }) => queued > 0 && lastExecuted >= executedTo);
 }
 
 /**
- * Says whether requests must wait although the honest replicas in `connected` are a quorum.
+ * Says why requests must wait although the honest replicas in `connected` are a quorum.
  * A quorum alone proves nothing: while requests wait and nothing is executed, the cluster doesn't count as serving.
  */
-function waiting(model: ClusterModel, connected: readonly Reporter[]): Judgement | null {
-  const { facts, executedTo, waitingSinceMs } = model;
+function delayOf(model: ClusterModel, connected: readonly Reporter[]): VerdictCause | null {
+  const { facts } = model;
   const change = isDag(facts.protocol) ? null : changeOfLeader(model, connected);
-  const holders = machinesOf(connected).filter(({ queued, lastExecuted }) => queued > 0 && lastExecuted >= executedTo);
-  if (waitingSinceMs === null || holders.length === 0) return change;
-  const waitedMs = waitedFor(model);
-  const open = `${counted(Math.max(...holders.map(({ queued }) => queued)), "request")} not executed yet`;
+  const holders = holdersIn(model, connected);
+  if (holders.length === 0) return change;
+  const wait = { requests: Math.max(...holders.map(({ queued }) => queued)), waitedMs: waitedFor(model) };
   // A faulty client might have sent its request to a few backups only.
   const isDue = heldBy(facts, holders) > facts.faults || holders.some(({ isPrimary }) => isPrimary);
-  if (isDue && waitedMs >= PATIENCE_MS)
-    return stalled(`STALLED for ${timeSpan(waitedMs)}`, `${open}; see: bft explain${dirFlag(facts.dir)}`);
-  if (change === null && waitedMs < WAITING_MS) return null;
-  return { ...(change ?? waits(`WAITING for ${timeSpan(waitedMs)}`, open)), serves: null };
+  if (isDue && isOverdue(model)) return { kind: "requests-stuck", ...wait };
+  return change ?? (wait.waitedMs < WAITING_MS ? null : { kind: "requests-wait", ...wait });
 }
 
-function changeOfLeader(model: ClusterModel, connected: readonly Reporter[]): Judgement | null {
-  const { replicas, facts } = model;
-  const words = wordsOf(facts.protocol);
-  const trusting = trustsLeader(facts.protocol);
+function changeOfLeader({ replicas, facts }: ClusterModel, connected: readonly Reporter[]): VerdictCause | null {
   const machines = machinesOf(connected);
-  const awaited = awaitedView(connected, facts.quorum);
-  if (awaited !== null) {
-    const view = `${words.view} ${viewName(awaited)}`;
-    const most = Math.max(...machines.map(({ viewChange }) => viewChange?.votes.length ?? 0));
-    const asking = trusting ? `votes for a ${words.primary}` : `replicas ask for ${view}`;
-    return waits(`CHANGING to ${view}`, `${most} of ${facts.quorum} ${asking}`);
+  const view = awaitedView(connected, facts.quorum);
+  if (view !== null) {
+    const counts = machines.map(({ viewChange }) => (viewChange?.view === view ? viewChange.votes.length : 0));
+    return { kind: "view-change", view, votes: Math.max(...counts) };
   }
   const primary = currentPrimary(replicas);
-  if (primary === null) {
-    const view = `${words.view} ${viewName(currentView(replicas) ?? 0)}`;
-    return waits(`WAITING for a ${words.primary}`, `${view} has no ${words.primary} yet, so requests wait`);
-  }
-  const queued = Math.max(...machines.map((machine) => machine.queued));
-  const absence = absenceFrom(connected, primary);
+  if (primary === null) return { kind: "no-leader", view: currentView(replicas) ?? 0 };
   // A primary on another host might serve without answering this program.
   // It is gone only if no honest replica reaches it either.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;
-  if (isGone || absence === "cut off") {
-    const headline = `WAITING: ${words.primary} ${primary.id} is ${absence}`;
-    if (trusting) return waits(headline, `the others will soon elect another ${words.primary}`);
-    return waits(headline, queued > 0 ? "the backups will soon ask for a new view" : "the next request starts a view change");
-  }
-  return null;
-}
-
-function missing(replicas: readonly Observation[], connected: readonly Observation[]): string {
-  const whyOf = (replica: Observation) => {
-    const absence = absenceFrom(connected, replica);
-    return absence && both(absence);
-  };
-  return listed(absences(replicas, whyOf));
+  const isCutOff = votes(primary) && !connected.includes(primary) && isCutFrom(connected, primary);
+  if (!isGone && !isCutOff) return null;
+  const hasRequests = machines.some(({ queued }) => queued > 0);
+  return { kind: "leader-absent", leader: primary.id, absence: absenceOf(primary) ?? "cut off", hasRequests };
 }

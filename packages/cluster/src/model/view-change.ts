@@ -16,6 +16,8 @@ export interface ViewChange {
   /** The view that most replicas ask for. */
   readonly view: number;
   readonly wanting: readonly number[];
+  /** Those of `wanting` that are up, and have asked for the view themselves. In an election, the others only vote. */
+  readonly asking: readonly number[];
   /** The primary of `view`. Null if any of several candidates can win. */
   readonly primary: number | null;
   /** How many view-changes the new primary has. Null if that primary lies, or has not asked for the view itself. */
@@ -28,7 +30,8 @@ export interface ViewChange {
   readonly timer: { readonly replica: number; readonly dueAtMs: number } | null;
 }
 
-const TIMERS: readonly string[] = ["view-change", "election", "silence"];
+/** The timers with which the built-in protocols and the templates give up on a leader. */
+const TIMERS: readonly string[] = ["view-change", "election", "silence", "view", "absent", "propose", "leader", "request"];
 
 /**
  * Returns the highest view that a replica of `group` is changing to.
@@ -57,9 +60,12 @@ export function viewChangeOf({ replicas, facts }: ClusterModel): ViewChange | nu
   const onlyCandidate = candidates.length === 1 ? candidates[0]?.id : undefined;
   const primary = leaderOf(facts.protocol, view, replicas.length) ?? onlyCandidate ?? null;
   const joined = candidates.find(({ id }) => id === primary);
+  const wanting = idsOf(wanted.filter((each) => each.view === view));
+  const stands = (id: number) => id === (primary ?? id) && candidates.some((each) => each.id === id);
   return {
     view,
-    wanting: idsOf(wanted.filter((each) => each.view === view)),
+    wanting,
+    asking: wanting.filter((id) => (trustsLeader(facts.protocol) ? stands(id) : replicas[id]?.answers)),
     primary,
     heard: joined === undefined ? null : new Set([joined.id, ...(joined.viewChange?.votes ?? [])]).size,
     entered: idsOf(honest.filter((each) => each.viewChange === null && each.view >= view)),

@@ -16,7 +16,15 @@ function clusterWith(up: number) {
   const protocol = loadFiveOfSix();
   const replicas = range(6).map((id) => ({ id, host: "127.0.0.1", port: 40_000 + id }));
   const limits = { checkpointInterval: 128, pipelineDepth: 8 };
-  const config = { protocol, faults: 1, replicas, clients: [], limits, reads: "ordered" } as unknown as ClusterConfig;
+  const config = {
+    protocol,
+    faults: 1,
+    replicas,
+    clients: [],
+    timeouts: { viewChangeMs: 1500 },
+    limits,
+    reads: "ordered",
+  } as unknown as ClusterConfig;
   const votes = { prepares: range(up), commits: range(up), prepared: false, committed: false, executed: false };
   const machine = { lastExecuted: 0, slots: [slot(1, 6, votes)] };
   const actions = range(6).flatMap((id) =>

@@ -82,17 +82,15 @@ describe("bft explain without arguments", () => {
   it("chooses the request that has been waiting the longest", () => {
     const lies = reported(status(0, 4, { behaviour: "silent", machine: { waiting: [{ client: 9, timestamp: 9 }] } }));
     const knows = reported(status(2, 4, { machine: { waiting } }));
-    expect(subjectNow(seen([lies, knows]).replicas)).to.deep.equal({ kind: "request", client: 3, timestamp: 17 });
+    expect(subjectNow(seen([lies, knows]))).to.deep.equal({ kind: "request", client: 3, timestamp: 17 });
   });
 
   it("chooses the newest sequence number if no request is waiting", () => {
-    expect(subjectNow(seen([reported(status(1, 4, { machine: { lastExecuted: 7, slots: [slot(9)] } }))]).replicas)).to.deep.equal(
-      {
-        kind: "seq",
-        seq: 9,
-      },
-    );
-    expect(subjectNow(seen(allUp()).replicas)).to.equal(null);
+    expect(subjectNow(seen([reported(status(1, 4, { machine: { lastExecuted: 7, slots: [slot(9)] } }))]))).to.deep.equal({
+      kind: "seq",
+      seq: 9,
+    });
+    expect(subjectNow(seen(allUp()))).to.equal(null);
   });
 
   it("chooses a fork, even if one side is empty, later numbers follow, and requests wait", () => {
@@ -100,12 +98,12 @@ describe("bft explain without arguments", () => {
     const reports = [slot(4), empty].map((forked, id) =>
       reported(status(id, 4, { machine: { lastExecuted: 5, slots: [slot(3), forked, slot(5)], waiting } })),
     );
-    expect(subjectNow(seen(reports).replicas)).to.deep.equal({ kind: "seq", seq: 4 });
+    expect(subjectNow(seen(reports))).to.deep.equal({ kind: "seq", seq: 4 });
   });
 
   it("ignores empty batches, which follow each request in HotStuff", () => {
     const newest = (...slots: readonly SlotStatus[]) =>
-      subjectNow(seen([reported(status(1, 4, { machine: { lastExecuted: 6, slots } }))]).replicas);
+      subjectNow(seen([reported(status(1, 4, { machine: { lastExecuted: 6, slots } }))]));
     const empty = { requests: 0, operations: 0, contains: [] };
     expect(newest(slot(5), slot(6, 4, empty), slot(7, 4, empty))).to.deep.equal({ kind: "seq", seq: 5 });
     expect(newest(slot(7, 4, empty))).to.deep.equal({ kind: "seq", seq: 6 });

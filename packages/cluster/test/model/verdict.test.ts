@@ -58,7 +58,14 @@ describe("the verdict on a cluster", () => {
       "two replicas are down and another one lies",
       [...allUp(), isDown(2), isDown(3), lying(1)],
       "STALLED: 2 of 4 up, quorum 3",
-      "bring one back with: bft restart 2",
+      "bring 2 back with: bft restart 2,3",
+      false,
+    ],
+    [
+      "one replica is down and two are paused",
+      [...allUp(), isDown(1), isPaused(2), isPaused(3)],
+      "STALLED: 1 of 4 up, quorum 3",
+      "bring 2 back with: bft restart 1, then bft resume 2",
       false,
     ],
     ["two replicas lie", [...allUp(), lying(1), lying(2)], "BEYOND f: 2 of 4 lie", "f = 1 tolerates only 1 liar", false],
@@ -132,8 +139,10 @@ describe("the verdict on a cluster", () => {
   });
 
   it("raises no alarm before the replicas have had time to answer", () => {
-    expect(verdictOf(seen([]))).to.include({ kind: "waits", serves: false, headline: "STARTING: 0 of 4 up" });
-    expect(verdictOf(seen(allUp().slice(0, 5)))).to.include({ headline: "STARTING: 2 of 4 up" });
+    expect(verdictOf(seen([]))).to.include({ kind: "unknown", serves: null, headline: "ASKING the replicas" });
+    expect(verdictOf(seen(allUp().slice(0, 7))).cause).to.deep.equal({ kind: "looking" });
+    const starting = [...allUp().slice(0, 4), starts(2, null), starts(3, null)];
+    expect(verdictOf(seen(starting))).to.include({ headline: "STARTING: 2 of 4 up" });
   });
 
   it("says which view the cluster is changing to", () => {

@@ -55,7 +55,8 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
     restartPart: (order: Order<RestartOptions>) => requireParts(cluster.replica(order.replica)).then(() => restartWith(order)),
     pause({ replica, isPaused }: { replica: number; isPaused: boolean }) {
       for (const node of cluster.copiesOf(replica)) node.setPaused(isPaused);
-      cluster.tell(`replica ${replica} ${isPaused ? "is paused" : "continues"}`, isPaused ? "warn" : "plain");
+      if (isPaused) cluster.tell(`replica ${replica} is paused`, "warn", { kind: "paused", replica });
+      else cluster.tell(`replica ${replica} continues`, "plain", { kind: "resumed", replica });
     },
     links(changes: readonly { from: number; change: LinkChange }[]) {
       for (const { from, change } of changes) cluster.relays.change(from, change);

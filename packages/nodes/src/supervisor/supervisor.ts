@@ -237,11 +237,11 @@ export class Supervisor implements Owner {
     if (fact.kind === "conflict") this.tell(`fork: ${forkText(fact)}`, "bad");
   }
 
-  tell(text: string, tone: NodeEvent["tone"] = "plain"): void {
+  tell(text: string, tone: NodeEvent["tone"] = "plain", change?: NodeEvent["change"]): void {
     const atMs = Date.now();
     // Numbers follow the clock, so that they keep growing when the supervisor restarts.
     const number = Math.max(atMs, (this.#events.at(-1)?.number ?? 0) + 1);
-    this.#events = [...this.#events, { number, atMs, text, tone }].slice(-EVENTS_MAX);
+    this.#events = [...this.#events, { number, atMs, text, tone, ...(change && { change }) }].slice(-EVENTS_MAX);
   }
 
   /** A failure or an end during the start counts only if the cluster comes up. */
@@ -260,6 +260,7 @@ export class Supervisor implements Owner {
     this.relays.disconnect(node);
     if (this.system.votesInMemory && this.#phase !== "starting")
       this.record(this.history.wipes.amnesiaOf(node.node.replica, this.moment));
-    if (this.#phase === "running") this.tell(`${node.name} is down`, "bad");
+    if (this.#phase === "running")
+      this.tell(`${node.name} is down`, "bad", node.isTwin ? undefined : { kind: "down", replica: node.view.replica });
   }
 }

@@ -35,7 +35,13 @@ export interface Account {
   readonly liars: ReadonlyMap<number, string>;
   /** The replicas that have not executed this number because they are down, or were down when it was decided. */
   readonly down: readonly number[];
+  /** The lying leaders that were replaced while `request` waited, also under earlier numbers. */
+  readonly deposed?: readonly Deposition[];
+  /** The other numbers under which liars have proposed the executed batch. */
+  readonly copies?: readonly Readonly<{ replica: number; seq: number }>[];
 }
+
+export type Deposition = Readonly<{ at: number; replica: number; behaviour: string }>;
 
 export interface Batch {
   readonly digest: string;
@@ -44,7 +50,9 @@ export interface Batch {
   readonly count: number;
   /** False if replicas only voted for this digest. */
   readonly isProposed: boolean;
-  /** Its name, if its requests come from bft or from a replica, and not from a user. */
+  /** Set if the number is undecided, and the batch's first operation has been executed under another number. */
+  readonly isStale?: true;
+  /** Its name, if it has nothing new from a user, for example because its requests come from bft or a replica. */
   readonly internal?: string;
 }
 
@@ -191,6 +199,12 @@ export function isComplete(account: Account): boolean {
 /** True if nobody proposed or executed anything but empty batches. */
 export function isEmpty({ batches }: Pick<Account, "batches">): boolean {
   return batches.length > 0 && batches.every(({ digest }) => digest === EMPTY_DIGEST);
+}
+
+/** True if no request is known to wait for this undecided number: it has only requests for views, or done work. */
+export function isUnwanted(account: Account): boolean {
+  const hasWork = account.batches.some(({ isProposed, isStale, digest }) => isProposed && !isStale && digest !== EMPTY_DIGEST);
+  return correctExecutions(account).length === 0 && account.request === null && !hasWork;
 }
 
 /** True if bft or a replica has asked for everything that was proposed. */

@@ -122,7 +122,10 @@ export class Entry {
     const phases = names.map(([name, isVote]) => new Exchange(name, isVote, this.#rules));
     const attempt: Attempt = { entry: this, kind, view, at, phases, leader: null, collector: null, entered: [], down: this.down };
     // The first acts show why the number was delayed, and the last ones how it ended.
-    if (this.attempts.push(attempt) > ACTS_MAX) this.attempts.splice(2, 1);
+    if (this.attempts.push(attempt) > ACTS_MAX) {
+      const failed = this.attempts.slice(0, -2).findIndex(({ leader }, index) => index >= 2 && leader === null);
+      this.attempts.splice(Math.max(2, failed), 1);
+    }
     return attempt;
   }
 

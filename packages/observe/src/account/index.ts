@@ -3,14 +3,16 @@ export { Arrivals } from "./arrivals.js";
 export { type Chain, chainOf, chainText } from "./chain.js";
 export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
 export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
+export { type Finding, findingsOf } from "./findings.js";
 export type * from "./grid.js";
+export { hiddenLiesIn } from "./hidden-lies.js";
 export { internalName } from "./internal.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
 export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { neededIn, type Rules, rulesOf } from "./rules.js";
-export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
+export { type AccountSentence, type AccountStep, awaitedChange, stepsOf } from "./steps.js";
 export { changeName, type SummarySentence, summaryOf } from "./summary.js";
 export {
   answerText,
@@ -19,9 +21,6 @@ export {
   countsProposal,
   divergenceText,
   EMPTY_NAME,
-  type Finding,
-  findingsOf,
-  kindOfFinding,
   operationsName,
   resultsText,
   subjectName,

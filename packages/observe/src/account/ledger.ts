@@ -17,10 +17,12 @@ import type { Account, Batch, Request } from "./account.js";
 import { Entry } from "./entry.js";
 import { internalName, JOIN_NAME } from "./internal.js";
 import { Post } from "./post.js";
+import { Reigns } from "./reigns.js";
 import { protocolOr, type Rules } from "./rules.js";
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
 
+const NOTHING_NEW = "a proposal without new requests";
 const ENTRIES_MAX = 256;
 const REQUESTS_MAX = 4096;
 /** An account follows the first requests of a batch, and only counts the others. */
@@ -38,6 +40,11 @@ export class Ledger {
   readonly #only: ReadonlySet<number> | null;
   readonly #entries: LatestMap<number, Entry>;
   readonly #post: Post;
+  readonly #reigns: Reigns;
+  /** The number under which a correct replica has first executed each batch. */
+  readonly #numbers = new LatestMap<string, number>(ENTRIES_MAX);
+  /** The executed operations of clients with a history here. If one of them waited again, the ledger would know. */
+  readonly #done = new LatestMap<string, true>(ENTRIES_MAX);
   readonly #names = new LatestMap<string, BatchName>(REQUESTS_MAX, REQUESTS_MAX / 2);
   readonly #requests = new LatestMap<string, Request>(REQUESTS_MAX, REQUESTS_MAX / 2);
   /** The requests that were submitted, but not executed. */
@@ -59,6 +66,7 @@ export class Ledger {
     this.rules = rules;
     this.#protocol = protocolOr(rules.protocol);
     this.#only = only;
+    this.#reigns = new Reigns(rules, this.#protocol);
     this.#entries = new LatestMap(ENTRIES_MAX);
     this.#post = new Post(rules, this.#protocol, {
       entry: (seq, by) => this.#entry(seq, by),
@@ -144,6 +152,10 @@ export class Ledger {
     const asked = this.#requestOf(entry, batches);
     const request = asked !== null && internalName(asked.operations) === null ? asked : null;
     if (request === null && entry.attempts.length + entry.executions.length === 0) return null;
+    const begunAt = request?.askedAt ?? entry.attempts[0]?.at ?? Number.POSITIVE_INFINITY;
+    const decidedAt = entry.executions.find(({ replica }) => !entry.liars.has(replica))?.at ?? Number.POSITIVE_INFINITY;
+    const deposed = request === null ? [] : this.#reigns.depositionsBetween(begunAt, decidedAt);
+    const copies = this.#copiesOf(entry);
     return {
       seq,
       rules: this.rules,
@@ -154,17 +166,41 @@ export class Ledger {
       replies: request === null ? [] : [...(entry.replies.get(requestText(request)) ?? [])],
       liars: new Map(entry.liars),
       down: entry.down,
+      ...(deposed.length > 0 && { deposed }),
+      ...(copies.length > 0 && { copies }),
     };
   }
 
-  #batch({ executions }: Entry, digest: string, isProposed: boolean): Batch {
+  #copiesOf({ seq, liars }: Entry): NonNullable<Account["copies"]> {
+    if (liars.size === 0) return [];
+    const isOwn = (digest: string) => this.#numbers.get(digest) === seq;
+    const others = [...this.#entries.values()].filter((other) => other.seq !== seq && [...other.digests.keys()].some(isOwn));
+    const proposalsIn = (entry?: Entry) =>
+      (entry?.attempts ?? []).flatMap(({ view, phases: [proposal] }) =>
+        (proposal?.read().messages ?? []).flatMap(({ from, says }) =>
+          liars.has(from) && isOwn(says ?? "") ? { from, view } : [],
+        ),
+      );
+    const own = others.length === 0 ? [] : proposalsIn(this.#entries.get(seq));
+    // After a view change, even a correct leader can give a batch another number.
+    return others.flatMap((other) => {
+      const copy = proposalsIn(other).find(({ from, view }) => own.some((each) => each.from === from && each.view === view));
+      return copy === undefined ? [] : { replica: copy.from, seq: other.seq };
+    });
+  }
+
+  #batch({ isDecided, executions }: Entry, digest: string, isProposed: boolean): Batch {
     const name = digest === EMPTY_DIGEST ? { operations: [], count: 0 } : this.#names.get(digest);
     const operations = name?.operations ?? null;
     const isOfClient = executions.some((each) => each.digest === digest && each.requests.length > 0);
     const isJoin = this.#hasJoiner && !isOfClient && operations !== null && distinct(operations).join() === "join";
     const isWhole = name?.count === operations?.length;
     const internal = isJoin ? JOIN_NAME : internalName(operations ?? []);
-    return { digest, operations, count: name?.count ?? 0, isProposed, ...(isWhole && internal !== null && { internal }) };
+    const isStale = !isDecided && (this.#numbers.has(digest) || this.#done.has(operations?.[0] ?? ""));
+    const batch = { digest, operations, count: name?.count ?? 0, isProposed, ...(isStale && { isStale }) };
+    // In a DAG, several blocks carry the same requests, and only an execution names them.
+    if (name === undefined && executions.some((each) => each.digest === digest)) return { ...batch, internal: NOTHING_NEW };
+    return isWhole && internal !== null ? { ...batch, internal } : batch;
   }
 
   #requestOf(entry: Entry, batches: readonly Batch[]): Request | null {
@@ -204,6 +240,7 @@ export class Ledger {
       this.#changed.add(this.waitingSeq);
       if (seq > this.#executedTo) this.#forgetWaitsBefore(seq);
       this.#executedTo = Math.max(this.#executedTo, seq);
+      if (requests.length > 0 && !this.#numbers.has(digest)) this.#onFirstExecution(digest, seq, requests);
       for (const key of requests.map(requestText)) {
         this.#waiting.delete(key);
         this.#executed.set(key, true);
@@ -218,6 +255,14 @@ export class Ledger {
     const grounds = { ...(chain && { chain }), ...(proof && { proof: { view, parts: proof } }) };
     entry.executions.push({ replica, at, digest, requests: requests.slice(0, REQUESTS_KEPT), ...grounds });
     this.#changed.add(seq);
+  }
+
+  /** A later number can have the same requests, for example from a liar. They no longer wait there. */
+  #onFirstExecution(digest: string, seq: number, requests: EventOf<"executed">["requests"]): void {
+    this.#numbers.set(digest, seq);
+    for (const request of requests.slice(0, ENTRIES_MAX))
+      if (this.#requests.has(requestText(request))) this.#done.set(batchNameOf({ digest, ...request }).operations[0] ?? "", true);
+    for (let later = seq + 1; later <= seq + AHEAD_MAX; later++) if (this.#entries.has(later)) this.#changed.add(later);
   }
 
   /** A ledger of chosen numbers files all waiting under the first of them, until it learns of an earlier one. */
@@ -265,6 +310,10 @@ export class Ledger {
 
   #onStanding(event: TraceEvent): void {
     const { kind } = event;
+    if (kind === "view-entered" && !this.#liars.has(event.replica)) {
+      const onlyLieOf = (id: number) => (this.#down.has(id) || this.#post.hasCutLinks(id) ? undefined : this.#liars.get(id));
+      this.#reigns.enter(event.at, event.view, event.primary, onlyLieOf);
+    }
     if (kind !== "behaves" && kind !== "started" && kind !== "crashed" && kind !== "broke") return;
     const { replica } = event;
     if (kind === "behaves" && event.behaviour === null) this.#liars.delete(replica);

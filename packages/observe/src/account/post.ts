@@ -1,4 +1,4 @@
-import { LatestMap, type Protocol, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
+import { LatestMap, type Protocol, range, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
 import { Arrivals } from "./arrivals.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
 import { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
@@ -46,6 +46,12 @@ export class Post {
     this.#rules = rules;
     this.#protocol = protocol;
     this.#entries = entries;
+  }
+
+  hasCutLinks(replica: number): boolean {
+    return range(this.#rules.replicas).some(
+      (other) => this.#cut.has(`${replica}>${other}`) || this.#cut.has(`${other}>${replica}`),
+    );
   }
 
   forget(): void {
@@ -189,7 +195,8 @@ export class Post {
     for (const claim of this.#claims.get(id) ?? []) {
       const { attempt, exchange, from, says } = claim;
       // A copy that another replica passes on matters only if the receiver has nothing from the signer.
-      const isNews = via === signer || exchange.find(from, replica) === undefined;
+      // In Raft and Multi-Paxos, only a liar passes messages on.
+      const isNews = via === signer || (this.#rules.toleratesLies && exchange.find(from, replica) === undefined);
       if (isNews && from !== replica && !attempt.entry.absent.has(replica)) exchange.send(from, replica, says);
     }
     return this.#underWay(id, replica);

@@ -51,8 +51,11 @@ export function hasLearned(account: Account, { replica, digest, chain, proof }: 
   const shown = shownRound(account);
   if (shown === undefined || !correctIn(account).some((id) => hasQuorumIn(shown, id))) return false;
   if (rounds.every((round) => toldIn(round, replica) !== digest)) return true;
+  // Some protocols count both votes of a liar, although the account counts only the first.
+  const lastVotes = shown.phases.at(-1)?.messages ?? [];
+  if (lastVotes.some(({ to, says, fate }) => to === replica && says === digest && fate === "refused")) return false;
   // In many protocols, only a leader counts the votes.
-  const countsVotes = shown.phases.at(-1)?.messages.some(({ to }) => to === replica) === true;
+  const countsVotes = lastVotes.some(({ to }) => to === replica);
   return countsVotes && chain === undefined && proof === undefined;
 }
 

@@ -28,6 +28,7 @@ import {
   versionsOf,
 } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
+import { type Finding, findingsOf, lieFinding } from "./findings.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { decidedByText, decidingRound, isNeedless, learnedText, shownRound } from "./proof.js";
 import { neededIn } from "./rules.js";
@@ -37,12 +38,15 @@ import {
   caughtUpText,
   countsProposal,
   divergenceText,
-  findingsOf,
-  lieText,
   operationsName,
   votesNameIn,
   winnersIn,
 } from "./words.js";
+
+export interface AccountSentence extends Partial<Pick<Finding, "lead">> {
+  readonly kind: Finding["kind"] | "plain";
+  readonly text: string;
+}
 
 /** One moment in the replay of a number. */
 export interface AccountStep {
@@ -53,6 +57,8 @@ export interface AccountStep {
   /** How many of the act's phases have happened. The reply counts as one more. */
   readonly reached: number;
   readonly text: string;
+  /** The parts of `text`. Set if some of them are about lies. */
+  readonly parts?: readonly AccountSentence[];
   /** `waits` if the number has got no further. */
   readonly mood: "plain" | "waits" | "lie" | "broken";
 }
@@ -68,30 +74,38 @@ export function stepsOf(account: Account): readonly AccountStep[] {
   // What follows the deciding round has no part in the decision, unless it shows a lie.
   const shown = hasDecided && lies.length === 0 ? acts.slice(0, place + 1) : acts;
   const told = shown.flatMap((act, index) => {
+    if (!isOpen && isIdleWish(act, round, lies)) return [];
     const steps = act.kind === "round" ? roundSteps(account, act, lies) : changeSteps(account, act, lies);
     return steps.map((step) => ({ ...step, act: index }));
   });
-  const steps = [requestStep(account), ...told];
+  const steps = [{ ...requestStep(account), ...(told[0] && { act: told[0].act }) }, ...told];
   if (isOpen) return waiting(account, steps);
   const end = { act: place, reached: account.rules.words.phases.length + 1 };
-  const findings = findingsOf(account).filter(({ kind }) => kind !== "lied");
+  // The phases have told the lies that their messages show.
+  const findings = findingsOf(account).filter(({ kind }) => kind !== "lied" || lies.length === 0);
   const isBroken = findings.some(({ kind }) => kind === "broken");
   const falseReplies = lies.filter(({ kind }) => kind === "false-reply");
   const decidedBy = decidedByText(account);
   const execution = sentences(executionText(account), decidedBy !== null && `The proposal is ${decidedBy}.`);
-  const reply = sentences(execution, ...aboutLiars(account, falseReplies), answerSentence(account));
+  const reply = inParts(execution, ...aboutLiars(account, falseReplies), answerSentence(account));
   const chain = chainOf(account);
   return truthy<AccountStep>([
     ...steps,
     chain && { ...end, reached: end.reached - 1, name: "chain", text: chainText(account, chain), mood: "plain" },
-    { ...end, name: "reply", text: reply, mood: falseReplies.length > 0 ? "lie" : "plain" },
+    { ...end, name: "reply", ...reply, mood: falseReplies.length > 0 ? "lie" : "plain" },
     findings.length > 0 && {
       ...end,
       name: "outcome",
-      text: sentences(...findings.map(({ text }) => text)),
+      ...inParts(...findings),
       mood: isBroken ? "broken" : "lie",
     },
   ]);
+}
+
+/** A few replicas have asked for a view in vain, and the others have decided the number in an earlier view. */
+function isIdleWish(act: Act, round: Act | undefined, lies: readonly Lie[]): boolean {
+  if (act.kind !== "change" || act.leader !== null || round === undefined) return false;
+  return (act.view ?? 0) > (round.view ?? 0) && !lies.some((lie) => lie.kind !== "false-reply" && lie.act === act);
 }
 
 /** The view change for which an undecided sequence number waits, with the sentences that say how far it has got. */
@@ -123,11 +137,19 @@ function sentences(...parts: readonly (string | null | false)[]): string {
   return truthy(parts).join(" ");
 }
 
-function aboutLiars(account: Account, lies: readonly Lie[]): readonly string[] {
+function inParts(...all: readonly (AccountSentence | string | null | false)[]): Required<Pick<AccountStep, "text" | "parts">> {
+  const parts = truthy(all).map((part): AccountSentence => (typeof part === "string" ? { kind: "plain", text: part } : part));
+  return { text: sentences(...parts.map(({ text }) => text)), parts };
+}
+
+function aboutLiars(account: Account, lies: readonly Lie[]): readonly AccountSentence[] {
   const [first, ...others] = lies;
   if (first === undefined) return [];
   const ids = without(distinct(others.map(({ replica }) => replica)), first.replica);
-  return truthy([lieText(account, first), ids.length > 0 && `${capital(replicasDo(ids, "lie"))} too.`]);
+  return truthy<AccountSentence>([
+    lieFinding(account, first),
+    ids.length > 0 && { kind: "lied", text: `${capital(replicasDo(ids, "lie"))} too.` },
+  ]);
 }
 
 function seqName({ rules, seq }: Account): string {
@@ -157,8 +179,8 @@ function roundSteps(account: Account, act: Act, lies: readonly Lie[]): readonly 
     const what = phase.isVote
       ? votesText(account, act, phase, own.length > 0)
       : proposalText(account, act, phase, own.length > 0);
-    const text = sentences(...aboutLiars(account, own), what);
-    steps.push({ name: phase.name, reached: index + 1, text, mood: own.length > 0 ? "lie" : "plain" });
+    const told = inParts(...aboutLiars(account, own), what);
+    steps.push({ name: phase.name, reached: index + 1, ...told, mood: own.length > 0 ? "lie" : "plain" });
     // Without a quorum, only liars go on to the next phase.
     const next = act.phases[index + 1];
     if (!isReached && (next === undefined || sendersIn(next).every((id) => account.liars.has(id)))) break;
@@ -185,11 +207,16 @@ function proposalText(account: Account, act: Act, phase: Phase, isLie: boolean):
   const versions = versionsOf(phase, leader);
   const told = versions.flatMap(({ to }) => to);
   const toWhom = others.every((id) => told.includes(id)) ? "the others" : `only ${replicaList(told)}`;
-  const gives = `Replica ${leader}, the ${rules.words.primary}, gives ${batchText(account, toldIn(act, leader))} ${seqName(account)}`;
+  const digest = toldIn(act, leader);
+  const name = batchText(account, digest);
+  // "and 2 more sequence number 10" would be a riddle.
+  const isLong = account.batches.some((batch) => batch.digest === digest && batch.count > 2);
+  const what = isLong ? `${seqName(account)} to ${name}` : `${name} ${seqName(account)}`;
+  const gives = `Replica ${leader}, the ${rules.words.primary}, gives ${what}`;
   const isRefused = (id: number) => phase.messages.some(({ to, fate }) => to === id && fate === "refused");
   const missed = lacking.filter((id) => told.includes(id) && !isRefused(id));
   return sentences(
-    versions.length < 2 && (told.length === 0 ? `${gives}.` : `${gives}, and tells ${toWhom}.`),
+    versions.length < 2 && !isLie && (told.length === 0 ? `${gives}.` : `${gives}, and tells ${toWhom}.`),
     versions.length > 1 && !isLie && `Replica ${leader} proposes several things for ${seqName(account)}.`,
     missed.length > 0 && `${capital(replicasDo(missed, "do", "does"))} not get it in time.`,
   );
@@ -259,6 +286,8 @@ function lackText(account: Account, act: Act, phase: Phase): string {
     const why = addressed.length > 0 ? `${replicaList(addressed)} can't count them` : "no replica has sent one";
     return sentences(`It takes ${needed}, but ${why}.`, downText(act.down));
   }
+  if (best.hasQuorum && act.kind === "round") return `Replica ${best.id}, a liar, gets ${needed}, but no correct replica does.`;
+  if (best.hasQuorum) return `Replica ${best.id} gets ${needed}, but has not become the ${rules.words.primary} with them.`;
   const whyMissing = (id: number) => {
     const message = phase.messages.find(({ from, to }) => from === id && to === best.id);
     if (best.contrary.includes(id)) return `for ${batchText(account, message?.says ?? null)}`;
@@ -276,8 +305,8 @@ function changeSteps(account: Account, act: Act, lies: readonly Lie[]): readonly
   const texts = act.phases[1]?.isVote ? electionTexts(account, act) : viewChangeTexts(account, act);
   return act.phases.flatMap((phase, index): Told[] => {
     const own = lies.filter((lie) => lie.kind !== "false-reply" && lie.phase === phase);
-    const text = sentences(texts[index] ?? null, ...aboutLiars(account, own));
-    return text === "" ? [] : [{ name: phase.name, reached: index + 1, text, mood: own.length > 0 ? "lie" : "plain" }];
+    const told = inParts(texts[index] ?? null, ...aboutLiars(account, own));
+    return told.text === "" ? [] : [{ name: phase.name, reached: index + 1, ...told, mood: own.length > 0 ? "lie" : "plain" }];
   });
 }
 

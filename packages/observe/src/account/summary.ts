@@ -12,14 +12,15 @@ import {
 } from "@bft/core";
 import { type Account, type Act, answerOf, correctExecutions, isSkipped, tallyOf, toldIn } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
+import { type Finding, findingsOf, lieFinding } from "./findings.js";
+import { hiddenLiesIn } from "./hidden-lies.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.js";
-import { answerText, batchText, caughtUpText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
+import type { AccountSentence } from "./steps.js";
+import { answerText, batchText, caughtUpText, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
-export interface SummarySentence {
-  readonly text: string;
-  readonly kind: Finding["kind"] | "plain";
+export interface SummarySentence extends AccountSentence {
   /** If there is no room for all sentences, those with the highest number go first. */
   readonly spare: 0 | 1 | 2 | 3;
 }
@@ -31,7 +32,8 @@ const plain = (text: string | false | null, spare: SummarySentence["spare"]): Su
 export function summaryOf(account: Account): readonly SummarySentence[] {
   const lies = liesIn(account);
   const findings = findingsOf(account);
-  if (lies.length > 0 || findings.some(({ kind }) => kind === "broken")) return lieSummary(account, lies, findings);
+  const isTold = lies.length > 0 || hiddenLiesIn(account).some(({ kind }) => kind !== "mute");
+  if (isTold || findings.some(({ kind }) => kind === "broken")) return lieSummary(account, lies, findings);
   const round = shownRound(account);
   return truthy([
     plain(round !== undefined && proposalText(account, round), 1),
@@ -40,7 +42,7 @@ export function summaryOf(account: Account): readonly SummarySentence[] {
     plain(learnedText(account), 1),
     plain(caughtUpText(account), 2),
     plain(acceptedText(account), 1),
-    ...findings.map(({ text, kind }) => ({ text, kind, spare: 3 }) as const),
+    ...findings.map((finding) => ({ ...finding, spare: finding.kind === "open" ? 3 : 0 }) as const),
   ]);
 }
 
@@ -98,33 +100,34 @@ function acceptedText(account: Account): string | false {
 function lieSummary(account: Account, lies: readonly Lie[], findings: readonly Finding[]): readonly SummarySentence[] {
   const [first] = lies;
   const isBroken = findings.some(({ kind }) => kind === "broken");
-  const endings = findings.flatMap(({ kind, text, why }): SummarySentence[] => {
-    if (kind === "lied") return [];
-    if (kind === "deceived") return [{ kind, text, spare: isBroken ? 3 : 1 }];
-    if (why === undefined) return [{ kind, text, spare: 0 }];
+  const endings = findings.flatMap(({ kind, text, lead, why }): SummarySentence[] => {
+    if (kind === "lied") return first === undefined ? [{ kind, text, lead, spare: 0 }] : [];
+    if (kind === "deceived") return [{ kind, text, lead, spare: isBroken ? 3 : 1 }];
+    if (why === undefined) return [{ kind, text, lead, spare: 0 }];
     return [
-      { kind, text: text.slice(0, -why.length).trimEnd(), spare: 0 },
-      { kind, text: why, spare: 2 },
+      { kind, text: text.slice(0, -why.length).trimEnd(), lead, spare: 0 },
+      { kind: "plain", text: why, spare: 2 },
     ];
   });
-  const helpers = first === undefined ? false : helpersText(account, first, lies);
+  const helpers = first === undefined ? false : helpersOf(account, first, lies);
   return truthy<SummarySentence>([
-    first !== undefined && { kind: "lied", text: lieText(account, first), spare: 0 },
-    helpers !== false && { kind: "lied", text: helpers, spare: 1 },
+    first !== undefined && { ...lieFinding(account, first), spare: 0 },
+    helpers !== false && { ...helpers, spare: 1 },
     ...endings,
   ]);
 }
 
-function helpersText(account: Account, first: Lie, lies: readonly Lie[]): string | false {
+function helpersOf(account: Account, first: Lie, lies: readonly Lie[]): AccountSentence | false {
   const ids = without(ascending(new Set(lies.map(({ replica }) => replica))), first.replica);
   if (ids.length === 0) return false;
-  const too = `${capital(replicasDo(ids, "lie"))} too`;
-  if (first.kind !== "two-faced" || outcomeOf(account).kind !== "diverged") return `${too}.`;
+  const lead = `${capital(replicasDo(ids, "lie"))} too`;
+  const too = (rest = "") => ({ kind: "lied", lead, text: `${lead}${rest}.` }) as const;
+  if (first.kind !== "two-faced" || outcomeOf(account).kind !== "diverged") return too();
   const { act } = first;
   const [, votes] = act.phases;
-  if (votes === undefined) return `${too}.`;
+  if (votes === undefined) return too();
   // The sentence about the lie names the empty proposal last, too.
   const winners = [...winnersIn(account, act, votes)].sort(([a], [b]) => Number(a === EMPTY_DIGEST) - Number(b === EMPTY_DIGEST));
   const quorums = winners.map(([, [counter = 0]]) => replicaList(tallyOf(account.rules, act, votes, counter).voters));
-  return quorums.length === 2 ? `${too}, so there are two quorums: ${quorums.join(", and ")}.` : `${too}.`;
+  return quorums.length === 2 ? too(`, so there are two quorums: ${quorums.join(", and ")}`) : too();
 }

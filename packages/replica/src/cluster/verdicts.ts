@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
+import { ascending } from "@bft/core";
 import { readJson, replaceFile, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ClusterPaths } from "./paths.js";
@@ -12,7 +13,20 @@ const keptSchema = v.object({
   seq: v.nullable(v.number()),
   mightRecover: v.optional(v.literal(true)),
 });
-const fileSchema = v.object({ clusterId: v.string(), checks: v.array(keptSchema) });
+const forkSchema = v.object({
+  seq: v.number(),
+  replicas: keptSchema.entries.replicas,
+  /** States can also differ after equal batches, if the service is not deterministic. */
+  differs: v.picklist(["batch", "state"]),
+  /** False if one of the replicas is known to have lied before. */
+  areCorrect: v.boolean(),
+  seenAtMs: v.nullable(v.number()),
+});
+const fileSchema = v.object({ clusterId: v.string(), checks: v.array(keptSchema), fork: v.optional(forkSchema) });
+type Kept = Readonly<{ checks: readonly KeptVerdict[]; fork?: Fork | undefined }>;
+
+/** Two replicas that have disagreed about a sequence number, while neither of them lied. */
+export type Fork = Readonly<v.InferOutput<typeof forkSchema>>;
 
 /** The verdict of a check that did not hold. It outlasts the records on which it rests. */
 export type KeptVerdict = v.InferOutput<typeof keptSchema>;
@@ -20,18 +34,43 @@ export type KeptVerdict = v.InferOutput<typeof keptSchema>;
 /** A cluster of any kind, with the ids that it had before its members changed. */
 export type Lineage = Readonly<{ dir: string; config: Readonly<{ clusterId: string; earlier?: readonly string[] }> }>;
 
-export function keptVerdicts({ dir, config: { clusterId, earlier = [] } }: Lineage): readonly KeptVerdict[] {
+function keptIn({ dir, config: { clusterId, earlier = [] } }: Lineage): Kept {
   const file = new ClusterPaths(dir).verdicts;
   const text = textIfThere(file);
-  if (text === null) return [];
+  if (text === null) return { checks: [] };
   const kept = readJson(fileSchema, text);
   if (kept === null) throw new ClusterError("cluster-damaged", `${file} is damaged; to forget earlier violations, delete it`);
   // `bft up --fresh` of an earlier release leaves this file behind.
-  return [clusterId, ...earlier].includes(kept.clusterId) ? kept.checks : [];
+  return [clusterId, ...earlier].includes(kept.clusterId) ? kept : { checks: [] };
 }
 
-export function keepVerdicts({ dir, config: { clusterId } }: Lineage, checks: readonly KeptVerdict[]): void {
-  replaceFile(new ClusterPaths(dir).verdicts, `${JSON.stringify({ clusterId, checks })}\n`, true);
+function keep(cluster: Lineage, news: Partial<Kept>): void {
+  const { checks, fork } = { ...keptIn(cluster), ...news };
+  const text = JSON.stringify({ clusterId: cluster.config.clusterId, checks, fork });
+  replaceFile(new ClusterPaths(cluster.dir).verdicts, `${text}\n`, true);
+}
+
+export function keptVerdicts(cluster: Lineage): readonly KeptVerdict[] {
+  return keptIn(cluster).checks;
+}
+
+export function keepVerdicts(cluster: Lineage, checks: readonly KeptVerdict[]): void {
+  keep(cluster, { checks });
+}
+
+/** The fork that some command has seen, or else the one that `bft check` has found. */
+export function keptFork(cluster: Lineage): Fork | null {
+  const { checks, fork } = keptIn(cluster);
+  const foundBy = (checker: string, differs: Fork["differs"]): Fork | null => {
+    const { seq = null, replicas = [] } = checks.find(({ name, verdict }) => name === checker && verdict === "violated") ?? {};
+    return seq === null ? null : { seq, replicas: ascending(replicas), differs, areCorrect: true, seenAtMs: null };
+  };
+  const inBatches = fork?.differs === "batch" ? fork : foundBy("agreement", "batch");
+  return inBatches ?? fork ?? foundBy("state", "state");
+}
+
+export function keepFork(cluster: Lineage, fork: Fork): void {
+  keep(cluster, { fork });
 }
 
 const instanceSchema = v.object({

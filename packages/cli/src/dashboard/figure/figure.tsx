@@ -1,4 +1,5 @@
 import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/cluster/base/text";
+import { isUnheard } from "@bft/cluster/model/model";
 import { truthy, viewName } from "@bft/core";
 import { type Account, type AccountStep, chainOf, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
@@ -140,6 +141,7 @@ export function dataOf({ values, cluster }: DashboardState, account: Account): D
 /** Why no request can be replayed, or null if the next one can. */
 export function obstacleText({ cluster: { facts, replicas }, cursor }: DashboardState): string | null {
   if (!facts.isTraced) return "This cluster records no traces, so its votes cannot be shown. To record them: bft up --trace full";
-  if (!replicas.some(({ answers }) => answers)) return "no replica answers, so the sequence numbers are not known";
+  if (!replicas.some(isUnheard) && !replicas.some(({ answers }) => answers))
+    return "no replica answers, so the sequence numbers are not known";
   return cursor === null ? null : `The newest traces do not contain sequence number ${cursor}; try: bft trace --seq ${cursor}`;
 }

@@ -6,6 +6,7 @@ import {
   correctExecutions,
   isEmpty,
   isInternal,
+  isUnwanted,
   liesIn,
   sendersIn,
   stepsOf,
@@ -67,7 +68,7 @@ export function withNews(accounts: readonly Account[], news: AccountNews): reado
 /** A liar can vote for any number. And in HotStuff, the last empty block stays open until the next request comes. */
 function isReal(account: Account): boolean {
   const { request, acts, executions, liars } = account;
-  if (isEmpty(account) && !isDecided(account) && !isNotable(account)) return false;
+  if (isUnwanted(account) || (isEmpty(account) && !isDecided(account) && !isNotable(account))) return false;
   const senders = acts.flatMap(({ phases }) => phases.flatMap(sendersIn));
   return request !== null || [...senders, ...executions.map(({ replica }) => replica)].some((id) => !liars.has(id));
 }
@@ -79,7 +80,7 @@ export function hasChange({ acts }: Account): boolean {
 }
 
 function isNotable(account: Account): boolean {
-  return hasChange(account) || (account.liars.size > 0 && liesIn(account).length > 0);
+  return hasChange(account) || account.deposed !== undefined || liesIn(account).length > 0;
 }
 
 /** Leaves out the internal requests that were decided without trouble, because no user has asked for them. */
@@ -144,13 +145,18 @@ function weightOf(step: AccountStep | undefined): number {
   return step?.mood === "lie" ? 1.5 : step?.reached === 0 ? 0.5 : 1;
 }
 
-/** Views can fail faster than they are played. So after one attempt, the replay continues with the last two. */
+/**
+ * Views can fail faster than they are played. So after one attempt, the replay continues with the last two, or with the
+ * last change that has succeeded.
+ */
 function nextStep({ acts }: Account, steps: readonly AccountStep[], index: number): number {
   const next = steps[index + 1];
   if (next === undefined || next.act === steps[index]?.act) return index + 1;
+  const successful = acts.findLastIndex(({ kind, leader }) => kind === "change" && leader !== null);
+  const resumed = successful < 0 ? acts.length - 2 : Math.min(successful, acts.length - 2);
   return Math.max(
     index + 1,
-    steps.findIndex(({ act }) => act >= acts.length - 2),
+    steps.findIndex(({ act }) => act >= resumed),
   );
 }
 

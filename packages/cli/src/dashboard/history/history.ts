@@ -9,12 +9,15 @@
 import { clockTime } from "@bft/cluster/base/text";
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import { type Line, lineText, lineWidth, span } from "../../terminal/line.js";
+import { worthTelling } from "../figure/replay.js";
 import { type Panel, sentenceLines } from "../overview/panel.js";
 import type { DashboardState } from "../state.js";
 import { promptFor } from "../typing.js";
 import { eventItems, proofItems } from "./events.js";
-import type { HistoryItem } from "./item.js";
-import { instanceItems, requestItems, showsAnswer } from "./requests.js";
+import { faultItems } from "./faults.js";
+import { type HistoryItem, historyItem } from "./item.js";
+import { instanceItems, requestItems } from "./requests.js";
+import { faultTimeline } from "./timeline.js";
 import { epochItems, viewItems } from "./views.js";
 
 /** From this width on, each item begins with its time. */
@@ -29,46 +32,48 @@ export function historyItems(state: DashboardState, count: number, columns: numb
     const request = requests.find((each) => each.seq === seq);
     return { ...proof, atMs: Math.max(proof.atMs ?? 0, request?.atMs ?? 0) };
   });
-  const all = [
-    ...viewItems(state),
-    ...requests,
-    ...instanceItems(state, count),
-    ...proofs,
-    ...eventItems(state),
-    ...epochItems(state),
-    ...answerItems(state),
-  ];
-  return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+  const timeline = faultTimeline(state);
+  const work = [...viewItems(state, timeline), ...requests, ...instanceItems(state, count)];
+  const workMs = work.flatMap(({ atMs }) => atMs ?? []);
+  const all = [...work, ...faultItems(state, timeline, workMs), ...proofs, ...eventItems(state), ...epochItems(state)];
+  return [...all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0)), ...lateItems(state)];
 }
 
-/** The answers to what the user has typed, unless the row of the request has them. */
-function answerItems({ cluster, accounts }: DashboardState): readonly HistoryItem[] {
-  return cluster.feed.entries.flatMap(({ atMs, text, tone, fact }): HistoryItem[] => {
-    if (fact?.kind !== "answer") return [];
-    const account = accounts.find(({ seq }) => seq === fact.seq);
-    const isShown = account !== undefined && showsAnswer(account) && account.batches.every(({ count }) => count < 2);
-    return isShown ? [] : [{ atMs, sentences: [[span(text, tone)]], weight: "routine" }];
-  });
+/** The operations that the user has typed, for as long as they wait without a row of their own. */
+function lateItems({ late, accounts }: DashboardState): readonly HistoryItem[] {
+  const hasRow = (operation: string) =>
+    worthTelling(accounts).some(({ request }) => request?.answer === null && request.operations.includes(operation));
+  return late.filter((each) => !hasRow(each)).map((operation) => historyItem(null, `${operation} has no answer yet`, "warn"));
 }
 
 function byImportance(items: readonly HistoryItem[], rows: number, shownSeq: number | undefined): readonly HistoryItem[] {
   const latest = items.toReversed();
   const having = (...weights: HistoryItem["weight"][]) => latest.filter(({ weight }) => weights.includes(weight));
   const changes = having("latest-view");
-  const began = items.findIndex(({ weight }) => weight === "latest-view");
-  const cause = items.slice(0, Math.max(0, began)).findLast(({ weight }) => weight !== "routine" && weight !== "minor");
+  // The fault before the first attempt has caused the view change, and a repair before the last one has let it succeed.
+  const triggers = changes.flatMap((change) => {
+    const trigger = items.slice(0, items.indexOf(change)).findLast(({ weight }) => weight !== "routine" && weight !== "minor");
+    return trigger?.weight === "cause" || trigger?.ends !== undefined ? trigger : [];
+  });
   const routine = having("routine").slice(0, Math.ceil(rows / 3));
   return distinct(
     truthy([
       latest.find(({ weight }) => weight !== "minor"),
       ...changes,
-      cause?.weight === "cause" && cause,
+      ...triggers,
       latest.find(({ seq }) => seq !== undefined && seq === shownSeq),
       ...latest.filter((item) => item.weight === "event" || item.weight === "cause" || routine.includes(item)),
       ...having("routine"),
       ...having("minor"),
     ]),
   );
+}
+
+/** Two equal repairs in a row would make no sense without the fault between them. */
+function hasSameNeighbour(items: readonly HistoryItem[], chosen: ReadonlySet<HistoryItem>, item: HistoryItem): boolean {
+  const shown = items.filter((each) => each === item || chosen.has(each));
+  const place = shown.indexOf(item);
+  return [shown[place - 1], shown[place + 1]].some((neighbour) => neighbour?.ends === item.ends);
 }
 
 export function historyPanel(state: DashboardState, columns: number, rows: number): Panel {
@@ -80,6 +85,7 @@ export function historyPanel(state: DashboardState, columns: number, rows: numbe
   const chosen = new Set<HistoryItem>();
   // Two short items can share a row, so no more than this can fit.
   for (const item of byImportance(items, rows, state.replay.account?.seq).slice(0, 2 * rows)) {
+    if (item.ends !== undefined && !chosen.has(item) && hasSameNeighbour(items, chosen, item)) continue;
     chosen.add(item);
     if (chosen.size > 1 && linesOf(chosen, true).length > rows) chosen.delete(item);
   }

@@ -1,4 +1,4 @@
-import type { Line } from "../../terminal/line.js";
+import { type Line, span, type Tone } from "../../terminal/line.js";
 
 /** One thing that has happened. */
 export interface HistoryItem {
@@ -14,4 +14,13 @@ export interface HistoryItem {
   readonly weight: "latest-view" | "cause" | "event" | "routine" | "minor";
   /** Set for a request. */
   readonly seq?: number;
+}
+
+export function historyItem(
+  atMs: number | null,
+  text: string,
+  tone: Tone = "plain",
+  weight: HistoryItem["weight"] = "event",
+): HistoryItem {
+  return { atMs, sentences: [[span(text, tone)]], weight };
 }

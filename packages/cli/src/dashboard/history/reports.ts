@@ -5,7 +5,7 @@ export type Reported<Kind> = Pick<FeedEntry, "atMs" | "replicas"> & Extract<Feed
 
 export function reportsOf<Kind extends FeedFact["kind"]>({ feed }: ClusterModel, kind: Kind): readonly Reported<Kind>[] {
   return feed.entries.flatMap(({ atMs, replicas, fact }) =>
-    fact?.kind === kind ? ({ atMs, replicas, ...fact } as Reported<Kind>) : [],
+    fact.kind === kind ? ({ atMs, replicas, ...fact } as Reported<Kind>) : [],
   );
 }
 

@@ -1,7 +1,7 @@
 import { counted, plural, printable, replicasNamed, shorten, timeSpan, widthOf, withoutFiller } from "@bft/cluster/base/text";
 import { verdictText } from "@bft/cluster/classic/words";
 import { isDag } from "@bft/cluster/model/dag";
-import type { ExecutedRange, FeedEntry } from "@bft/cluster/model/model";
+import type { ExecutedRange } from "@bft/cluster/model/model";
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import {
@@ -12,6 +12,7 @@ import {
   changeName,
   correctExecutions,
   EMPTY_NAME,
+  hiddenLiesIn,
   isEmpty,
   isInternal,
   isSkipped,
@@ -28,6 +29,8 @@ import { subjectOf } from "../figure/figure.js";
 import { hasChange, isAftermath, worthTelling } from "../figure/replay.js";
 import type { DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
+import { type Reported, reportsOf } from "./reports.js";
+import { begunAtMs, decidedAtMs } from "./timeline.js";
 import { timeoutText } from "./views.js";
 
 const SUBJECT_WIDTH = 32;
@@ -51,11 +54,10 @@ export function requestItems(state: DashboardState, count: number, columns: numb
   const accounts = all.filter(
     (each, index) => index >= all.length - count || each === timedOut || each.seq === replay.account?.seq,
   );
-  const ranges = cluster.feed.entries.flatMap(({ executed, ...entry }) => (executed === null ? [] : { ...entry, ...executed }));
-  const timeOf = (account: Account) => {
-    const times = correctExecutions(account).map(({ at }) => state.clockBeganMs + at + CLOCK_ERROR_MS);
-    return times.length > 0 ? Math.min(...times) : state.clockBeganMs + (account.request?.askedAt ?? account.acts[0]?.at ?? 0);
-  };
+  const ranges = reportsOf(cluster, "executed");
+  const decidedMs = (account: Account) => (decidedAtMs(state, account) ?? 0) + CLOCK_ERROR_MS;
+  const timeOf = (account: Account) =>
+    correctExecutions(account).length > 0 ? decidedMs(account) : Math.max(begunAtMs(state, account), ...accounts.map(decidedMs));
   const told = [...all, ...state.accounts.filter(isEmpty)];
   const isTold = ({ from, to }: ExecutedRange) => told.some(({ seq }) => seq >= from && seq <= to);
   const untold = ranges.slice(-count).filter((range) => !isTold(range));
@@ -67,7 +69,6 @@ export function requestItems(state: DashboardState, count: number, columns: numb
       timeout === null ? [] : [{ atMs: timeOf(account), sentences: [[span(timeout, "warn")]], weight, seq } as const];
     return [...before, accountItem(account, timeOf(account), columns)];
   });
-  // An empty proposal is often executed only with the next request, but it was made for the one before.
   const gaps = accounts
     .slice(0, -1)
     .flatMap((each, index) => gapItem(state, each, accounts[index + 1] as Account, timeOf(each)) ?? []);
@@ -75,16 +76,21 @@ export function requestItems(state: DashboardState, count: number, columns: numb
 }
 
 /** The numbers between two requests, if all of them were empty proposals. Without this row, they would seem lost. */
-function gapItem(state: DashboardState, before: Account, next: Account, atMs: number): HistoryItem | null {
+function gapItem(state: DashboardState, before: Account, next: Account, beforeMs: number): HistoryItem | null {
   const [from, to] = [before.seq + 1, next.seq - 1];
   if (from > to) return null;
   const empty = state.accounts.filter((each) => each.seq >= from && each.seq <= to && isEmpty(each));
   if (empty.length <= to - from) return null;
   const { seq } = before.rules.words;
+  // In a chain, an empty proposal is executed only with the next request, but it was made for the one before.
+  const decidedMs = chainOf(before) === null ? decidedAtMs(state, empty[0] as Account) : null;
+  const atMs = decidedMs === null ? beforeMs : decidedMs + CLOCK_ERROR_MS;
   const hasCommitted = from === to && chainOf(before)?.blocks.at(-1)?.seq === to;
   const purpose = hasCommitted ? `, whose votes committed ${seq} ${before.seq}` : "";
   const words = [...numbersLabel(seq, from, to), span(`  ${from === to ? EMPTY_NAME : "empty proposals"}${purpose}`, "dim")];
-  return { atMs, sentences: [words], weight: "minor", seq: to };
+  // A lie can be the reason for an empty proposal, so that row keeps its place like a request.
+  const weight = empty.some(({ liars }) => liars.size > 0) && chainOf(before) === null ? "routine" : "minor";
+  return { atMs, sentences: [words], weight, seq: to };
 }
 
 function numbersLabel(word: string, from: number, to: number): Line {
@@ -95,7 +101,7 @@ function numbersLabel(word: string, from: number, to: number): Line {
 /** With a classic: the latest `count` instances with their verdicts. */
 export function instanceItems({ cluster, instances }: DashboardState, count: number): readonly HistoryItem[] {
   return instances.slice(-count).flatMap((run): HistoryItem[] => {
-    const entry = cluster.feed.entries.find(({ fact }) => fact?.kind === "instance" && fact.instance === run.instance);
+    const entry = cluster.feed.entries.find(({ fact }) => fact.kind === "instance" && fact.instance === run.instance);
     if (entry === undefined) return [];
     const { kind } = run.verdict;
     const words = [span("instance ", "dim"), span(`${run.instance}  `, "strong"), span(verdictText(run), INSTANCE_TONES[kind])];
@@ -104,10 +110,11 @@ export function instanceItems({ cluster, instances }: DashboardState, count: num
 }
 
 /** Numbers without an account, such as those from before the dashboard was opened. */
-function rangeItem({ cluster }: DashboardState, range: ExecutedRange & Pick<FeedEntry, "atMs" | "text">): HistoryItem {
-  const { from, to, operations, atMs, text } = range;
+function rangeItem({ cluster }: DashboardState, range: Reported<"executed">): HistoryItem {
+  const { from, to, operations, atMs, last } = range;
   const label = numbersLabel(wordsOf(cluster.facts.protocol).seq, from, to);
-  const what = from === to ? withoutFiller(text.slice(text.indexOf(": ") + 2)) : counted(operations, "operation");
+  const batch = operations === 0 ? EMPTY_NAME : `${withoutFiller(last)}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
+  const what = from === to ? batch : counted(operations, "operation");
   return {
     atMs,
     sentences: [[...label, span(`  ${shorten(printable(what), SUBJECT_WIDTH)}, `), span("executed", "good")]],
@@ -144,9 +151,8 @@ function clausesOf(account: Account): Clauses {
       more: [],
       weight: "event",
     };
-  // Without a request or a proposal, the account has only the view change.
-  if (kind === "open" && account.request === null && account.batches.length === 0 && account.acts.at(-1)?.kind === "change")
-    return notable([span(`waits for a new ${rules.words.primary}`, "warn")]);
+  if (kind === "open" && account.request?.answer)
+    return notable([span(" was answered, but no correct replica has executed it", "bad")]);
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
   if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
@@ -157,7 +163,8 @@ function clausesOf(account: Account): Clauses {
   const isRefused = answer?.results.some(({ ok }) => !ok) === true;
   const result = value === null ? [span(", "), span("executed", "good")] : [span(" → "), span(value, isRefused ? "bad" : "good")];
   const took = tookMs(account);
-  const liars = distinct(liesIn(account).map(({ replica }) => replica));
+  const hidden = hiddenLiesIn(account).filter((lie) => lie.kind !== "mute");
+  const liars = distinct([...liesIn(account), ...hidden].map(({ replica }) => replica));
   const executors = distinct(executions.map(({ replica }) => replica)).length;
   const by = executors === rules.replicas ? `all ${executors} replicas` : counted(executors, "replica");
   const round = shownRound(account);

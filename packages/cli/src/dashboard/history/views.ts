@@ -1,45 +1,71 @@
-import { replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
 import { currentPrimary, currentView } from "@bft/cluster/model/model";
-import { ascending, capital, distinct, epochOf, truthy, viewInEpoch, viewName, withoutIds, withViewNames } from "@bft/core";
+import {
+  ascending,
+  capital,
+  distinct,
+  epochOf,
+  groupBy,
+  type ReasonForView,
+  readViewReason,
+  truthy,
+  viewInEpoch,
+  viewName,
+  withoutIds,
+  withViewNames,
+} from "@bft/core";
 import { leaderOf, trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
 import { type Account, changeBefore, sendersIn, shownRound } from "@bft/observe/account";
 import { span } from "../../terminal/line.js";
 import type { DashboardState } from "../state.js";
-import type { HistoryItem } from "./item.js";
+import { type HistoryItem, historyItem } from "./item.js";
 import { credibleReports, liarsOverTime, reportsOf } from "./reports.js";
+import type { FaultEvent } from "./timeline.js";
+
+/** A correct replica's request for a view. `reason` is null if this release doesn't know its sentence. */
+type Wish = Readonly<{ atMs: number; replica: number; because: string; reason: ReasonForView | null }>;
 
 /** What the records say about one view. */
 interface ViewRecord {
   readonly view: number;
-  readonly atMs: number | null;
+  /** In the order of time. */
+  readonly wishes: readonly Wish[];
   /** Null unless a replica has entered the view. */
   readonly primary: number | null;
-  readonly askers: readonly number[];
-  readonly because: string | null;
+  readonly enteredAtMs: number | null;
 }
 
-/** A replica that joins the others in a view change gives this reason. Theirs says more. */
-const JOINS = /^\d+ replicas ask for view/;
-
-/** The view changes that the replicas report, each with its reason and with why its primary is the one. */
-export function viewItems(state: DashboardState): readonly HistoryItem[] {
+/**
+ * The view changes that the replicas report, each with its reason and with why its primary is the one.
+ * A view stands where it began. If a fault or a repair came after a request for it, that request has its own row.
+ */
+export function viewItems(state: DashboardState, timeline: readonly FaultEvent[]): readonly HistoryItem[] {
   const { protocol } = state.cluster.facts;
   if (state.cluster.facts.hasNodes || isDag(protocol) || usesRuntime(protocol)) return [];
   const records = recordsOf(state);
   const latest = records.findLast(({ primary }) => primary !== null);
   const before = records.findLast(({ view, primary }) => primary !== null && view < (latest?.view ?? 0));
   // If the next primary was down as well, the first attempt has the reason why it all began.
-  const first = records.find(({ view }) => view > (before?.view ?? -1));
-  return records.map((record): HistoryItem => {
-    const isLatest = latest !== undefined && (record === latest || record === first);
-    const weight = record.primary === null ? "minor" : "event";
-    return {
-      atMs: record.atMs,
-      sentences: viewTexts(state, record).map((text) => [span(text, "warn")]),
-      weight: isLatest ? "latest-view" : weight,
-    };
+  const first = latest && records.find(({ view }) => view > (before?.view ?? -1));
+  const periodOf = (atMs: number) => timeline.filter((event) => event.atMs <= atMs).length;
+  return records.flatMap((record): HistoryItem[] => {
+    const { view, wishes, primary, enteredAtMs: atMs } = record;
+    const unmet = wishes.filter((wish) => primary === null || periodOf(wish.atMs) < periodOf(atMs ?? 0));
+    const requests = Array.from(groupBy(unmet, (wish) => periodOf(wish.atMs)).values(), (some, index) => {
+      const who = capital(replicasNamed(ascending(distinct(idsOf(some)))));
+      const text = `${who} asked for ${wordsOf(protocol).view} ${viewName(view)}: ${reasonText(tellingIn(some) ?? some[0])}.`;
+      return historyItem(some[0].atMs, text, "warn", record === first && index === 0 ? "latest-view" : "minor");
+    });
+    if (primary === null) return requests;
+    const sentences = viewTexts(state, record, primary).map((text) => [span(text, "warn")]);
+    return [...requests, { atMs, sentences, weight: record === latest ? "latest-view" : "event" }];
   });
+}
+
+/** A replica that only joins the others has no reason of its own. */
+function tellingIn(wishes: readonly Wish[]): Wish | undefined {
+  return wishes.find(({ reason }) => reason?.kind !== "others-ask") ?? wishes[0];
 }
 
 /** Explains the name of the present view, if it has an epoch. The item follows the event that began the epoch. */
@@ -69,50 +95,79 @@ function recordsOf({ cluster, reasons, clockBeganMs }: DashboardState): readonly
   const present = currentView(cluster.replicas);
   const views = distinct([...[...entries, ...reported].map(({ view }) => view), present ?? 0]);
   return ascending(views.filter((view) => viewInEpoch(view) > 0)).flatMap((view) => {
-    const asked = requests.filter((each) => each.view === view);
-    const because = (asked.find((each) => !JOINS.test(each.because)) ?? asked[0])?.because ?? null;
+    const asked = requests.filter((each) => each.view === view).sort((a, b) => a.atMs - b.atMs);
+    const wishes = Array.from(groupBy(asked, ({ replica }) => replica).values(), ([own]) => ({
+      ...own,
+      reason: readViewReason(own.because),
+    }));
     const leading = view === present ? currentPrimary(cluster.replicas)?.id : undefined;
     const primary = entries.find((each) => each.view === view)?.primary ?? leading ?? null;
-    const askers = ascending(distinct(asked.map(({ replica }) => replica)));
-    // A replica that returns enters the view long after it began, so only a request for the view tells its time.
-    const atMs = asked.length > 0 ? Math.min(...asked.map((each) => each.atMs)) : null;
+    // A replica that returns enters the view long after it began, so only those that have brought it about tell its time.
+    const founders = [primary, ...idsOf(wishes)];
+    const own = reportsOf(cluster, "enters-view").filter((each) => each.view === view);
+    const isWitnessed = own.some(({ replicas }) => replicas.some((id) => founders.includes(id)));
+    const enteredAtMs = (isWitnessed ? own[0] : wishes.at(-1))?.atMs ?? null;
     // An epoch begins without a view change, and with any view.
     const beginsEpoch = epochOf(view) > 0 && !views.some((each) => each < view && epochOf(each) === epochOf(view));
-    return because === null && (primary === null || beginsEpoch) ? [] : { view, atMs, primary, askers, because };
+    return wishes.length === 0 && (primary === null || beginsEpoch) ? [] : { view, wishes, primary, enteredAtMs };
   });
 }
 
-/** The reasons of replicas name requests by id, and don't call a timeout one. */
-function reasonText(because: string): string {
-  const inTime = (ms: string) => timeSpan(Number(ms));
-  const reworded = because
-    .replace(/^request \S+ was not executed within (\d+) ms$/, (_, ms) => `a request timed out after ${inTime(ms)}`)
-    .replace(/^no new-view from (replica \d+) within (\d+) ms$/, (_, who, ms) => `${who} sent no new-view within ${inTime(ms)}`)
-    .replace(/^(this replica is about to stop|replica \d+ hands over)$/, HANDED_OVER)
-    .replace(/^no message from (.*?)(?: arrived in time)?$/, "$1 was silent until the timeout");
-  return withViewNames(withoutIds(reworded));
+/** The replicas' own sentences name requests by id, and don't call a timeout one. */
+function reasonText({ reason, because }: Wish): string {
+  if (reason === null) return withViewNames(withoutIds(because));
+  switch (reason.kind) {
+    case "request-late":
+      return `a request timed out after ${timeSpan(reason.ms)}`;
+    case "request-passed-over":
+      return `a request timed out after ${timeSpan(reason.ms)}, although others were executed`;
+    case "slow-primary":
+      return `replica ${reason.replica} was slow to propose ${reason.late} of the last ${reason.all} requests`;
+    case "no-new-view":
+      return `replica ${reason.replica} sent no new-view within ${timeSpan(reason.ms)}`;
+    case "others-ask":
+      return `${reason.count} replicas had given up on the primary`;
+    case "stops":
+    case "primary-stops":
+      return "the primary handed over before it stopped";
+    case "leader-stops":
+      return `leader ${reason.replica} handed over before it stopped`;
+    case "rejoined":
+      return `replica ${reason.replica} had joined again`;
+    case "nobody-elected":
+      return "no leader was heard until the timeout";
+    case "leader-silent":
+      return `leader ${reason.replica} was not heard until the timeout`;
+    case "ballot-unled":
+      return `no leader of ballot ${viewName(reason.view)} was heard until the timeout`;
+    case "ballot-silent":
+      return `the leader of ballot ${viewName(reason.view)} was not heard until the timeout`;
+  }
 }
 
-const HANDED_OVER = "the primary handed over before it stopped";
-
-function viewTexts(
-  { cluster: { facts, replicas } }: DashboardState,
-  { view, primary, askers, because }: ViewRecord,
-): readonly string[] {
+function viewTexts({ cluster }: DashboardState, { view, wishes, enteredAtMs }: ViewRecord, primary: number): readonly string[] {
+  const { facts, replicas } = cluster;
   const words = wordsOf(facts.protocol);
   const name = `${words.view} ${viewName(view)}`;
-  const reason = because === null ? null : reasonText(because);
-  if (primary === null) return [`${capital(replicasNamed(askers))} asked for ${name}: ${reason}.`];
   const title = capital(words.viewChange);
-  const isFirst = view === 1 && /^no leader was elected/.test(because ?? "");
-  const why = isFirst ? "the new cluster had no leader" : (reason ?? "the records no longer tell why");
-  if (trustsLeader(facts.protocol))
-    return [`${title}: ${why}.`, `Replica ${primary} got a quorum of votes, and became the ${words.primary} of ${name}.`];
+  const wish = tellingIn(wishes);
+  const wasLying = (id: number) => enteredAtMs !== null && liarsOverTime(cluster)(id, enteredAtMs);
+  const hasLiarAsked = reportsOf(cluster, "asks-for-view").some((each) => each.view === view);
+  const unknown = hasLiarAsked ? "a liar asked for it" : "the records no longer tell why";
+  const isFirst = view === 1 && wish?.reason?.kind === "nobody-elected";
+  const known = isFirst ? "the new cluster had no leader" : wish && reasonText(wish);
+  const why = known ?? unknown;
+  if (trustsLeader(facts.protocol)) {
+    // A liar can claim the role without any votes.
+    const votes = wasLying(primary) ? "" : "got a quorum of votes, and ";
+    return [`${title}: ${why}.`, `Replica ${primary} ${votes}became the ${words.primary} of ${name}.`];
+  }
   const former = leaderOf(facts.protocol, view - 1, replicas.length);
-  const namesFormer = reason === null || reason === HANDED_OVER || reason.startsWith(`replica ${former} `);
+  const namesFormer = wish === undefined || wish.reason?.kind === "stops" || (wish.reason !== null && "replica" in wish.reason);
   // An earlier epoch can have had another number of replicas.
-  const knowsFormer = epochOf(view) === epochOf(currentView(replicas) ?? view);
-  const gaveUp = namesFormer || !knowsFormer ? "" : `, so ${words.primary} ${former} was replaced`;
+  const knowsFormer = former !== null && epochOf(view) === epochOf(currentView(replicas) ?? view);
+  const gaveUp =
+    namesFormer || !knowsFormer ? "" : `, so ${wasLying(former) ? "the lying " : ""}${words.primary} ${former} was replaced`;
   return [`${title}: ${why}${gaveUp}.`, `The replicas take turns, so replica ${primary} became the ${words.primary} of ${name}.`];
 }
 

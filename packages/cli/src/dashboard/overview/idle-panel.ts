@@ -1,5 +1,5 @@
 import { votersNeeded } from "@bft/cluster/folder/stakes";
-import { currentPrimary, isLying, type Observation } from "@bft/cluster/model/model";
+import { currentPrimary, isLying, isUnheard, type Observation } from "@bft/cluster/model/model";
 import { amountText } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { span } from "../../terminal/line.js";
@@ -45,5 +45,8 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
     room.columns,
   );
   const table = phaseTableLines({ stations, rows }, { ...room, rows: room.rowsMax - text.length - 1 });
-  return { title: [span(executedTo > 0 ? "the next request" : "no request yet", "strong")], lines: [...table, [], ...text] };
+  return {
+    title: [span(executedTo > 0 || replicas.some(isUnheard) ? "the next request" : "no request yet", "strong")],
+    lines: [...table, [], ...text],
+  };
 }

@@ -1,12 +1,15 @@
 import { counted, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { type ClusterModel, convictionsOf, currentPrimary } from "@bft/cluster/model/model";
-import { liarsTurns } from "@bft/cluster/model/turns";
+import { type LiarsTurn, liarsTurns } from "@bft/cluster/model/turns";
 import { viewChangeOf } from "@bft/cluster/model/view-change";
 import { capital, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { type Span, span } from "../../terminal/line.js";
-import { pendingChangeText } from "../sections/progress.js";
+import { dueIn, pendingChangeText } from "../sections/progress.js";
 import type { DashboardState } from "../state.js";
+
+/** Before a shorter timeout, the name of the next primary says more than a countdown. */
+const COUNTDOWN_FROM_MS = 5000;
 
 /** What else is going on now, below the verdict. The most urgent note comes first. */
 export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
@@ -21,28 +24,38 @@ export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
         : `${transfer.fetched} of ${transfer.fetched + transfer.missing} parts`;
     return span(`Replica ${id} is behind, and fetches the state from the others: ${parts}.`, "warn");
   });
-  const turns = liarsTurns(cluster).map((text) => span(turnText(text), "lying"));
-  return truthy([...doing, change !== null && span(change, "warn"), ...transfers, ...turns.slice(0, 1), ...proofNotes(cluster)]);
+  const turns = liarsTurns(cluster).map((turn) => span(turnText(turn), "lying"));
+  return truthy([
+    ...doing,
+    change !== null && span(change, "warn"),
+    ...transfers,
+    ...turns.slice(0, 1),
+    ...proofNotes(cluster),
+    cluster.forkProblem !== null && span(cluster.forkProblem, "warn"),
+  ]);
 }
 
-function turnText(turn: string): string {
-  const detail = turn.replace(/^(now|not yet): /, "");
-  return turn.startsWith("now: ") ? `It is the liar's turn: ${detail}.` : `The liar's turn comes later: ${detail}.`;
+function turnText({ when, text }: LiarsTurn): string {
+  return when === "now" ? `It is the liar's turn: ${text}.` : `The liar's turn comes later: ${text}.`;
 }
 
 function changeText(cluster: ClusterModel): string | null {
   const change = viewChangeOf(cluster);
-  if (change === null) {
-    const pending = pendingChangeText(cluster);
+  const pending = pendingChangeText(cluster);
+  // A few replicas that have asked long ago must not hide the timeout of the others.
+  const isIdle = change === null || change.asking.length === 0;
+  if (isIdle || (pending !== null && change.asking.length <= cluster.facts.faults && change.timer === null))
     return pending && `${capital(pending)}.`;
-  }
-  const { view, wanting, primary, entered } = change;
+  const { view, asking, primary, entered, timer } = change;
   const { protocol } = cluster.facts;
   const words = wordsOf(protocol);
   const name = `${words.view} ${viewName(view)}`;
   if (entered.length > 0 && !trustsLeader(protocol))
-    return `${capital(replicasThat(wanting, "still waits", "still wait"))} to enter ${name}.`;
-  const asks = `${capital(replicasThat(wanting, "asks", "ask"))} for ${name}`;
+    return `${capital(replicasThat(asking, "still waits", "still wait"))} to enter ${name}.`;
+  const asks = `${capital(replicasThat(asking, "asks", "ask"))} for ${name}`;
+  const leftMs = timer === null ? 0 : timer.dueAtMs - cluster.nowMs;
+  if (timer !== null && Math.max(leftMs, cluster.facts.viewTimeoutMs ?? 0) >= COUNTDOWN_FROM_MS)
+    return `${asks}. The next attempt begins ${dueIn(leftMs)}.`;
   return primary === null ? `${asks}.` : `${asks}, whose ${words.primary} would be replica ${primary}.`;
 }
 

@@ -5,11 +5,14 @@
  */
 
 import { isDag } from "@bft/cluster/model/dag";
+import type { Observation } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
 import { blockLines } from "../../status/nodes.js";
 import { type Line, span } from "../../terminal/line.js";
 import { dagLines } from "../figure/dag.js";
+import { knownSteps } from "../figure/replay.js";
 import { historyPanel } from "../history/history.js";
+import { FaultsInEffect, faultTimeline } from "../history/timeline.js";
 import { eventLines } from "../sections/events-page.js";
 import { classicOf, type DashboardState } from "../state.js";
 import { idlePanel } from "./idle-panel.js";
@@ -19,6 +22,7 @@ import { EDGE_COLUMNS, EDGE_ROWS, flowed, type Panel, type Sized, sideBySide, st
 import { replayRemarks } from "./replay-remarks.js";
 import { replicaStrip, replicasPanel } from "./replicas-panel.js";
 import { type PanelRoom, requestPanel } from "./request-panel.js";
+import type { WhyAway } from "./request-table.js";
 import { roundsPanel } from "./rounds-panel.js";
 
 /** From this many rows on, a terminal has room for the tabs and for a panel with the replicas. */
@@ -136,7 +140,21 @@ function contentFor(state: DashboardState, room: PanelRoom): Panel {
   if (isDag(facts.protocol)) return dagPanel(state, room);
   const { account } = state.replay;
   if (account === null) return idlePanel(state, room);
-  return { ...requestPanel(account, state.replay.step, room), remarks: replayRemarks(state, account) };
+  const panel = requestPanel(account, state.replay.step, room, knownSteps(account), whyAwayIn(state));
+  return { ...panel, remarks: replayRemarks(state, account) };
+}
+
+function whyAwayIn(state: DashboardState): WhyAway {
+  const timeline = faultTimeline(state);
+  return ({ at, leader }, replica) => {
+    const faults = new FaultsInEffect(timeline.filter(({ atMs }) => atMs <= state.clockBeganMs + at));
+    if (replica === leader) return null;
+    if (faults.paused.has(replica)) return "paused";
+    // If the leader is the one that is alone, the others are not cut off.
+    const isReached = ({ id }: Observation) => id !== leader && leader !== null && !faults.isCut(leader, id);
+    const isApart = leader !== null && faults.isCut(leader, replica) && state.cluster.replicas.some(isReached);
+    return isApart ? "cut off" : null;
+  };
 }
 
 function dagPanel(state: DashboardState, { columns, rowsMax }: PanelRoom): Panel {

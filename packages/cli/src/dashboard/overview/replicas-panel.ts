@@ -1,5 +1,5 @@
 import { glyphs, plural, replicasNamed } from "@bft/cluster/base/text";
-import { currentView, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
+import { currentView, isLying, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
 import { groupBy, idRanges, range, sum, truthy, viewName, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { stateSpan } from "../../status/replica-cells.js";
@@ -15,9 +15,11 @@ function stateWords({ busy, cluster }: DashboardState, replica: Observation): Sp
   if (replica.id in busy) return span(busy[replica.id] ?? "", "warn");
   const { text, tone } = stateSpan(replica);
   const { primary } = wordsOf(cluster.facts.protocol);
+  const machine = replica.status?.machine;
+  const hasRole = replica.answers && machine?.viewChange === null && machine.dag === undefined && machine.instance === undefined;
   // A primary that is cut off doesn't learn that the others have replaced it.
-  const isReplaced = text.endsWith(primary) && (replica.status?.machine.view ?? 0) < (currentView(cluster.replicas) ?? 0);
-  if (isReplaced) return span(text.slice(2).replace(primary, `former ${primary}`), tone === "lying" ? tone : "warn");
+  const isReplaced = hasRole && machine?.isPrimary === true && machine.view < (currentView(cluster.replicas) ?? 0);
+  if (isReplaced) return isLying(replica) ? span(`lying former ${primary}`, "lying") : span(`former ${primary}`, "warn");
   return span(text.slice(2), tone === "good" || tone === "primary" ? "plain" : tone);
 }
 

@@ -1,14 +1,6 @@
 import { fit, shorten } from "@bft/cluster/base/text";
 import { range } from "@bft/core";
-import {
-  type Account,
-  type AccountStep,
-  chainOf,
-  kindOfFinding,
-  outcomeOf,
-  type SummarySentence,
-  summaryOf,
-} from "@bft/observe/account";
+import { type Account, type AccountSentence, type AccountStep, chainOf, outcomeOf, summaryOf } from "@bft/observe/account";
 import { type Line, span } from "../../terminal/line.js";
 import { FINDING_TONES } from "../../terminal/votes.js";
 import { chainLines } from "../figure/chain.js";
@@ -16,7 +8,7 @@ import { subjectOf } from "../figure/figure.js";
 import { knownSteps } from "../figure/replay.js";
 import { flowed, type Panel, sentenceLines } from "./panel.js";
 import { phaseTableLines, type TableRoom } from "./phase-table.js";
-import { requestTable } from "./request-table.js";
+import { requestTable, type WhyAway } from "./request-table.js";
 
 /** The room for the upper panel. It takes more than `rows` only up to `rowsMax`, for what would otherwise be cut. */
 export interface PanelRoom extends TableRoom {
@@ -32,12 +24,18 @@ const TABLE_ROWS_MIN = 5;
 const SUBJECT_WIDTH = 48;
 
 /** The replay of one request, at the step with the index `reached`. The panel has the same height at each step. */
-export function requestPanel(account: Account, reached: number, room: PanelRoom, steps = knownSteps(account)): Panel {
+export function requestPanel(
+  account: Account,
+  reached: number,
+  room: PanelRoom,
+  steps = knownSteps(account),
+  whyAway?: WhyAway,
+): Panel {
   const index = Math.min(reached, steps.length - 1);
   const step = steps[index] as AccountStep;
   const isOver = index === steps.length - 1;
   const tableRoom = { ...room, rows: Math.max(Math.min(TABLE_ROWS_MIN, room.rowsMax), room.rowsMax - SENTENCE_ROWS) };
-  const tableAt = (at: AccountStep) => phaseTableLines(requestTable(account, at, isOver), tableRoom);
+  const tableAt = (at: AccountStep) => phaseTableLines(requestTable(account, at, isOver, whyAway), tableRoom);
   const table = tableAt(step);
   const lastOfActs = steps.filter((each, at) => each.act !== steps[at + 1]?.act && each.act !== step.act);
   const height = Math.max(table.length, ...lastOfActs.map((each) => tableAt(each).length));
@@ -85,19 +83,14 @@ function stepList(steps: readonly AccountStep[], index: number, columns: number)
 }
 
 /** Only the first clause has a colour, because a whole paragraph in colours is hard to read. */
-function tinted({ text, kind }: Pick<SummarySentence, "text" | "kind">): Line {
+function tinted({ text, kind, lead = text }: AccountSentence): Line {
   if (kind === "plain" || kind === "hint") return [span(text, kind === "hint" ? "dim" : "plain")];
-  const [lead = text] = /^[^"]*?(?=: |, (?:but|and) )/.exec(text) ?? [];
   return [span(lead, FINDING_TONES[kind]), span(text.slice(lead.length))];
 }
 
-function stepText({ text, mood }: AccountStep): Line {
-  if (mood === "plain" || mood === "waits") return [span(text, mood === "waits" ? "warn" : "plain")];
-  return text.split(/(?<=\. )(?=[A-Z])/).flatMap((sentence) => {
-    const kind = kindOfFinding(sentence.trimEnd());
-    const isPlain = kind === "lied" && !/^[^"]* (lies?|votes twice|refuses?)\b/.test(sentence);
-    return tinted({ text: sentence, kind: isPlain ? "plain" : kind });
-  });
+function stepText({ text, parts, mood }: AccountStep): Line {
+  if (parts === undefined || mood === "waits") return [span(text, mood === "waits" ? "warn" : "plain")];
+  return parts.flatMap((part, index) => (index === 0 ? tinted(part) : [span(" "), ...tinted(part)]));
 }
 
 function summaryLines(account: Account, columns: number, rows: number): readonly Line[] {

@@ -28,9 +28,13 @@ import { slotsText } from "../../terminal/votes.js";
 import { answerTone } from "../figure/cells.js";
 import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.js";
 
+/** Why a replica that was up has missed an act, which its account cannot know. */
+export type WhyAway = (act: Act, replica: number) => "paused" | "cut off" | null;
+
 /** What the cells of one table have in common. */
 interface RequestScene {
   readonly account: Account;
+  readonly whyAway: WhyAway;
   readonly lies: readonly Lie[];
   readonly outcome: ReturnType<typeof outcomeOf>["kind"];
 }
@@ -38,8 +42,8 @@ interface RequestScene {
 const NAME_WIDTHS = { long: 28, short: 14 };
 
 /** The table of a request at one step of its replay. `isOver` if the replay has come to rest there. */
-export function requestTable(account: Account, step: AccountStep, isOver: boolean): PhaseTable {
-  const scene = { account, lies: liesIn(account), outcome: outcomeOf(account).kind };
+export function requestTable(account: Account, step: AccountStep, isOver: boolean, whyAway: WhyAway = () => null): PhaseTable {
+  const scene = { account, whyAway, lies: liesIn(account), outcome: outcomeOf(account).kind };
   const act = account.acts[step.act] ?? null;
   const hasReply = act?.kind !== "change";
   const phaseCells = (id: number) =>
@@ -80,12 +84,14 @@ function stationsOf(
   });
 }
 
-function roleOf({ account, lies, outcome }: RequestScene, act: Act | null, id: number): Role {
+function roleOf({ account, lies, outcome, whyAway }: RequestScene, act: Act | null, id: number): Role {
   const { liars, rules } = account;
   const { primary, backup } = rules.words;
   const hasLied = lies.some(({ replica }) => replica === id);
   if ((act?.down ?? account.down).includes(id) && !hasLied)
     return { name: "", remark: outcome === "open" ? ["is down", "are down"] : ["was down", "were down"], tone: "bad" };
+  const away = act === null || hasLied ? null : whyAway(act, id);
+  if (away !== null) return { name: "", remark: [`was ${away}`, `were ${away}`], tone: "warn" };
   const inChange = (act?.collector ?? act?.leader) === id ? `next ${primary}` : "";
   const inRound = act?.leader === id ? primary : backup;
   const hasLeader = act?.kind === "round" && act.leader !== null;

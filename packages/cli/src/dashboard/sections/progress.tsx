@@ -1,8 +1,10 @@
 import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { TICK_MS } from "@bft/cluster/look/watcher";
+import { isCutFrom } from "@bft/cluster/model/links";
 import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "@bft/cluster/model/model";
 import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "@bft/cluster/model/view-change";
 import { type MachineStatus, truthy, viewName } from "@bft/core";
-import { trustsLeader, wordsOf } from "@bft/core/protocols";
+import { trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
 import { type Line, span } from "../../terminal/line.js";
 import { bar, fieldLine, lights } from "./parts.js";
 
@@ -81,15 +83,22 @@ function pendingChangeLines(cluster: ClusterModel): Line[] {
 }
 
 /** Says which timeout will start a view change. Null if none is near. */
-export function pendingChangeText({ facts, replicas, waitingSinceMs, nowMs }: ClusterModel): string | null {
+export function pendingChangeText(cluster: ClusterModel): string | null {
+  const { facts, replicas, waitingSinceMs, nowMs } = cluster;
   const timer = nextViewChangeTimer(replicas);
   if (timer === null) return null;
   const due = dueIn(timer.dueAtMs - nowMs);
   if (trustsLeader(facts.protocol)) {
-    if (currentPrimary(replicas)?.answers) return null;
+    const leader = currentPrimary(replicas);
+    const witness = replicas.filter(({ id }) => id === timer.replica);
+    // Each message of the leader restarts the timer, so it gets this low only if the leader is not heard.
+    const isRunningOut = timer.dueAtMs - nowMs < (facts.viewTimeoutMs ?? 0) / 2 - TICK_MS;
+    if (leader?.answers && !isCutFrom(witness, leader) && !isRunningOut) return null;
     return `replica ${timer.replica} tries to become ${wordsOf(facts.protocol).primary} ${due}`;
   }
   if (waitingSinceMs === null || nowMs - waitingSinceMs < ANNOUNCE_AFTER_MS) return null;
+  if (usesRuntime(facts.protocol))
+    return `replica ${timer.replica} stops waiting for the ${wordsOf(facts.protocol).primary} ${due}`;
   const view = (currentView(replicas) ?? 0) + 1;
   return `replica ${timer.replica} asks for view ${viewName(view)} ${due}, unless its request is executed`;
 }

@@ -1,6 +1,7 @@
 import type { ReplicaId, SeqNum } from "../../base/ids.js";
 import { due } from "../../runtime/crash-tolerant/state.js";
 import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.js";
+import { viewReasonText } from "../../runtime/trace/view-reasons.js";
 import { acceptableValue, onPrepare } from "./acceptor.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
 import type { Ballot, Promised, Refused } from "./messages.js";
@@ -25,7 +26,7 @@ export function onSilence(r: PaxosState): void {
   r.silenceTimed = false;
   if (r.leading !== null || r.candidacy !== null || r.standing !== "voting") return;
   const { entered, promised } = r;
-  const because = entered === null ? `ballot ${promised} has no leader` : `no message from the leader of ballot ${promised}`;
+  const because = viewReasonText({ kind: entered === null ? "ballot-unled" : "ballot-silent", view: promised });
   startPhase1(r, promised, because);
 }
 
@@ -37,7 +38,7 @@ export function onRefused(r: PaxosState, from: ReplicaId, { promised, executed }
   if (r.standing !== "voting") return "abstaining";
   const isForced = r.leading !== null && beginsEpoch(r, r.promised, promised);
   follow(r, promised);
-  if (isForced) startPhase1(r, promised, `replica ${from} has joined again`);
+  if (isForced) startPhase1(r, promised, viewReasonText({ kind: "rejoined", replica: from }));
   noteExecuted(r, from, executed);
   return null;
 }
@@ -86,7 +87,7 @@ export function handOver(r: PaxosState): void {
 
 export function onPromise(r: PaxosState, from: ReplicaId, message: Promised): PaxosDropReason | null {
   if (message.ballot > r.promised && ownerOf(message.ballot, r.system.replicas) === r.self && r.standing === "voting")
-    startPhase1(r, (message.ballot - 1) as Ballot, `leader ${from} hands over`);
+    startPhase1(r, (message.ballot - 1) as Ballot, viewReasonText({ kind: "leader-stops", replica: from }));
   const { candidacy } = r;
   if (candidacy?.ballot !== message.ballot) return "not-a-candidate";
   const before = candidacy.promises.get(from);

@@ -12,7 +12,6 @@ import type { ReplicaState } from "./state.js";
 export function inspect(r: ReplicaState): MachineStatus {
   const status = r.inspect(r.view, r.primary);
   const slots = r.log.slots();
-  const [seq, { digest }] = [...r.snapshots].reduce((latest, each) => (each[0] > latest[0] ? each : latest));
   const wants = [...r.viewChanges].map(([replica, { message }]) => ({ replica, view: message.newView }));
   return {
     ...status,
@@ -22,7 +21,6 @@ export function inspect(r: ReplicaState): MachineStatus {
       .sort(([a], [b]) => a - b)
       .slice(-CHECKPOINTS_SHOWN)
       .map(([seq, votes]) => ({ seq, replicas: ascending(votes.keys()) })),
-    checkpoint: { seq, stateDigest: digest },
     slots: slots
       .filter((slot) => slot.prePrepare !== null || slot.committed !== null || slot.prepares.size + slot.commits.size > 0)
       .slice(-SLOTS_SHOWN)

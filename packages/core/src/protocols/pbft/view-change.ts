@@ -5,6 +5,7 @@ import { primaryOf } from "../../base/quorum.js";
 import { noteStable } from "../../runtime/recovery/checkpoint.js";
 import { checkCheckpoints } from "../../runtime/recovery/messages.js";
 import { epochOf } from "../../runtime/replication/epochs.js";
+import { viewReasonText } from "../../runtime/trace/view-reasons.js";
 import type { DropReason } from "./drop-reasons.js";
 import { fetchMissingBatches, fetchNamedBatches, withKnownBatches } from "./hardening/retransmission.js";
 import { sendNewView, wholeNewView } from "./hardening/short-new-view.js";
@@ -41,7 +42,7 @@ function startViewChange(r: ReplicaState, target: View, because: string): void {
  * A lying primary gains nothing from this rule, because it could also end its view by staying silent.
  */
 export function handOver(r: ReplicaState): void {
-  if (r.inView && r.isPrimary && r.standing === "voting") giveUp(r, "this replica is about to stop");
+  if (r.inView && r.isPrimary && r.standing === "voting") giveUp(r, viewReasonText({ kind: "stops" }));
 }
 
 export function giveUp(r: ReplicaState, because: string | null): void {
@@ -87,11 +88,11 @@ function hasResigned({ inView, view, viewChanges, primary }: ReplicaState): bool
  */
 function joinViewChange(r: ReplicaState): void {
   if (r.standing !== "voting") return;
-  if (hasResigned(r)) return giveUp(r, `replica ${r.primary} hands over`);
+  if (hasResigned(r)) return giveUp(r, viewReasonText({ kind: "primary-stops", replica: r.primary }));
   const later = laterViews(r);
   if (later.length < r.system.weakQuorum) return;
   const smallest = Math.min(...later) as View;
-  startViewChange(r, smallest, `${later.length} replicas ask for view ${smallest} or later`);
+  startViewChange(r, smallest, viewReasonText({ kind: "others-ask", count: later.length, view: smallest }));
 }
 
 function laterViews(r: ReplicaState): readonly View[] {

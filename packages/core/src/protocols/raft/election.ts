@@ -2,6 +2,7 @@ import type { ReplicaId } from "../../base/ids.js";
 import { noOp } from "../../runtime/replication/batch.js";
 import { startOf } from "../../runtime/replication/config.js";
 import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.js";
+import { viewReasonText } from "../../runtime/trace/view-reasons.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import type { Index, RequestVote, ServerMessage, Term, Vote } from "./messages.js";
 import { appendOwn, HEARTBEAT_TIMER, tellFollowers } from "./replication.js";
@@ -25,7 +26,7 @@ export function setElectionTimer(r: RaftState): void {
 /** §5.2: a follower that hears from no leader starts an election in the next term. */
 export function onElectionTimer(r: RaftState): void {
   if (r.isLeader || r.standing !== "voting") return;
-  const because = r.leader === null ? "no leader was elected in time" : `no message from leader ${r.leader} arrived in time`;
+  const because = viewReasonText(r.leader === null ? { kind: "nobody-elected" } : { kind: "leader-silent", replica: r.leader });
   startElection(r, (r.term + 1) as Term, because);
 }
 
@@ -40,8 +41,8 @@ export function adoptTerm(r: RaftState, from: ReplicaId, message: ServerMessage)
   // Terms jump when a replica that lost its disk joins again (replication/epochs.ts). The leader has not failed then.
   const isForced = r.isLeader && beginsEpoch(r, r.term, term);
   r.stepDown(term);
-  if (isSuccessor) startElection(r, term, `leader ${from} hands over`);
-  else if (isForced) startElection(r, term, `replica ${from} has joined again`);
+  if (isSuccessor) startElection(r, term, viewReasonText({ kind: "leader-stops", replica: from }));
+  else if (isForced) startElection(r, term, viewReasonText({ kind: "rejoined", replica: from }));
 }
 
 /**

@@ -176,8 +176,12 @@ export class CheckpointingReplica<
     const status = plainStatus(this, view, primary, this.stable, this.high);
     const { transfer } = this.catchUp;
     const checkpointVotes = sum(this.checkpointVotes.values(), ({ size }) => size);
+    // A replica whose state differs never makes that checkpoint stable, so only its own snapshot shows the difference.
+    const seq = Math.max(...this.snapshots.keys()) as SeqNum;
+    const own = this.snapshots.get(seq);
     return {
       ...status,
+      checkpoint: own === undefined ? status.checkpoint : { seq, stateDigest: own.digest },
       transfer: transfer && { seq: transfer.target.seq, fetched: transfer.state.fetched, missing: transfer.state.wanted.size },
       retained: { ...status.retained, checkpointVotes, snapshots: this.snapshots.size },
     };

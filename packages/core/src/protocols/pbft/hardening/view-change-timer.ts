@@ -1,6 +1,7 @@
 import { clamp } from "../../../base/collections.js";
 import type { Batch } from "../../../runtime/replication/batch.js";
 import { requestKey } from "../../../runtime/replication/request-pool.js";
+import { viewReasonText } from "../../../runtime/trace/view-reasons.js";
 import type { Slot } from "../log.js";
 import type { ReplicaState, ViewChangeTimer } from "../state.js";
 
@@ -68,11 +69,11 @@ export function onViewChangeTimer(r: ReplicaState): string | null {
   r.viewTimer.timedFor = null;
   r.forgetExecuted();
   if (waitedFor === null || (r.inView && waitsFor(r) !== waitedFor)) return null;
-  if (!r.inView) return `no new-view from replica ${r.primary} within ${timeoutMs(r)} ms`;
+  if (!r.inView) return viewReasonText({ kind: "no-new-view", replica: r.primary, ms: timeoutMs(r) });
   // A replica that is behind does not blame the primary: the request might have been executed long ago.
   // Rule 2 still applies.
   if (isBehind(r)) return null;
-  return `request ${waitedFor} was not executed within ${timeoutMs(r)} ms`;
+  return viewReasonText({ kind: "request-late", request: waitedFor, ms: timeoutMs(r) });
 }
 
 /** Rules 2 and 3. Returns the reason to start a view change, or null. */
@@ -101,7 +102,7 @@ function overLimit(r: ReplicaState): string | null {
   const limitMs = TIMEOUTS_MAX * timeoutMs(r);
   const longest = r.pool.longestWaiting();
   if (longest === null || longest.intervals * r.config.statusIntervalMs < limitMs) return null;
-  return `request ${longest.key} was not executed within ${limitMs} ms, although others were`;
+  return viewReasonText({ kind: "request-passed-over", request: longest.key, ms: limitMs });
 }
 
 export function lateRequests(r: ReplicaState, batch: Batch): number {
@@ -124,7 +125,7 @@ function tooSlow(r: ReplicaState): string | null {
     return null;
   }
   viewTimer.slowPrimaries += 1;
-  return `replica ${r.primary} was slow to propose ${late} of the last ${executed} requests, although it had nothing else to propose`;
+  return viewReasonText({ kind: "slow-primary", replica: r.primary, late, all: executed });
 }
 
 /** True if no request was executed since the last call, and none is in progress. A liar's empty batches don't count. */

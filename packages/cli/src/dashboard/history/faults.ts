@@ -1,0 +1,142 @@
+import { idsOf, prefixed, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
+import { faultWords } from "@bft/cluster/model/links";
+import { ascending, capital, distinct, groupBy, runsOf, truthy, without } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { lieInWords } from "../../status/known-lies.js";
+import { span } from "../../terminal/line.js";
+import { classicOf, type DashboardState } from "../state.js";
+import { type HistoryItem, historyItem } from "./item.js";
+import { type FaultEvent, FaultsInEffect } from "./timeline.js";
+
+/** One command that hits several replicas causes events within this time, and usually within the shorter one. */
+const TOGETHER_MS = 1500;
+const AT_ONCE_MS = 100;
+
+const ENDED = "That ended later.";
+
+type LinkEvent = Extract<FaultEvent, { kind: "links" }>;
+
+/** The rows about faults and repairs. One row never stands for events on both sides of one of `othersMs`. */
+export function faultItems(
+  state: DashboardState,
+  timeline: readonly FaultEvent[],
+  othersMs: readonly number[],
+): readonly HistoryItem[] {
+  const runs = runsOf(timeline, (run, event) => {
+    const [first = event] = run;
+    const gapMs = event.atMs - first.atMs;
+    if (gapMs > TOGETHER_MS || !run.every((each) => isAlike(each, event))) return false;
+    return gapMs <= AT_ONCE_MS || !othersMs.some((atMs) => atMs > first.atMs && atMs < event.atMs);
+  });
+  const faults = new FaultsInEffect();
+  return runs.flatMap((run, index) => {
+    for (const event of run) faults.apply(event);
+    return itemsOf(state, run, runs.slice(index + 1).flat(), faults);
+  });
+}
+
+/** Whether one command can have caused both events. */
+function isAlike(a: FaultEvent, b: FaultEvent): boolean {
+  if (a.kind === "lie" && b.kind === "lie") return a.behaviour === b.behaviour;
+  if (a.kind === "down" && b.kind === "down") return a.why === b.why;
+  // A command changes all links of one replica at once.
+  if (a.kind === "links" && b.kind === "links") return a.replica !== b.replica || b.atMs - a.atMs <= AT_ONCE_MS;
+  return a.kind === b.kind;
+}
+
+/** @param faults those that are in effect after `run` */
+function itemsOf(
+  state: DashboardState,
+  run: readonly FaultEvent[],
+  later: readonly FaultEvent[],
+  faults: FaultsInEffect,
+): readonly HistoryItem[] {
+  const { facts } = state.cluster;
+  const first = run[0] as FaultEvent;
+  const { atMs } = first;
+  const ids = ascending(distinct(idsOf(run)));
+  const who = capital(replicasNamed(ids));
+  const were = capital(replicasThat(ids, "was", "were"));
+  const endingIf = (fault: string, text: string, ...kinds: readonly FaultEvent["kind"][]) => {
+    const isOver = ids.every((id) => later.some(({ replica, kind }) => replica === id && kinds.includes(kind)));
+    return isOver ? { ending: { fault: `${fault} of ${ids}`, text } } : {};
+  };
+  switch (first.kind) {
+    case "down": {
+      const hasRole = first.wasPrimary && ids.length === 1 && !isDag(facts.protocol) && classicOf(facts) === null;
+      const role = hasRole ? `, the ${wordsOf(facts.protocol).primary},` : "";
+      const item = historyItem(atMs, `${who}${role} went down${prefixed(": ", first.why)}.`, "bad", "cause");
+      return [{ ...item, ...endingIf("outage", `${ids.length === 1 ? "It" : "They"} came back later.`, "up") }];
+    }
+    case "up":
+      return [{ ...historyItem(atMs, `${who} came back.`), ends: `outage of ${ids}` }];
+    case "paused":
+    case "found-paused": {
+      const when = first.kind === "paused" ? "" : " before this dashboard was opened";
+      return [
+        { ...historyItem(atMs, `${were} paused${when}.`, "warn", "cause"), ...endingIf("pause", ENDED, "resumed", "down") },
+      ];
+    }
+    case "resumed":
+      return [{ ...historyItem(atMs, `${who} continued.`), ends: `pause of ${ids}` }];
+    case "lie": {
+      const { behaviour } = first;
+      if (behaviour === null) return [{ ...historyItem(atMs, `${who} stopped lying.`), ends: `lie of ${ids}` }];
+      const began = `${were} set to lie${behaviour === "collude" && ids.length > 1 ? " together" : ""}`;
+      const words = lieInWords(facts.protocol, behaviour);
+      const how = words === null ? ` (${behaviour})` : `: ${ids.length === 1 ? "it" : "each"} ${words}`;
+      const brief = [span(`${began}.`, "lying")];
+      return [{ ...historyItem(atMs, `${began}${how}.`, "lying", "cause"), brief, ...endingIf("lie", ENDED, "lie", "down") }];
+    }
+    case "links":
+      return linkItems(
+        state,
+        atMs,
+        run.filter((event) => event.kind === "links"),
+        faults,
+      );
+  }
+}
+
+function linkItems(
+  { cluster }: DashboardState,
+  atMs: number,
+  run: readonly LinkEvent[],
+  faults: FaultsInEffect,
+): readonly HistoryItem[] {
+  const all = idsOf(cluster.replicas);
+  const healed = run.filter(({ fault }) => fault === null);
+  const repair = faults.hasFaultyLinks
+    ? historyItem(atMs, `${linksText(healed)} were healed.`)
+    : { ...historyItem(atMs, "Link faults were removed."), ends: "links" };
+  const isOver = cluster.replicas.every(({ status }) => status?.links.every(({ fault }) => fault === null) ?? true);
+  const byFault = groupBy(without(run, ...healed), ({ fault }) => fault && faultWords(fault));
+  const harms = Array.from(byFault, ([words, events]): HistoryItem => {
+    const text = events[0].fault?.cut ? cutText(events, all, faults) : `${linksText(events)} got a fault: ${words}.`;
+    return { ...historyItem(atMs, text, "warn", "cause"), ...(isOver && { ending: { fault: "links", text: ENDED } }) };
+  });
+  return truthy([healed.length > 0 && repair, ...harms]);
+}
+
+function cutText(events: readonly LinkEvent[], all: readonly number[], faults: FaultsInEffect): string {
+  const isAtEachCut = (id: number) => events.every(({ replica, to }) => replica === id || to.join() === `${id}`);
+  const isAlone = (id: number) => without(all, id).every((other) => faults.isCut(id, other) && faults.isCut(other, id));
+  const alone = all.filter((id) => isAtEachCut(id) && isAlone(id));
+  return alone.length === 1 ? `Replica ${alone[0]} was cut off from the others.` : `${linksText(events)} were cut.`;
+}
+
+/** Such as `The links from replicas 0 and 1 to replica 2, and back,`. */
+function linksText(events: readonly LinkEvent[]): string {
+  const bundles = Array.from(
+    groupBy(events, ({ to }) => replicasNamed(to)),
+    ([to, alike]) => ({ from: replicasNamed(idsOf(alike)), to }),
+  );
+  const [one, other] = bundles;
+  const areOpposite = bundles.length === 2 && one?.from === other?.to && one?.to === other?.from;
+  if (areOpposite) return `The links from ${one?.from} to ${one?.to}, and back,`;
+  const texts = bundles.map(({ from, to }) => `from ${from} to ${to}`);
+  if (texts.length <= 2) return `The links ${texts.join(", and ")}`;
+  const ends = ascending(distinct(events.flatMap(({ replica, to }) => [replica, ...to])));
+  return `Links between ${replicasNamed(ends)}`;
+}

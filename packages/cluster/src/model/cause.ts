@@ -1,0 +1,110 @@
+import type { Fork } from "@bft/replica";
+import type { Remedy } from "./absence.js";
+import type { Absence } from "./model.js";
+
+type Ids = readonly number[];
+
+/**
+ * Why a cluster works or doesn't. `bft status --json` prints this value, so fields and kinds can only be added.
+ * Each screen words it in a switch without a default, so a new kind compiles only once all screens have words for it.
+ */
+export type VerdictCause = Readonly<CauseOfLog | CauseOfClassic | CauseOfNodes>;
+
+/** `voters` are the replicas on which a quorum can count. */
+type CauseOfLog =
+  /** This program has just begun to look, and has not heard all replicas yet. */
+  | { kind: "looking" }
+  /** A replica that is `ahead` has left the view of the others, and no longer votes in that view (§4.4). */
+  | { kind: "all-well"; ahead: Ids }
+  | { kind: "tolerated"; voters: Ids }
+  /** Replicas without records ask the others whether they have voted before. */
+  | { kind: "first-start" }
+  /** `replaying` is the replica that has most of its log left to replay. */
+  | { kind: "starting"; replaying: number | null }
+  | ({ kind: "fork" } & Fork)
+  /** A replica that was set to lie might not have lied yet. */
+  | { kind: "too-many-liars"; liars: Ids; hasLied: boolean }
+  /** If `isNetwork`, the real network loses the messages, and not a fault from `bft link`. */
+  | { kind: "links-cut"; isNetwork: boolean }
+  | { kind: "no-quorum"; voters: Ids; unreached: Ids; remedy: Remedy | null }
+  /** This folder lacks the operator's key, so it can ask only its own replicas. */
+  | { kind: "only-own"; own: Ids }
+  | { kind: "no-answer" }
+  /** A quorum needs the `doubtful` replicas, or faulty links if there are none. */
+  | { kind: "in-doubt" | "stuck-in-doubt"; voters: Ids; doubtful: Ids; areLiars: boolean; waitedMs: number }
+  | { kind: "requests-wait" | "requests-stuck"; requests: number; waitedMs: number }
+  | { kind: "view-change"; view: number; votes: number }
+  | { kind: "no-leader"; view: number }
+  | { kind: "leader-absent"; leader: number; absence: Absence | "cut off"; hasRequests: boolean };
+
+/** Whether the next instance of a single-shot protocol would meet its assumptions. */
+type CauseOfClassic =
+  | { kind: "ready" | "too-many-faults" | "none-up"; voters: Ids }
+  | { kind: "faulty-links" | "too-few-replicas" };
+
+/** The nodes that take part, and those without a fault that are `silent` or `unready`, or go on after they `failed`. */
+export type NodeTurnout = Readonly<Record<"voters" | "silent" | "unready" | "failed", Ids>>;
+
+export type CauseOfNodes =
+  | { kind: "nodes-unread" | "nodes-fork" | "nodes-stopped" | "nodes-replaced" | "nodes-sign-twice" | "nodes-agree" }
+  | { kind: "supervisor-silent"; error: string }
+  | ({ kind: "nodes-no-quorum" | "nodes-can-fork" | "nodes-wait" | "nodes-serve" } & NodeTurnout)
+  | ({ kind: "nodes-quiet"; quietMs: number } & NodeTurnout)
+  | { kind: "nodes-behind" | "nodes-unreadable"; voters: Ids; replicas: Ids };
+
+/** What a cause means for a client. */
+export interface Prospect {
+  readonly kind: "agrees" | "serves" | "waits" | "unknown" | "stalled" | "beyond" | "diverged";
+  /** Whether a request sent now gets an answer that can be trusted, or null if that cannot be known. */
+  readonly serves: boolean | null;
+}
+
+const AGREES: Prospect = { kind: "agrees", serves: true };
+const SERVES: Prospect = { kind: "serves", serves: true };
+const STARTS: Prospect = { kind: "waits", serves: false };
+const SERVES_LATER: Prospect = { kind: "waits", serves: true };
+const WAITS: Prospect = { kind: "waits", serves: null };
+const UNKNOWN: Prospect = { kind: "unknown", serves: null };
+const STALLED: Prospect = { kind: "stalled", serves: false };
+const BEYOND: Prospect = { kind: "beyond", serves: false };
+const DIVERGED: Prospect = { kind: "diverged", serves: false };
+
+export const PROSPECTS: Readonly<Record<VerdictCause["kind"], Prospect>> = {
+  looking: UNKNOWN,
+  "all-well": AGREES,
+  tolerated: SERVES,
+  "first-start": STARTS,
+  starting: STARTS,
+  fork: DIVERGED,
+  "too-many-liars": BEYOND,
+  "links-cut": STALLED,
+  "no-quorum": STALLED,
+  "only-own": UNKNOWN,
+  "no-answer": UNKNOWN,
+  "in-doubt": UNKNOWN,
+  "stuck-in-doubt": STALLED,
+  "requests-wait": WAITS,
+  "requests-stuck": STALLED,
+  "view-change": SERVES_LATER,
+  "no-leader": SERVES_LATER,
+  "leader-absent": SERVES_LATER,
+  ready: SERVES,
+  "too-many-faults": BEYOND,
+  "none-up": STALLED,
+  "faulty-links": UNKNOWN,
+  "too-few-replicas": UNKNOWN,
+  "nodes-unread": UNKNOWN,
+  "nodes-fork": DIVERGED,
+  "nodes-stopped": STALLED,
+  "nodes-replaced": UNKNOWN,
+  "nodes-sign-twice": SERVES_LATER,
+  "nodes-agree": AGREES,
+  "supervisor-silent": UNKNOWN,
+  "nodes-no-quorum": STALLED,
+  "nodes-can-fork": { kind: "beyond", serves: null },
+  "nodes-wait": UNKNOWN,
+  "nodes-serve": SERVES,
+  "nodes-quiet": WAITS,
+  "nodes-behind": UNKNOWN,
+  "nodes-unreadable": UNKNOWN,
+};

@@ -1,0 +1,210 @@
+import { dirFlag } from "@bft/basics/errors";
+import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
+import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
+import { forkText } from "@bft/nodes";
+import { counted, replicasNamed, replicasThat, timeSpan } from "../base/text.js";
+import { heldBy, neededText, stakeNote } from "../folder/stakes.js";
+import { absences, both, remedyText, replayText } from "./absence.js";
+import type { NodeTurnout, VerdictCause } from "./cause.js";
+import { tooFewText } from "./classic.js";
+import { isCutFrom } from "./links.js";
+import { absenceOf, type ClusterModel, type Observation } from "./model.js";
+import { missingText, nodeFaults } from "./nodes.js";
+
+/** The parts of a line such as `STALLED: 2 of 4 up, quorum 3; bring one back with: bft restart 2`. */
+export interface StatusWords {
+  readonly label: string;
+  readonly detail?: string;
+  readonly why?: string | null;
+  /** Ends with a command. */
+  readonly advice?: string;
+}
+
+type Of<Kind extends VerdictCause["kind"]> = VerdictCause & { readonly kind: Kind };
+
+/** A cause in the words of `bft status`, which `bft submit` and JSON share. They must fit into one row. */
+export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWords {
+  const { replicas, facts, nodes } = model;
+  const at = dirFlag(facts.dir);
+  const up = replicas.filter(({ answers }) => answers).length;
+  const all = replicas.length;
+  const heal = `heal them with: bft heal${at}`;
+  const shareOf = (voters: readonly number[]) => `${voters.length} of ${all}${stakeNote(facts, stakeOf(facts, voters))}`;
+  switch (cause.kind) {
+    case "looking":
+      return { label: "ASKING the replicas" };
+    case "all-well": {
+      const { ahead } = cause;
+      const why = ahead.length === 0 ? null : `${replicasDo(ahead, "wait")} for a later view, so only ${all - ahead.length} vote`;
+      return { label: `AGREES · ${up}/${all} up`, why };
+    }
+    case "tolerated":
+      return { label: `SERVES with ${cause.voters.length} of ${all}`, why: absentText(model, cause.voters) };
+    case "first-start": {
+      const others = trustsLeader(facts.protocol) ? "all others" : "the others";
+      const why = `replicas without records first ask ${others} whether they are new`;
+      return { label: "STARTING", detail: `${up} of ${all} up`, why };
+    }
+    case "starting": {
+      const slowest = replicas.find(({ id }) => id === cause.replaying);
+      return {
+        label: "STARTING",
+        detail: `${up} of ${all} up`,
+        why: slowest?.replay ? replayText(slowest.id, slowest.replay) : null,
+      };
+    }
+    case "fork": {
+      const differ = cause.differs === "batch" ? "executed different things" : "had different states";
+      return {
+        label: `DIVERGED at ${cause.seq}`,
+        why: `${replicasNamed(cause.replicas)} ${differ}`,
+        advice: `see: bft check${at}`,
+      };
+    }
+    case "too-many-liars":
+      return liarWords(cause, model);
+    case "links-cut": {
+      const next = cause.isNetwork ? { why: "check the network between the hosts" } : { advice: heal };
+      return { label: "STALLED", detail: `links are cut or slow, ${neededText(facts)}`, ...next };
+    }
+    case "no-quorum":
+      return noQuorumWords(cause, model, up);
+    case "only-own": {
+      const detail = `this folder shows only ${replicasNamed(cause.own)}`;
+      return { label: "UNKNOWN", detail, why: "the operator's folder shows the whole cluster" };
+    }
+    case "no-answer":
+      return { label: "UNKNOWN", detail: "no replica answers here", why: "they might still serve others" };
+    case "in-doubt": {
+      const { voters } = cause;
+      const sure = `${voters.length} of ${all} are sure to vote${stakeNote(facts, stakeOf(facts, voters))}`;
+      return { label: "UNKNOWN", detail: `depends on ${doubtfulText(cause)}`, why: `${sure}, ${neededText(facts)}` };
+    }
+    case "stuck-in-doubt": {
+      const label = `STALLED for ${timeSpan(cause.waitedMs)}`;
+      if (cause.doubtful.length === 0) return { label, advice: `heal the links with: bft heal${at}` };
+      return { label, why: `a quorum needs ${doubtfulText(cause)}` };
+    }
+    case "requests-wait":
+      return { label: `WAITING for ${timeSpan(cause.waitedMs)}`, why: openText(cause.requests) };
+    case "requests-stuck":
+      return { label: `STALLED for ${timeSpan(cause.waitedMs)}`, why: openText(cause.requests), advice: `see: bft explain${at}` };
+    case "view-change":
+    case "no-leader":
+    case "leader-absent":
+      return leaderWords(cause, model);
+    case "ready": {
+      const { voters } = cause;
+      if (voters.length === all) return { label: `READY · ${up}/${all} up` };
+      return { label: `READY with ${voters.length} of ${all}`, why: absentText(model, voters) };
+    }
+    case "too-many-faults":
+      return {
+        label: "BEYOND f",
+        detail: `${all - cause.voters.length} of ${all} are faulty`,
+        why: absentText(model, cause.voters),
+      };
+    case "none-up":
+      return { label: "STALLED", detail: `0 of ${all} up`, why: absentText(model, cause.voters) };
+    case "faulty-links":
+      return { label: "LINKS are cut or slow", advice: heal };
+    case "too-few-replicas":
+      return { label: `TOO FEW · ${up}/${all} up`, why: tooFewText(facts.protocol, all, facts.faults) };
+    case "nodes-unread":
+      return { label: "READING the nodes" };
+    case "nodes-fork":
+      return { label: "FORK", why: nodes?.fork ? forkText(nodes.fork) : null };
+    case "nodes-stopped":
+      return { label: "STOPPED", advice: `start it with: bft up${at}` };
+    case "nodes-replaced":
+      return { label: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
+    case "nodes-sign-twice":
+      return { label: "SIGNING TWICE", why: "bft byzantine holds back messages" };
+    case "nodes-agree":
+      return { label: `AGREES · ${up}/${all} up` };
+    case "supervisor-silent":
+      return { label: "NO ANSWER", why: cause.error };
+    case "nodes-no-quorum":
+      return { label: "STALLED", detail: `${shareOf(cause.voters)} can vote`, why: turnoutText(cause, model) };
+    case "nodes-can-fork":
+      return { label: "CAN FORK", why: turnoutText(cause, model) };
+    case "nodes-wait":
+      return { label: "WAITS", detail: `${shareOf(cause.voters)} take part`, why: turnoutText(cause, model) };
+    case "nodes-serve":
+      return { label: `SERVES with ${shareOf(cause.voters)}`, why: turnoutText(cause, model) };
+    case "nodes-quiet":
+      return { label: `NO NEW BLOCK for ${timeSpan(cause.quietMs)}`, why: turnoutText(cause, model) };
+    case "nodes-behind":
+      return { label: `${shareOf(cause.voters)} up`, why: replicasThat(cause.replicas, "is behind", "are behind") };
+    case "nodes-unreadable":
+      return { label: `${shareOf(cause.voters)} up`, why: `${replicasNamed(cause.replicas)} cannot be read` };
+  }
+}
+
+function openText(requests: number): string {
+  return `${counted(requests, "request")} not executed yet`;
+}
+
+function doubtfulText({ doubtful, areLiars }: Of<"in-doubt" | "stuck-in-doubt">): string {
+  if (doubtful.length === 0) return "faulty links";
+  const which = doubtful.length === 1 ? ", which lies" : ", which lie";
+  return replicasNamed(doubtful) + (areLiars ? which : "");
+}
+
+/** Such as `replica 1 down and replica 2 lying`. */
+function absentText({ replicas }: ClusterModel, voters: readonly number[]): string {
+  const connected = replicas.filter(({ id }) => voters.includes(id));
+  const apart = (replica: Observation) => (isCutFrom(connected, replica) ? "cut off" : "behind faulty links");
+  const whyOf = (replica: Observation) => {
+    const absence = absenceOf(replica) ?? (connected.includes(replica) ? null : apart(replica));
+    return absence && both(absence);
+  };
+  return listed(absences(replicas, whyOf));
+}
+
+function liarWords({ liars, hasLied }: Of<"too-many-liars">, { replicas, facts }: ClusterModel): StatusWords {
+  const { protocol, faults, stakes } = facts;
+  const [lies, lie] = hasLied ? ["lies", "lie"] : ["is set to lie", "are set to lie"];
+  const detail = `${liars.length} of ${replicas.length} ${liars.length === 1 ? lies : lie}`;
+  if (trustsLeader(protocol))
+    return { label: "BEYOND THE MODEL", detail, why: `${titleOf(protocol)} tolerates crashes, but not lies` };
+  if (stakes) return { label: "BEYOND f", detail, why: `liars hold stake ${stakeOf(facts, liars)}, but f = ${faults}` };
+  return { label: "BEYOND f", detail, why: `f = ${faults} tolerates only ${counted(faults, "liar")}` };
+}
+
+function noQuorumWords({ voters, unreached, remedy }: Of<"no-quorum">, model: ClusterModel, up: number): StatusWords {
+  const { facts, replicas } = model;
+  const share = shareText(facts, stakeOf(facts, voters), heldBy(facts, replicas));
+  const present = unreached.length > 0 ? "can be reached" : "up";
+  const head = { label: "STALLED", detail: `${share} ${up > voters.length ? "vote" : present}, ${neededText(facts)}` };
+  if (unreached.length > 0) return { ...head, why: `nobody reaches ${replicasNamed(unreached)}` };
+  return remedy === null ? { ...head, why: absentText(model, voters) } : { ...head, advice: remedyText(remedy, facts) };
+}
+
+function leaderWords(cause: Of<"view-change" | "no-leader" | "leader-absent">, { facts }: ClusterModel): StatusWords {
+  const words = wordsOf(facts.protocol);
+  const { primary } = words;
+  const trusting = trustsLeader(facts.protocol);
+  if (cause.kind === "leader-absent") {
+    const head = { label: "WAITING", detail: `${primary} ${cause.leader} is ${cause.absence}` };
+    if (trusting) return { ...head, why: `the others will soon elect another ${primary}` };
+    const why = cause.hasRequests ? "the backups will soon ask for a new view" : "the next request starts a view change";
+    return { ...head, why };
+  }
+  const view = `${words.view} ${viewName(cause.view)}`;
+  if (cause.kind === "no-leader")
+    return { label: `WAITING for a ${primary}`, why: `${view} has no ${primary} yet, so requests wait` };
+  const asking = trusting ? `votes for a ${primary}` : `replicas ask for ${view}`;
+  return { label: `CHANGING to ${view}`, why: `${cause.votes} of ${facts.quorum} ${asking}` };
+}
+
+function turnoutText({ silent, unready, failed }: NodeTurnout, { nodes, facts }: ClusterModel): string | null {
+  const those = (ids: readonly number[], one: string, many: string) => ids.length > 0 && replicasThat(ids, one, many);
+  const texts = truthy([
+    nodes && missingText(nodes, facts, nodeFaults(nodes, facts)),
+    those(silent, "is starting or silent", "are starting or silent"),
+    those(unready, "answers but takes no part", "answer but take no part"),
+    those(failed, "goes on after a failure", "go on after a failure"),
+  ]);
+  return texts.join("; ") || null;
+}

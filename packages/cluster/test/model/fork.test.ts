@@ -1,0 +1,35 @@
+import { VIEWS_PER_EPOCH } from "@bft/core";
+import { expect } from "chai";
+import { forkOf } from "../../src/model/fork.js";
+import { newModel, observe } from "../../src/model/observe.js";
+import { allUp, facts, START_MS, seen, slot, status } from "../support/fixtures.js";
+
+const executing = (digests, other = () => ({})) =>
+  allUp(1, (id) => status(id, 4, { machine: { lastExecuted: 2, slots: [slot(2, 4, { digest: digests[id] })] }, ...other(id) }));
+const atCheckpoint = (digests, viewOf = () => 0) =>
+  allUp(1, (id) => status(id, 4, { machine: { view: viewOf(id), checkpoint: { seq: 128, stateDigest: digests[id] } } }));
+const onHosts = (actions) => actions.reduce(observe, newModel({ ...facts(), isSpread: true }, START_MS));
+
+describe("a fork in the model", () => {
+  it("outlasts the slots that have shown it, and ends with the cluster", () => {
+    const model = seen([...executing("aaab"), ...atCheckpoint("aaab"), ...allUp()]);
+    expect(forkOf(model)).to.deep.equal({ seq: 2, replicas: [0, 3], differs: "batch", areCorrect: true, seenAtMs: START_MS });
+    expect(forkOf(observe(model, { kind: "replaced", facts: facts(), atMs: START_MS }))).to.equal(null);
+  });
+
+  it("shows at a checkpoint if nobody has watched it, but not between the states of two epochs", () => {
+    expect(forkOf(seen(atCheckpoint("aaab")))).to.include({ seq: 128, differs: "state" });
+    expect(forkOf(seen(atCheckpoint("aaab", (id) => (id === 3 ? VIEWS_PER_EPOCH : 0))))).to.equal(null);
+  });
+
+  it("names correct replicas rather than former liars", () => {
+    const model = seen(executing("abab", (id) => ({ liesTold: id < 2 ? 1 : 0 })));
+    expect(forkOf(model)).to.deep.include({ replicas: [2, 3], areCorrect: true });
+  });
+
+  it("is shown but not kept if one lying host could have made it up", () => {
+    expect(forkOf(onHosts(executing("aaab")))).to.include({ seq: 2 });
+    expect(forkOf(onHosts([...executing("aaab"), ...allUp()]))).to.equal(null);
+    expect(forkOf(onHosts([...executing("aabb"), ...allUp()]))).to.include({ seq: 2 });
+  });
+});
