@@ -52,7 +52,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = 
   "a liar that copies a request": [[lying("seq-off-by-one", 0)]],
   "a liar that tells too few": [[lying("too-few", 0)]],
   "a silent primary": [[lying("silent", 0)]],
-  "two liars beside a dead replica": [[killing(3), lying("equivocate", 0, 1)]],
+  "only liars beside a dead replica": [[killing(3), lying("equivocate", 0, 1, 2)]],
   "a dead victim": [[killing(3), lying("equivocate", 0)]],
   "a lie after a restart": [[killing(0)], [{ kind: "restart", replicas: [0] }, lying("equivocate", 1)]],
 };

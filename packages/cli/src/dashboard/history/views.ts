@@ -102,7 +102,7 @@ function recordsOf({ cluster, reasons, clockBeganMs }: DashboardState): readonly
     }));
     const leading = view === present ? currentPrimary(cluster.replicas)?.id : undefined;
     const primary = entries.find((each) => each.view === view)?.primary ?? leading ?? null;
-    // A replica that returns enters the view long after it began, so only those that have brought it about tell its time.
+    // A replica that returns enters the view long after it began, so only its founders tell its time.
     const founders = [primary, ...idsOf(wishes)];
     const own = reportsOf(cluster, "enters-view").filter((each) => each.view === view);
     const isWitnessed = own.some(({ replicas }) => replicas.some((id) => founders.includes(id)));
