@@ -1,4 +1,14 @@
-import { type Digest, encodeNode, getOrCreate, LatestMap, type MessageBase, type ReplicaId, rootDigest, treeOf } from "@bft/core";
+import {
+  type Digest,
+  encodeNode,
+  getOrCreate,
+  LatestMap,
+  type MessageBase,
+  type ProtocolWords,
+  type ReplicaId,
+  rootDigest,
+  treeOf,
+} from "@bft/core";
 import { type Behaviour, type Liar, replicaIds } from "./lie.js";
 
 /** With lies in more rounds, the protocol would not reach interesting states. */
@@ -7,11 +17,12 @@ const FAULTY_ROUNDS = 0.2;
 /** ByzzFuzz (Winter et al., OOPSLA '23): in a few rounds, some replicas get messages with one changed field. */
 export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   const { random, config, ports } = liar;
+  const declared = liar.protocol.usesRuntime && !liar.context.guessesNames ? liar.protocol.words : null;
   const rounds = new LatestMap<string, readonly ReplicaId[]>(256);
   const digests = new LatestMap<Digest, Digest>(64);
 
   const lie = liar.replacing((truth, to) => {
-    const deceived = getOrCreate(rounds, roundOf(truth.message), () =>
+    const deceived = getOrCreate(rounds, roundOf(truth.message, declared), () =>
       random.chance(FAULTY_ROUNDS) ? replicaIds(config.replicas).filter(() => random.chance(0.5)) : [],
     );
     if (!to.some((each) => deceived.includes(each))) return null;
@@ -74,10 +85,12 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   }
 }
 
-function roundOf(message: MessageBase): string {
+function roundOf(message: MessageBase, declared: ProtocolWords | null): string {
   const fields = new Map(Object.entries(ownFields(message) ?? message));
   const first = (...names: readonly string[]) => names.map((name) => fields.get(name)).find((value) => value !== undefined) ?? "";
-  return `${message.kind}/${first("view", "newView", "ballot", "term")}/${first("seq", "prevLogIndex", "index")}`;
+  const view = first(declared?.view ?? "view", "view", "newView", "ballot", "term");
+  const seq = first(declared?.seq ?? "seq", "seq", "prevLogIndex", "index");
+  return `${message.kind}/${view}/${seq}`;
 }
 
 /** A user's own protocol keeps a message's fields as JSON in `body`. */

@@ -44,6 +44,8 @@ export interface LiarContext {
   readonly earlier?: readonly Signed[];
   /** True in a real cluster, where a lie should be easy to follow. In the simulator, it should find bugs. */
   readonly isWatched?: boolean;
+  /** Set for a transcript of release 0.10.0, whose fuzzing knew only field names such as `view` and `seq`. */
+  readonly guessesNames?: boolean;
   /** The requests of the latest `bft submit --race`. A liar knows all of them before its replica gets the first. */
   readonly rivals?: () => readonly Signed<Request>[];
 }

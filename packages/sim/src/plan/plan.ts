@@ -133,6 +133,8 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly leaders?: "by-head";
   /** Idle replicas rest, as real ones do. Transcripts of earlier releases lack this setting. */
   readonly rests?: true;
+  /** Fuzzing liars find a message's round by the protocol's own names. Transcripts of release 0.10.0 lack this. */
+  readonly fuzzedRounds?: "declared";
   /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
   /** The calls that wait in a client share a request, and its program gives up some calls. */
@@ -333,4 +335,10 @@ export function forgetful({ actions }: Pick<Plan, "actions">): number[] {
     if (action.kind === "strike" && action.fault === "wipe") return action.replica ?? [];
     return action.kind === "wipe" || action.kind === "damage" ? action.replica : [];
   });
+}
+
+/** The setting for a new plan with these lies. It is left out where it changes nothing, to keep transcripts short. */
+export function fuzzSettingFor(protocol: string, lies: readonly (string | null)[]): Pick<Plan["settings"], "fuzzedRounds"> {
+  const isFuzzed = lies.includes("fuzz-small") || lies.includes("fuzz-any");
+  return isFuzzed && protocolNamed(protocol).usesRuntime === true ? { fuzzedRounds: "declared" } : {};
 }

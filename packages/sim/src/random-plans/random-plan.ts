@@ -21,6 +21,7 @@ import type { OptionName, Pins } from "../plan/option-list.js";
 import {
   type Action,
   type Change,
+  fuzzSettingFor,
   type Heal,
   HICCUP_SHARE,
   type Ids,
@@ -84,6 +85,10 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       ...(draft.began === "earlier" && { began: draft.began }),
       ...(draft.calls === "shared" && { calls: draft.calls }),
       ...(draft.rests && { rests: true }),
+      ...fuzzSettingFor(
+        draft.protocol,
+        draft.lying.map(({ behaviour }) => behaviour),
+      ),
       compact: draft.compact,
       digestsPerStep: draft.digests,
       // Replicas refuse requests that don't fit into a batch.

@@ -163,6 +163,12 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
   ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
   ofSettings("idle replicas rest", "rests", choice({ no: undefined, yes: true }), "no"),
+  ofSettings(
+    "fuzzed rounds",
+    "fuzzedRounds",
+    choice({ "by usual names": undefined, "as declared": "declared" }),
+    "by usual names",
+  ),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),

@@ -254,8 +254,9 @@ export abstract class SimReplica {
     const { cluster, world } = this;
     const own = { config: this.#config, ports: world.portsOf(this.principal, cluster), service: cluster.service };
     const earlier = cluster === this.joined ? [] : this.earlier.heard.slice();
+    const guessesNames = world.plan.settings.fuzzedRounds === undefined;
     this.#lie = behaviour === null ? null : { name: behaviour, accomplices };
-    this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, { ...own, earlier });
+    this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, { ...own, earlier, guessesNames });
   }
 
   remembered(): Readonly<Record<string, unknown>> | undefined {
