@@ -4,6 +4,7 @@ import { type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
 import { merged, type Survey } from "./driver/survey.js";
+import { Urgency } from "./driver/urgency.js";
 import { HarmSearch } from "./harm.js";
 import type { SearchOptions } from "./portfolio.js";
 import { NearbyPlans } from "./samplers/nearby.js";
@@ -41,7 +42,7 @@ export class Campaign {
   /** @param stale scripts to search from. @throws RangeError if the options are invalid */
   constructor(pins: Pins, options: SearchOptions, stale: readonly Plan[], now: () => number) {
     this.#pins = pins;
-    this.#options = { ...options, repeats: this.repeats };
+    this.#options = { ...options, repeats: this.repeats, urgency: new Urgency() };
     this.#now = now;
     this.#nearby = new NearbyPlans(stale, options.seed);
     this.#searches.set("main", new HarmSearch(pins, this.#options, this.#searchedMs));
@@ -66,7 +67,9 @@ export class Campaign {
    */
   step(onFinding: (finding: Finding) => void, onlyStalling = false): void {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
-    const isReady = (lane: Lane) => !onlyStalling || this.#stallingIn(lane).length > 0;
+    const [judging] = [...this.#searches].find(([, each]) => each.isJudging) ?? [];
+    const hasWork = (lane: Lane) => !onlyStalling || this.#stallingIn(lane).length > 0;
+    const isReady = (lane: Lane) => (judging === undefined ? hasWork(lane) : lane === judging);
     const [lane, turn] = [...this.#turns].filter(([each]) => isReady(each)).reduce((a, b) => (b[1] < a[1] ? b : a));
     const beganMs = this.#now();
     const search = this.#searches.get(lane);

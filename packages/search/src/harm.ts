@@ -49,6 +49,10 @@ export class HarmSearch {
     return [...this.first.stalling, ...(this.#second?.stalling ?? [])];
   }
 
+  get isJudging(): boolean {
+    return this.first.isJudging || this.#second?.isJudging === true;
+  }
+
   /** True if more time would change nothing. */
   get isOver(): boolean {
     return (this.#second ?? this.first).isOver;
@@ -59,7 +63,8 @@ export class HarmSearch {
     const beganMs = this.#now();
     // The complete search ends with its first finding. If only its bound matters, the second search takes over.
     const isTurnOfSecond = this.lead !== null && (this.#creditMs < 0 || this.#options.aloneMs !== undefined);
-    const isSecond = onlyStalling ? this.first.stalling.length === 0 : isTurnOfSecond;
+    const isSecondReady = onlyStalling ? this.first.stalling.length === 0 : isTurnOfSecond;
+    const isSecond = this.isJudging ? !this.first.isJudging : isSecondReady;
     const found = (isSecond ? this.#secondAfter(this.lead as Found) : this.first).step(onlyStalling);
     const harmful = found && this.#harmIn(found);
     this.#creditMs += (isSecond ? 1 : -1) * (this.#now() - beganMs);

@@ -9,6 +9,7 @@ import type { Finding } from "./driver/finding.js";
 import type { SampleOptions } from "./driver/options.js";
 import { planFor } from "./driver/plan.js";
 import { merged, NO_PROGRESS, type Progress, type Survey } from "./driver/survey.js";
+import { Urgency } from "./driver/urgency.js";
 import { Yield } from "./driver/yield.js";
 import { CrashPoints } from "./samplers/crash-points.js";
 import { LongOutages } from "./samplers/long-outages.js";
@@ -28,6 +29,8 @@ export interface SearchOptions extends SampleOptions {
    * The other searches only get the time after that.
    */
   readonly aloneMs?: number | undefined;
+  /** Set if several portfolios of one thread must know what the others have judged. */
+  readonly urgency?: Urgency;
   /** Whether other threads run the searches that sample. */
   readonly hasHelp?: boolean | undefined;
 }
@@ -48,12 +51,17 @@ interface Part {
   turn: number;
 }
 
+function lookIn({ by, search }: Part): string {
+  return search.look ?? by;
+}
+
 /** Shares the time between all searches of `bft sim explore` (README.md). */
 export class Portfolio {
   readonly #options: SearchOptions;
   readonly #now: () => number;
   readonly #beganMs: number;
   readonly #parts: Part[] = [];
+  readonly #urgency: Urgency;
   #latestPart: Part | null = null;
   readonly #complete: CompleteSearch | null = null;
 
@@ -64,6 +72,7 @@ export class Portfolio {
     const { bound, aloneMs, liars = toleratesLies ? Math.max(1, mostFaulty(plan)) : 0 } = options;
     this.#options = options;
     this.#now = now;
+    this.#urgency = options.urgency ?? new Urgency();
     this.#beganMs = now();
     const { portfolio: tuning, yields } = new Swarm(options.seed, options.withoutIdeas).common;
     const startMs = hasSecretViews ? 0 : tuning.headStartMs;
@@ -126,6 +135,15 @@ export class Portfolio {
     return this.#parts.flatMap(({ search }) => search.stalling ?? []);
   }
 
+  /** True if the next step continues a suspected stall, for which all other searches should wait. */
+  get isJudging(): boolean {
+    return this.#urgentPart !== undefined;
+  }
+
+  get #urgentPart(): Part | undefined {
+    return this.#parts.find((part) => part.search.stalling && this.#urgency.isUrgent(lookIn(part)));
+  }
+
   /** What the complete search is doing at the moment. */
   get latest(): Readonly<Progress> {
     return this.#complete?.latest ?? NO_PROGRESS;
@@ -151,19 +169,24 @@ export class Portfolio {
     const elapsedMs = hasEndedAlone ? Number.POSITIVE_INFINITY : beganMs - this.#beganMs;
     const isReady = ({ share, search }: Part) =>
       onlyStalling ? search.stalling : share(elapsedMs) > 0 && search.isOver !== true;
-    const part = this.#parts.filter(isReady).reduce((a, b) => (b.turn < a.turn ? b : a));
+    const urgent = this.#urgentPart;
+    const part = urgent ?? this.#parts.filter(isReady).reduce((a, b) => (b.turn < a.turn ? b : a));
     const { search, by } = part;
     this.#latestPart = part;
+    const suspicion = urgent && { plan: search.stalling, look: lookIn(urgent) };
     const freedomsUsed = () => part.yield && search.counts.used?.length;
     const freedomsBefore = freedomsUsed();
     try {
-      const found = onlyStalling && search.resume !== undefined ? search.resume() : search.next();
+      const resumes = onlyStalling || urgent !== undefined;
+      const found = resumes && search.resume !== undefined ? search.resume() : search.next();
+      if (found !== null) this.#urgency.noteFinding(found);
       return found && { ...found, by };
     } finally {
       // A part that has had no share yet must not catch up afterwards.
-      for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
-      const least = search.stalling ? TUNING.portfolio.stalling : 0;
+      if (urgent === undefined) for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
+      const least = search.stalling || urgent ? TUNING.portfolio.stalling : 0;
       const usedMs = this.#now() - beganMs;
+      if (suspicion) this.#urgency.noteWork(suspicion.look, usedMs, search.stalling !== suspicion.plan);
       part.yield?.note(usedMs, freedomsUsed() !== freedomsBefore);
       part.turn += usedMs / Math.max(least, part.share(elapsedMs) * (part.yield?.factor ?? 1));
     }

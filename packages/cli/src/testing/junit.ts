@@ -25,7 +25,9 @@ function casesOf(verdict: TestVerdict): readonly JunitCase[] {
     if (entry.known !== null) return { name: entry.id, result: "skipped", message: `known: ${entry.known}` };
     return { name: entry.id, result: "failure", message: signatureText(entry), lines: entryLines(verdict, entry) };
   });
-  const absent = verdict.absent.map((each): JunitCase => ({ name: each.id, result: "skipped", message: absentText(each) }));
+  const absent = verdict.absent.map(
+    (each): JunitCase => ({ name: each.id, result: "skipped", message: absentText(each, verdict) }),
+  );
   const replays = verdict.replays.flatMap(({ file, outcome, reason, wasStall }): JunitCase[] => {
     // Readers follow a test from build to build by its name.
     const name = path.relative(pathsIn(verdict.folder).findings, file);

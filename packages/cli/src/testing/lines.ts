@@ -26,9 +26,14 @@ export function signatureText({ symptom, title = symptom, needs }: ReportedFindi
   return needs.length === 0 ? title : `${title}; needs ${listed(needs)}`;
 }
 
-export function absentText({ state }: AbsentFinding): string {
+export function absentText({ state }: AbsentFinding, { tried }: TestVerdict): string {
+  if (state === "gone" && !hasTriedAnything(tried)) return "its transcript passes; search before you take the bug for fixed";
   if (state === "gone") return "its transcript passes, and no other run has shown it; remove its line from known.txt";
   return "no run has shown it, but no transcript shows that it is fixed";
+}
+
+function absentWord({ state }: AbsentFinding, hasSearched: boolean): string {
+  return state === "gone" && hasSearched ? "gone" : "not seen";
 }
 
 const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay prints the report.";
@@ -48,7 +53,7 @@ export function entryLines(
       [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)],
     ];
   }
-  const subject = BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
+  const subject = transcriptArguments(file, protocol);
   const play = singleShot === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
   const excuse = counterexample.length > 0 ? [] : [[span(NOT_DESCRIBED, "dim")]];
   return [
@@ -58,6 +63,21 @@ export function entryLines(
     [span(`  watch it   bft dashboard ${subject}`)],
     [span(`  replay it  bft sim replay ${subject}`)],
   ];
+}
+
+function transcriptArguments(file: string, protocol: string): string {
+  return BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
+}
+
+/** What the user must still do, although the exit code is 0. */
+function unfinishedText({ outcome, unconfirmedRuns, replays, tried, protocol, live }: TestVerdict): string | false {
+  if (outcome !== "passed" || live !== undefined) return false;
+  const run = unconfirmedRuns.find(({ unjudged }) => unjudged !== undefined);
+  if (run !== undefined) return `play the run without a budget: bft sim replay ${transcriptArguments(run.file, protocol)}`;
+  // A replay can't tell a fix from a change that only moves the bug, such as another order of leaders.
+  const passed = hasTriedAnything(tried) ? 0 : replays.filter((replay) => replay.outcome === "passed").length;
+  const runs = passed === 1 ? "only this one run passes" : `only these ${passed} runs pass`;
+  return passed > 0 && `${runs}, and a similar attack might still work, so a search must follow: omit --replay-only`;
 }
 
 /** The report of a shard is a file, so it can have any tone. */
@@ -91,7 +111,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const markAll = related === undefined ? "" : `; ${related.id}${ANY_FAULTS} also marks those that only need other faults`;
   // A new finding means something, however short the search was.
   const tooShort = outcome === "failed" ? null : verdict.tooShort;
-  const [word, tone] = OUTCOMES[outcome];
+  const [word, tone] = verdict.isInconclusive ? (["inconclusive", "warn"] as const) : OUTCOMES[outcome];
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
   // Users of a single-shot protocol expect that every attack was tried.
   const isSample = outcome === "passed" && verdict.singleShot?.isComplete === false;
@@ -104,7 +124,9 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ],
     ...rows("new", fresh, "bad"),
     ...rows("known", known, "warn"),
-    ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
+    ...absent.flatMap((each) =>
+      rows(absentWord(each, hasSearched), [`${each.id} (${each.reason}): ${absentText(each, verdict)}`]),
+    ),
     ...rows("problem", obstacles, "warn"),
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays, verdict.format)]),
@@ -127,7 +149,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ]),
     ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
     ...rows("not tested", notTested),
-    ...rows("next", [fresh.length > 0 && mark + markAll]),
+    ...rows("next", [fresh.length > 0 && mark + markAll, unfinishedText(verdict)]),
   ];
 }
 

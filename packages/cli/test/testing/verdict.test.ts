@@ -1,4 +1,5 @@
 import { idOf } from "@bft/testing/folder/ids";
+import { verdictJson } from "@bft/testing/report/json";
 import type { ReplayResult } from "@bft/testing/report/report";
 import { fromStored, type StoredReport } from "@bft/testing/report/stored";
 import { verdictOf } from "@bft/testing/report/verdict";
@@ -56,6 +57,22 @@ describe("the verdict of bft test", () => {
   it("calls a known finding gone only if its transcript passes", () => {
     const states = [replayedAs("passed"), replayedAs("stale"), {}].map((report) => judged(report, ID).absent[0]?.state);
     expect(states).to.deep.equal(["gone", "not-seen", "not-seen"]);
+  });
+
+  it("claims only that one run passes, if it has replayed a finding without a search", () => {
+    const verdict = judged({ ...replayedAs("passed"), tried: { ...CLEAN.tried, views: 0, runs: 0 } }, ID);
+    expect([verdict.outcome, verdict.absent[0].state]).to.deep.equal(["passed", "gone"]);
+    expect(summaryLines(verdict, 200).map(lineText).join()).to.contain("only this one run passes").and.not.contain("gone");
+  });
+
+  it("is inconclusive if a suspected stall has no verdict, and gives the command that finishes that run", () => {
+    const run = { file: "unconfirmed-10000000.txt", suspicion: "stall", transcript: "" };
+    const verdict = judged({ unconfirmedRuns: [{ ...run, unjudged: "stall" }] });
+    const lines = summaryLines(verdict, 200).map(lineText);
+    expect(verdictJson(verdict)).to.include({ outcome: "passed", inconclusive: true });
+    expect(lines[0]).to.equal("inconclusive: 0 new findings, 0 known; 1 suspected stall is unconfirmed");
+    expect(lines.at(-1)).to.contain(`bft sim replay ${verdict.unconfirmedRuns[0].file}`);
+    expect(verdictJson(judged({ unconfirmedRuns: [run] })).inconclusive).to.equal(false);
   });
 
   it("says in its first line that a search was too short, and doesn't pass then if the user asks", () => {

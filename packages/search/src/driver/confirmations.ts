@@ -5,12 +5,15 @@ import type { Confirmation, ConfirmationPause, Finding } from "./finding.js";
 /** A confirmation that has begun. */
 export interface Case {
   readonly work: Confirmation;
+  readonly look: string;
   /** The run that looks wrong. Null for a mere inspection. */
   readonly script: (() => Plan) | null;
   /** Wraps each piece of work that is done after the first pause, so that its time can be counted. */
   resume(piece: () => Finding | null): Finding | null;
-  /** Called if it finds nothing, or is given up. */
+  /** Called if it finds nothing. */
   fail(): void;
+  /** Called if too many others are paused, so that it gets no verdict. */
+  giveUp(): void;
 }
 
 /** `suspected` is the run to save if the confirmation never ends. */
@@ -18,15 +21,16 @@ type PausedCase = Case & { suspected: Plan | null };
 
 /**
  * The simulator can need minutes for one stall, for example if the replicas decide the same batch again and again.
- * Such a confirmation is paused, and takes turns with new tries, which often lead to a shorter one.
+ * Such a confirmation is paused. Once it is no longer urgent (urgency.ts), it takes turns with new tries, which often
+ * lead to a shorter one.
  */
 export class Confirmations {
   readonly #paused: PausedCase[] = [];
   #turns = 0;
 
   /** The oldest paused run that looks wrong. */
-  get suspected(): Plan | null {
-    return this.#paused.find(({ suspected }) => suspected !== null)?.suspected ?? null;
+  get oldestSuspected(): Readonly<PausedCase> | undefined {
+    return this.#paused.find(({ suspected }) => suspected !== null);
   }
 
   /** Returns the finding if it comes soon. */
@@ -38,8 +42,8 @@ export class Confirmations {
       if (done === true) return concluded(begun, value);
       pause = value;
     }
-    if (this.#paused.length >= pausedMax) return concluded(begun, null);
-    this.#paused.push({ ...begun, suspected: begun.script?.() ?? stallingIn(pause) });
+    if (this.#paused.length >= pausedMax) begun.giveUp();
+    else this.#paused.push({ ...begun, suspected: begun.script?.() ?? stallingIn(pause) });
     return null;
   }
 
@@ -51,7 +55,7 @@ export class Confirmations {
     return this.#advance((this.#turns / triesPerPiece) % this.#paused.length);
   }
 
-  /** Does one piece of the confirmation that is `suspected`. */
+  /** Does one piece of the confirmation that is `oldestSuspected`. */
   resumeSuspected(): Finding | null {
     const index = this.#paused.findIndex(({ suspected }) => suspected !== null);
     return index < 0 ? null : this.#advance(index);

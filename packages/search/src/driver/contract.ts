@@ -18,6 +18,8 @@ export interface Search {
   readonly isOver?: boolean;
   /** The run that it has paused, if that looks like a stall so far. */
   readonly stalling?: Plan | null;
+  /** Tells that suspicion from others of the same search, if the search can. */
+  readonly look?: string | undefined;
   /** Works for a moment. Returns a finding that the ordinary simulator has confirmed, or null. */
   next(): Finding | null;
   /** Like `next`, but works only on the run that is `stalling`. Without this method, `next` does that anyway. */

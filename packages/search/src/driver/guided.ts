@@ -11,7 +11,7 @@ import type { Confirmation, Finding, Route } from "./finding.js";
 import type { Freedom } from "./freedoms.js";
 import type { SampleOptions } from "./options.js";
 import { type Choice, Pool } from "./pool.js";
-import { workingOn } from "./referee.js";
+import { leaveUnjudged, workingOn } from "./referee.js";
 import { RoutedTries } from "./routes.js";
 import { Schedule } from "./schedule.js";
 import type { Survey } from "./survey.js";
@@ -68,7 +68,11 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   get stalling(): Plan | null {
-    return this.#confirmations.suspected;
+    return this.#confirmations.oldestSuspected?.suspected ?? null;
+  }
+
+  get look(): string | undefined {
+    return this.#confirmations.oldestSuspected?.look;
   }
 
   next(): Finding | null {
@@ -169,6 +173,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     const watched = (piece: () => Finding | null) => (script === null ? piece() : workingOn({ script, isStall }, piece));
     const begun: Case = {
       work,
+      look,
       script,
       resume: (piece) => {
         const found = watched(() => (this.#repeats === undefined ? piece() : this.#repeats.count(look, piece)));
@@ -178,6 +183,11 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
         if (script === null) return;
         this.unconfirmed += 1;
         this.#onUnconfirmed?.(script(), kind);
+      },
+      giveUp: () => {
+        if (script === null) return;
+        this.unconfirmed += 1;
+        leaveUnjudged({ script, isStall, why: "too many other long runs were waiting for their verdicts" });
       },
     };
     return watched(() => this.#confirmations.begin(begun));

@@ -35,6 +35,10 @@ export function refereed<T>(watching: Referee, step: () => T): T {
   }
 }
 
+export function leaveUnjudged(run: UnjudgedRun): void {
+  referee?.onUnjudged(run);
+}
+
 /** Does some `work` on a run, and tells the referee if that work is cut short. */
 export function workingOn<T>(run: Omit<UnjudgedRun, "why">, work: () => T): T {
   try {

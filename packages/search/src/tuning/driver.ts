@@ -125,6 +125,8 @@ export const confirmations = {
   piecesAtOnce: 400,
   /** A piece takes about as long as this many tries. */
   triesPerPiece: 3,
+  /** urgency.ts: a suspected stall keeps the search from going on for at most this long. */
+  urgentMs: 45_000,
   /** A further long run is saved as unconfirmed. */
   pausedMax: 3,
 };

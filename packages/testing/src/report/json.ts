@@ -8,6 +8,7 @@ export type VerdictJson = ReturnType<typeof verdictJson>;
 export function verdictJson(verdict: TestVerdict) {
   return {
     outcome: verdict.outcome,
+    inconclusive: verdict.isInconclusive,
     protocol: verdict.protocol,
     folder: verdict.folder,
     seeds: verdict.seeds,

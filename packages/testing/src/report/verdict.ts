@@ -29,6 +29,8 @@ export interface TestVerdict
   extends Pick<TestReport, "format" | "cpuMs" | "isInterrupted">,
     Omit<TestCoverage, "effort" | "unusedCode" | "hasFailed"> {
   readonly outcome: "passed" | "failed" | "incomplete" | "interrupted";
+  /** True if the outcome is `passed`, although a run that might hold a violation has got no verdict. */
+  readonly isInconclusive: boolean;
   readonly protocol: string;
   readonly folder: string;
   readonly seeds: readonly number[];
@@ -89,9 +91,11 @@ export function verdictOf(
   ]);
 
   const seen = new Set(findings.flatMap(marksOf));
+  const outcome = outcomeFrom(hasNewFinding, isInterrupted, obstacles);
   return {
     ...coverage,
-    outcome: outcomeFrom(hasNewFinding, isInterrupted, obstacles),
+    outcome,
+    isInconclusive: outcome === "passed" && unjudged !== null,
     isInterrupted,
     protocol: test.protocol,
     format,
