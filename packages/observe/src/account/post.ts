@@ -101,9 +101,15 @@ export class Post {
     if (exchange.isVote && (to.length !== 1 || phases.length > 2)) exchange.keep(from, says);
     if (!exchange.isVote && phases[1]?.isVote && (proposalIsVote || !isProposal)) phases[1].keep(from, says);
     for (const receiver of to)
-      if (receiver < replicas && !entry.absent.has(receiver))
+      if (receiver < replicas && this.#concerns({ attempt, exchange }, receiver))
         exchange.send(from, receiver, says, this.#cut.has(`${from}>${receiver}`) ? "lost" : "sent");
     this.#entries.touch(entry);
+  }
+
+  /** In Raft and Multi-Paxos, only the leader counts votes, even if a liar sends them to others. */
+  #concerns({ attempt, exchange }: Pick<Claim, "attempt" | "exchange">, receiver: number): boolean {
+    const isForLeader = !this.#rules.toleratesLies && !this.#protocol.usesRuntime && attempt.kind === "round" && exchange.isVote;
+    return !attempt.entry.absent.has(receiver) && (!isForLeader || (attempt.leader ?? receiver) === receiver);
   }
 
   #claimsOf(statement: Statement, from: number, at: number): readonly Claim[] {
@@ -193,11 +199,10 @@ export class Post {
     const { id, replica, via, signer } = event;
     if (!this.#claims.has(id)) this.#recover(event);
     for (const claim of this.#claims.get(id) ?? []) {
-      const { attempt, exchange, from, says } = claim;
+      const { exchange, from, says } = claim;
       // A copy that another replica passes on matters only if the receiver has nothing from the signer.
-      // In Raft and Multi-Paxos, only a liar passes messages on.
-      const isNews = via === signer || (this.#rules.toleratesLies && exchange.find(from, replica) === undefined);
-      if (isNews && from !== replica && !attempt.entry.absent.has(replica)) exchange.send(from, replica, says);
+      const isNews = via === signer || exchange.find(from, replica) === undefined;
+      if (isNews && from !== replica && this.#concerns(claim, replica)) exchange.send(from, replica, says);
     }
     return this.#underWay(id, replica);
   }
