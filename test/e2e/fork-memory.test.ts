@@ -18,7 +18,7 @@ describe("a fork on real processes", () => {
     await lab.up({ trace: "off", viewChangeMs: 60_000 });
     await lab.ok("byzantine", "0,1", "collude");
     await lab.submit("set x 4");
-    await until("the fork shows", async () => (await cause()).kind === "fork");
+    await until("the fork shows", async () => "fork" in (await json("submit", "get x")));
     const { kind: _, ...fork } = await cause();
     expect(fork).to.deep.include({ seq: 1, replicas: [2, 3], differs: "batch", areCorrect: true });
     for (const id of [0, 1]) await lab.lie(id, null);
@@ -28,6 +28,7 @@ describe("a fork on real processes", () => {
     expect((await json("submit", "get y")).fork).to.deep.equal(fork);
     expect((await lab.run("submit", "get y", "--quiet")).stderr).to.contain("replicas 2 and 3 have diverged");
     expect(await json("explain")).to.deep.include({ kind: "diverged", seq: 1, fork });
+    expect((await lab.run("explain")).stdout).to.contain("--from 2");
     const { checks } = await json("check", "--within", "1s");
     expect(checks.find(({ name }) => name === "agreement")).to.include({ verdict: "violated", seq: 1 });
     await lab.down();

@@ -1,3 +1,4 @@
+import { truthy } from "@bft/core";
 import type { BehaviourInfo } from "@bft/lies";
 import type { Chart } from "@bft/observe/chart";
 import type { Order } from "@bft/sim/interactive";
@@ -15,6 +16,8 @@ export interface LiveState {
   readonly replicas: readonly (Omit<ReplicaState, "at" | "slot"> & { readonly id: number })[];
   readonly groups: Groups | null;
   readonly lies: readonly BehaviourInfo[];
+  /** Set once the cluster has forked. It stands in front of every notice. */
+  readonly warning: string | null;
 }
 
 const POLL_MS = 500;
@@ -29,6 +32,7 @@ export class Live extends PageState {
   override notice = "Connecting …";
   /** True while the notice only says that there is no connection. */
   #isOffline = true;
+  #news = "";
 
   get lies(): readonly BehaviourInfo[] {
     return this.state?.lies ?? [];
@@ -49,7 +53,8 @@ export class Live extends PageState {
 
   async order(order: Order): Promise<void> {
     const text = order.kind === "submit" ? `submit ${order.operations.join("; ")}` : orderText(order);
-    this.set({ chosen: null, isCutting: false, notice: "" });
+    this.set({ chosen: null, isCutting: false });
+    this.#notify("");
     const answer = await this.#ask("orders", text);
     if (answer !== null) this.#notify(answer);
   }
@@ -69,7 +74,7 @@ export class Live extends PageState {
 
   #take(next: LiveState): void {
     const { state, playback: earlier } = this;
-    const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
+    const shown = ({ executed, replicas, groups, warning }: LiveState) => JSON.stringify([executed, replicas, groups, warning]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
     // If the number of replicas has changed, the previous chart shows the wrong members.
@@ -86,11 +91,12 @@ export class Live extends PageState {
     playback.t = first === undefined ? playback.end : first.sent;
     playback.speed = earlier?.speed ?? 1;
     this.playback = playback;
-    this.#notify(this.#isOffline ? "" : this.notice);
+    this.#notify(this.#isOffline ? "" : this.#news);
   }
 
-  #notify(notice: string, isOffline = false): void {
+  #notify(news: string, isOffline = false): void {
     this.#isOffline = isOffline;
-    this.set({ notice });
+    this.#news = news;
+    this.set({ notice: truthy([this.state?.warning, news]).join(" · ") });
   }
 }

@@ -86,9 +86,9 @@ export default folderCommand({
     const warning = tooFewWarning(cluster);
     // Show the warning only to people, who would otherwise wonder why the command waits.
     if (process.stderr.isTTY) output.warn(warning);
-    let first = true;
+    let answered = 0;
     let standing = ALL_WELL;
-    const { fork } = rememberFork(cluster, null);
+    let { fork } = rememberFork(cluster, null);
     const options = { timeoutMs, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
@@ -107,13 +107,14 @@ export default folderCommand({
     }
     const { accepted, failure, ...counts } = await submitAll(cluster.dir, requestsUntil, options, async (outcome) => {
       isWaiting = false;
+      const isFirst = answered++ === 0;
+      // With standard input, asking the replicas after each line would take longer than the lines do.
+      if (isFirst) standing = await standingOf(cluster);
+      fork = standing.fork ?? fork;
       output.object(fork === null ? outcome : { ...outcome, fork });
       if (flags.quiet) return output.values(outcome.results.map(({ value }) => value ?? ""));
       if (output.json) return;
-      // With standard input, asking the replicas after each line would take longer than the lines do.
-      if (first) standing = await standingOf(cluster);
-      output.lines([...(first ? [] : [[]]), ...outcomeLines(outcome, cluster.config.protocol, standing)]);
-      first = false;
+      output.lines([...(isFirst ? [] : [[]]), ...outcomeLines(outcome, cluster.config.protocol, standing)]);
       if (fromInput) return;
       if (standing.liars.length > 0)
         output.lines(findingLines(await findingsAbout(cluster, outcome, standing), outputWidth(100)));
@@ -122,6 +123,7 @@ export default folderCommand({
     });
     isWaiting = false;
     process.off("SIGINT", interrupt);
+    if (answered > 1) standing = await standingOf(cluster);
     warnOfFork(cluster, output, standing.fork);
     if (failure === null) return accepted ? 0 : 1;
     if (fromInput) output.warn(submittedText(counts));

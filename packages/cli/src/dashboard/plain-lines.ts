@@ -29,9 +29,9 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
       output.lines([[span(`${clockTime(atMs)} `, "dim"), span(text)]]);
       output.object({ event: "feed", atMs, replicas, text });
     }
+    const verdict = verdictOf(model);
     model = { ...model, feed: { ...emptyFeed, executedTo: model.feed.executedTo } };
     if (model.nodes === undefined && model.replicas.some(hasNotReported)) return;
-    const verdict = verdictOf(model);
     const { kind, headline, why } = verdict;
     // The headline keeps changing while requests wait, so print only the first headline of each wait.
     const news = kind === "waits" ? kind : headline;

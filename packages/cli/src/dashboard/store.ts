@@ -33,7 +33,8 @@ function newsIn({ cluster, replay, ...all }: DashboardState) {
   const waits = verdict.kind === "waits" || hasWaited || changingSinceMs !== null || pendingChangeText(cluster) !== null;
   return {
     ...others,
-    verdict,
+    // A cause can count milliseconds, but its words count only seconds.
+    verdict: [verdict.cause.kind, verdict.serves, verdict.up, verdict.headline, verdict.why],
     second: waits || others.page === "replica" ? Math.floor(nowMs / 1000) : 0,
     replay: hasReplay(others) && [replay.account?.seq, replay.step, replay.isPaused, replay.speed],
     events: feed.entries.findLast(({ fact }) => fact.kind !== "executed"),

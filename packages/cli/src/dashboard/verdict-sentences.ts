@@ -3,6 +3,7 @@ import { counted, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { heldBy, votersNeeded } from "@bft/cluster/folder/stakes";
 import { being } from "@bft/cluster/model/absence";
 import type { VerdictCause } from "@bft/cluster/model/cause";
+import { formerLiarsText } from "@bft/cluster/model/dag";
 import { faultsOf, faultTexts } from "@bft/cluster/model/fault-count";
 import { absenceOf, type ClusterFacts, type ClusterModel, convictionsOf, type Observation } from "@bft/cluster/model/model";
 import { nodeFaults } from "@bft/cluster/model/nodes";
@@ -35,7 +36,12 @@ export function verdictSentences(cause: VerdictCause, cluster: ClusterModel): Ve
     case "nodes-agree":
       return told(label, "the cluster works");
     case "tolerated":
-      return told("SERVES", `works, although ${faultsText(cluster) ?? "some links are unreliable"}`, marginText(cluster));
+      return told(
+        "SERVES",
+        `works, although ${faultsText(cluster) ?? "some links are unreliable"}`,
+        formerLiarsText(cluster),
+        marginText(cluster),
+      );
     case "nodes-serve":
       return told("SERVES", `works, although ${why}`, marginText(cluster));
     case "ready":
@@ -141,7 +147,7 @@ function marginText(cluster: ClusterModel): string | null {
   const { facts } = cluster;
   const faulty = faultyStakeIn(cluster);
   const left = mostMissing(facts) - faulty;
-  if (faulty === 0 || left < 0) return null;
+  if (faulty === 0 || left < 0 || formerLiarsText(cluster) !== null) return null;
   if (left === 0) return "one more fault would be too many";
   // Such a replica is no fault, but a quorum cannot count on it yet.
   if (!facts.hasNodes && cluster.replicas.some(isLate)) return null;

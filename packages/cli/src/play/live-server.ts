@@ -7,10 +7,12 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { followedCluster } from "@bft/cluster/folder/followed-cluster";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { lookAt } from "@bft/cluster/look/look";
+import { distrustText } from "@bft/cluster/model/fault-count";
+import { forkOf } from "@bft/cluster/model/fork";
 import { areCut } from "@bft/cluster/model/links";
 import { isHonest, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
 import { makeFault } from "@bft/cluster/running/make-fault";
-import { ascending } from "@bft/core";
+import { ascending, capital } from "@bft/core";
 import { bodyOf, listen, whyForeign } from "@bft/gateway";
 import { behavioursOf } from "@bft/lies";
 import type { Chart } from "@bft/observe/chart";
@@ -99,7 +101,9 @@ const SEQS_SHOWN = 3;
 /** `seen` is the highest sequence number that the page already shows. */
 async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
   const { protocol, faults } = cluster.config;
-  const { replicas } = await lookAt(cluster);
+  const model = await lookAt(cluster);
+  const { replicas } = model;
+  const fork = forkOf(model);
   const executed = Math.max(0, ...replicas.map(lastExecutedBy));
   const latest = executed > seen && executed > 0 ? await latestChart(cluster) : null;
   // After a change of the members, the latest chart can still show the old members.
@@ -120,6 +124,7 @@ async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
     })),
     groups: groupsOf(replicas),
     lies: behavioursOf(protocol),
+    warning: fork && capital(distrustText(fork, cluster.dir)),
   };
 }
 

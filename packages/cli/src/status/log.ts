@@ -54,7 +54,7 @@ export async function logsOf({ facts, replicas }: ClusterModel): Promise<Compare
 /** Adds the fork that the logs show to the model, and saves it. */
 export function withLoggedFork(cluster: Cluster, model: ClusterModel, { rows }: ComparedLogs): ClusterModel {
   const executed = rows.flatMap(({ seq, entries }) =>
-    entries.flatMap((entry) => (entry.kind === "executed" ? { id: entry.replica, seq, digest: entry.digest } : [])),
+    versionsIn(entries).flatMap((same, version) => same.map(({ replica }) => ({ id: replica, seq, digest: `${version}` }))),
   );
   return observe(model, rememberFork(cluster, withForkInLogs(model, executed).fork));
 }

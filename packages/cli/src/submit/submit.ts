@@ -177,7 +177,7 @@ function agreedText(honest: readonly number[], liars: readonly number[]): string
 }
 
 function replyLines(
-  { agreed, disagreed, silent }: SubmitOutcome,
+  { agreed, disagreed, silent, seq: agreedSeq }: SubmitOutcome,
   protocol: string,
   { liars, down, paused = [], cutOff = [] }: Standing,
 ): readonly Line[] {
@@ -195,8 +195,9 @@ function replyLines(
     trustsLeader(protocol) ? from : row("agreed", agreedText(honest, agreeingLiars), honest.length === 0 ? "bad" : "good"),
     agreeingLiars.length > 0 &&
       row("liar", `${replicasThat(agreeingLiars, "is", "are")} set to lie, and sent this result`, "lying"),
-    ...disagreed.map(({ replica, results }) => {
-      const text = `replica ${replica} answered "${results.map(resultText).join("; ")}", which the client ignored`;
+    ...disagreed.map(({ replica, results, seq }) => {
+      const place = seq === agreedSeq ? "" : ` at ${wordsOf(protocol).seq} ${seq}`;
+      const text = `replica ${replica} answered "${results.map(resultText).join("; ")}"${place}, which the client ignored`;
       return row("differs", text, liars.includes(replica) ? "lying" : "warn");
     }),
     mute.length > 0 && row("liar", `${replicasThat(mute, "is", "are")} set to lie, and sent no result in time`, "lying"),

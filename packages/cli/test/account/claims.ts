@@ -96,6 +96,13 @@ const CLAIMS: readonly Claim[] = [
   ["SEQ (\\d+) is next", ({ truth }, seq) => Number(seq) === truth.seq],
   ["The traces show no \\S+ for SEQ \\d+", ({ truth, view }) => truth.messages(0, view).length === 0],
   ["No replica has proposed it yet", ({ truth }) => truth.said.every(({ from, place }) => place > 0 || truth.wasSetToLie(from))],
+  [
+    "The next step began before this request",
+    ({ truth }) => {
+      const askedAt = truth.all("invoked").at(-1).at;
+      return truth.all("sent").some(({ at, statement }) => at < askedAt && !("digest" in statement));
+    },
+  ],
   ["IDS (?:is|are) down", ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
     "Replica (\\d+), the \\w+, gives NAME SEQ (\\d+)(?:, and tells (?:the others|only IDS))?",

@@ -39,14 +39,17 @@ function hasCommitted({ run, events, seq }: Truth, before: string): boolean {
   return +before === seq - 1 && new Truth(run, +before, events).executed.some(({ chain }) => chain?.at(-1)?.seq === seq);
 }
 
+const isLate = ({ executed }, id) => executed.find(({ replica }) => replica === id).at > executed[0].at + 1000;
+
 /** The clauses after a request's name. `truth` is about its number. */
 const CLAUSES: readonly HistoryClaim[] = [
   [
     "(?:executed )?by (?:all )?(\\d+) replicas?",
-    (truth, count) => new Set(truth.executed.map(({ replica }) => replica)).size === +count,
+    (truth, count) => new Set(truth.executed.map(({ replica }) => replica).filter((id) => !isLate(truth, id))).size === +count,
   ],
+  ["later by IDS", (truth, ids) => every(ids, (id) => isLate(truth, id))],
   ["executed", (truth) => truth.executed.some(({ replica }) => replica >= 0)],
-  ["skipped as a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
+  ["skipped|since its timestamp is a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
   ["although IDS lied", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
   ["after a timeout", hasCorrectTimeout],
   ["after [\\w ]+", (truth) => truth.executed.some(({ view }) => view > 0)],
@@ -92,6 +95,7 @@ const CLAIMS: readonly HistoryClaim[] = [
     (truth, view, own, epoch, id) =>
       +view === +epoch * VIEWS_PER_EPOCH + +own && (id === undefined || hasEntered(truth, id, view)),
   ],
+  ["request  (.*) waits", (truth, operation) => truth.all("invoked").some(({ operations }) => operations.includes(operation))],
   ["SEQ (\\d+)  (.*)", ({ run, events }, seq, text) => isRequestTrue(new Truth(run, Number(seq), events), text)],
   ["IDS(?:, the \\w+,)? went down\\.", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [

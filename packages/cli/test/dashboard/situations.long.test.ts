@@ -62,6 +62,19 @@ describe("the dashboard's history", () => {
       expect(changed).to.contain("replica 1 became the primary of view 1");
     });
 
+  it("tells apart the replica that has only caught up", () => {
+    expect(historyOf(after([cutting(3), "set x 1", HEAL]).shown)[1]).to.match(/by 3 replicas, later by replica 3$/);
+  });
+
+  it("keeps the lie and the first fork when later forks fill the panel", () => {
+    const { shown } = after([lying("collude", 0, 1), "set x 1", 20]);
+    expect(textOf(shown)).to.contain("set to lie").and.contain("sequence number 1 a fork: set x 1");
+  });
+
+  it("gives no number to a request that waits in a DAG", () => {
+    expect(historyOf(after([killing(2, 3), "set x 1"], "mysticeti").shown).at(-1)).to.equal("request  set x 1 waits");
+  });
+
   it("has one row for a cut, and says which links a new partition has healed", () => {
     expect(historyOf(after([cutting(2), cutting(3)]).shown)).to.deep.equal([
       "Replica 2 was cut off from the others.",
@@ -132,6 +145,26 @@ describe("the outcome of a lie without a contradiction", () => {
 });
 
 describe("the dashboard during a lecture", () => {
+  it("calls no replica down before it has spoken, and dates an election that came first", () => {
+    const firstStep = ({ shown }) => stepsOf(shown.replay.account)[0].text;
+    expect(firstStep(after([killing(2, 3), "set x 1", killing(0)]))).to.not.match(/0.* down/);
+    expect(firstStep(after(["set x 1", killing(0), "set x 2"], "multipaxos"))).to.contain("began before this request");
+  });
+
+  it("names the former liar whose blocks stall a DAG after one crash", () => {
+    const lecture = new Lecture("bullshark", 1, 1).play(["set a 1", lying("equivocate", 1), 2, lying(null, 1), killing(2)], 1000);
+    expect(headlineOf(lecture.play(["set x 1"], 15_000).shown.cluster)).to.match(/^STALLED .* replica 1 has lied before/);
+  });
+
+  it("doesn't take a restarted leader for a candidate for its old ballot", () => {
+    const lecture = after(["set x 1", killing(0, 1, 2)], "multipaxos").play([doing("restart", 0, 1, 2)], 300);
+    expect(
+      notesOf(lecture.shown)
+        .map(({ text }) => text)
+        .join(),
+    ).to.not.contain("asks for ballot 0");
+  });
+
   it("says why a replica got nothing", () => {
     expect(textOf(after([doing("pause", 3), "set x 1"]).shown)).to.contain("replica 3 was paused gets nothing");
     expect(textOf(after([cutting(3), "set x 1"]).shown)).to.contain("replica 3 was cut off gets nothing");

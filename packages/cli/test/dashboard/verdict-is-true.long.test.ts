@@ -148,7 +148,8 @@ const CLAIMS: readonly Claim[] = [
       !!correct === are(world, `${first}, ${second}`, "up", "forked", "drifted", "recovering", "paused", "busy"),
   ],
   ["Replicas (\\d) and (\\d) had different states at SEQ 1", (world, first, second) => differ(world, first, second, "drifted")],
-  ["Answers cannot be trusted; see: bft check", (world) => idsWith(world, "forked", "drifted", "former liar").length > 0],
+  ["Answers cannot be trusted; see: bft check", (world) => idsWith(world, "forked", "drifted").length > 0],
+  ["Answers cannot be trusted; see: bft explain", (world) => idsWith(world, "former liar").length > 0],
   [
     "Only (\\d) of (\\d) replicas can vote, but a quorum is (\\d)",
     (world, up, of, quorum) =>

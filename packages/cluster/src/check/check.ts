@@ -63,7 +63,7 @@ async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: str
   const earlier = predecessors.flatMap((each) => lastingIn(recordsOf(each, until, searchMs)));
   const checks = withEarlier([...lines, clients, kept, ...last], earlier, "before the members changed");
   const since = sinceOf(trace);
-  const known = withEarlier(remembering(cluster, checks, since?.seq), seenFork(cluster, liars), "found earlier");
+  const known = withEarlier(remembering(cluster, checks, since?.seq), seenFork(cluster), "found earlier");
   const report = reportOf(known, liars, since, await beforeOf(cluster));
   const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
   return {

@@ -24,13 +24,13 @@ export function remembering(cluster: Lineage, checks: readonly CheckLine[], firs
   }
 }
 
-/** The fork that another command has seen, as the verdict of a check. Checks don't judge former `liars`. */
-export function seenFork(cluster: Lineage, liars: readonly number[]): readonly KeptVerdict[] {
+/** The fork that another command has seen, as the verdict of a check. Checks don't judge former liars. */
+export function seenFork(cluster: Lineage): readonly KeptVerdict[] {
   const fork = keptFork(cluster);
-  if (fork === null || !fork.areCorrect || fork.replicas.some((id) => liars.includes(id))) return [];
+  if (fork === null || !fork.areCorrect) return [];
   const { seq, replicas, differs } = fork;
   const [name, differ] =
-    differs === "batch" ? ["agreement", "executed different batches at"] : ["state", "had different states after"];
+    differs === "batch" ? ["agreement", "executed different things at"] : ["state", "had different states after"];
   return [{ name, verdict: "violated", why: `${replicasNamed(replicas)} ${differ} sequence number ${seq}`, replicas, seq }];
 }
 

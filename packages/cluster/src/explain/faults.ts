@@ -1,8 +1,9 @@
 import { dirFlag } from "@bft/basics/errors";
-import { amountText, distinct, groupBy, listed } from "@bft/core";
+import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
 import { idsOf, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
+import { formerLiarsText } from "../model/dag.js";
 import { isCut, isUnreached, linkOf, linksByFault } from "../model/links.js";
 import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.js";
 import { quorumOutlook } from "../model/quorum.js";
@@ -33,6 +34,7 @@ export function faultsOf({
     ...points(sections.lies, absences(replicas.filter(isLying), whyAbsent)),
     ...points(sections.lies, proven.length === 0 ? [] : [proof]),
     ...points(sections.model, absences(others, whyAbsent)),
+    ...points(sections.lies, truthy([formerLiarsText({ facts, replicas })])),
     ...(areApart ? [] : links),
     ...points(sections.amnesia, amnesiacs),
   ];
@@ -68,7 +70,7 @@ function impairedLinks(replicas: readonly Observation[]): readonly string[] {
 export function adviceFor(s: Situation, kind: ExplainKind): string | null {
   const { replicas, heard, voters, core, needed, config } = s;
   const at = dirFlag(s.facts.dir);
-  const [witness] = heard;
+  const witness = heard.find(({ id, hasLied }) => !hasLied && s.fork?.replicas.includes(id)) ?? heard[0];
   // An executed batch can't be undone, so the only fix is a new cluster.
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;

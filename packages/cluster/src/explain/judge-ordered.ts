@@ -49,7 +49,7 @@ function divergenceIn(s: Situation, has: readonly Reporter[], seq: number): stri
   const [first] = executed;
   const other = executed.find(({ digest }) => digest !== first?.digest);
   const kept = s.fork?.seq === seq && s.fork.differs === "batch" ? s.fork : null;
-  if (first === undefined || other === undefined) return kept && `${replicasNamed(kept.replicas)} executed different batches`;
+  if (first === undefined || other === undefined) return kept && `${replicasNamed(kept.replicas)} executed different things`;
   return [first, other].map(({ id, digest }) => `replica ${id} executed ${batchOf(s, digest)}`).join(", but ");
 }
 

@@ -34,7 +34,12 @@ export function followedCluster({ dir, config }: Cluster, follows: "successors" 
       // Ignore an unreadable file. The next command reports it.
       const next = await loadCluster(dir).catch(() => null);
       version = now;
-      if (next === null || next.clusterId === before.clusterId || present !== before) return null;
+      if (next === null || present !== before) return null;
+      if (next.clusterId === before.clusterId) {
+        // `bft up --view-timeout` changes an existing cluster.
+        present = { ...before, timeouts: next.timeouts };
+        return null;
+      }
       if (follows === "successors" && !next.earlier.includes(before.clusterId)) return null;
       present = next;
       return before;

@@ -70,7 +70,11 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
 
   async function follow(): Promise<void> {
     const before = await cluster.refresh();
-    if (before === null) return;
+    if (before === null) {
+      const facts = factsOf(cluster);
+      if (facts.viewTimeoutMs !== seen.facts.viewTimeoutMs) onAction({ kind: "settings", atMs: Date.now(), facts });
+      return;
+    }
     const { config } = cluster;
     access = accessToAll();
     if (!config.earlier.includes(before.clusterId)) {

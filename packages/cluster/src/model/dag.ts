@@ -1,6 +1,9 @@
+import { without } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { type Account, DagPicture, type Finding, findingsOf } from "@bft/observe/account";
-import { type ClusterModel, isHonest } from "./model.js";
+import { idsOf, replicasThat } from "../base/text.js";
+import { heldBy, votersNeeded } from "../folder/stakes.js";
+import { type ClusterModel, isHonest, votes } from "./model.js";
 
 /** In a DAG, all replicas propose. A round's leader is no role, and nobody replaces it. */
 export function isDag(protocol: string): boolean {
@@ -19,4 +22,16 @@ export function dagOf({ replicas }: ClusterModel): DagPicture {
 export function liesShownBy(account: Account): readonly Finding[] {
   const findings = findingsOf(account);
   return isDag(account.rules.protocol) && !findings.some(({ kind }) => kind === "lied" || kind === "broken") ? [] : findings;
+}
+
+/**
+ * A replica can't take back the two blocks that it has signed for a round. So it can stay a fault after its lie ends.
+ * Null unless a quorum needs such a replica.
+ */
+export function formerLiarsText({ facts, replicas }: Pick<ClusterModel, "facts" | "replicas">): string | null {
+  if (facts.hasNodes || !isDag(facts.protocol)) return null;
+  const voters = replicas.filter(votes);
+  const former = voters.filter(({ hasLied }) => hasLied);
+  if (former.length === 0 || heldBy(facts, without(voters, ...former)) >= votersNeeded(facts)) return null;
+  return `${replicasThat(idsOf(former), "has", "have")} lied before, which can still count as a fault in a DAG`;
 }

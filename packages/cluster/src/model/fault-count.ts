@@ -152,6 +152,11 @@ export function forkWarnings(fork: Fork | null, facts: Pick<ClusterFacts, "dir" 
   ]);
 }
 
-export function distrustText({ replicas }: Fork, dir: string): string {
-  return `${replicasNamed(replicas)} have diverged, so answers cannot be trusted; see: bft check${dirFlag(dir)}`;
+export function distrustText(fork: Fork, dir: string): string {
+  return `${replicasNamed(fork.replicas)} have diverged, so answers cannot be trusted; ${forkAdvice(fork, dir)}`;
+}
+
+/** `bft check` doesn't judge former liars. */
+export function forkAdvice({ areCorrect }: Fork, dir: string): string {
+  return `see: bft ${areCorrect ? "check" : "explain"}${dirFlag(dir)}`;
 }

@@ -12,7 +12,7 @@ import { type Account, correctExecutions } from "@bft/observe/account";
 import type { Fork } from "@bft/replica";
 import { idsOf } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
-import { type ClusterModel, isHonest, type Machine, machinesOf, type Reporter } from "./model.js";
+import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.js";
 
 /** What one replica says about one sequence number: the digest of the batch, or of the state after it. */
 type Testimony = Readonly<{ id: number; seq: number; digest: string }>;
@@ -72,10 +72,11 @@ function forkInStatuses({ replicas, nowMs }: ClusterModel): Fork | null {
 }
 
 function conflictAmong(replicas: readonly Reporter[]): Pick<Fork, "seq" | "replicas" | "differs"> | null {
+  const all = machinesOf(replicas);
+  const ofBatches = conflictIn(executedBatches(all));
+  if (ofBatches !== null) return { ...ofBatches, differs: "batch" };
   // While the members change, the last state of one epoch and the first of the next can have the same number.
-  for (const machines of groupBy(machinesOf(replicas), ({ view }) => epochOf(view)).values()) {
-    const ofBatches = conflictIn(executedBatches(machines));
-    if (ofBatches !== null) return { ...ofBatches, differs: "batch" };
+  for (const machines of groupBy(all, ({ view }) => epochOf(view)).values()) {
     const ofStates = stateConflict(machines);
     if (ofStates !== null) return { ...ofStates, differs: "state" };
   }
@@ -85,7 +86,7 @@ function conflictAmong(replicas: readonly Reporter[]): Pick<Fork, "seq" | "repli
 /** On several hosts, up to f of them can report anything. They must not be able to mark the cluster for good. */
 function isCertain({ seq, differs }: Fork, { facts, replicas }: ClusterModel): boolean {
   if (!facts.isSpread || trustsLeader(facts.protocol)) return true;
-  const liars = replicas.filter(({ hasLied }) => hasLied);
+  const liars = replicas.filter(isLying);
   if (heldBy(facts, liars) > facts.faults) return true;
   const machines = machinesOf(replicas.filter(isHonest));
   const all = differs === "batch" ? executedBatches(machines) : checkpointsOf(machines);
@@ -105,7 +106,7 @@ function checkpointsOf(machines: readonly Machine[]): readonly Testimony[] {
 }
 
 export function stateConflict(machines: readonly Machine[]) {
-  return conflictIn(checkpointsOf(machines));
+  return conflictIn(checkpointsOf(machines).filter(({ seq }) => seq > 0));
 }
 
 function conflictIn(testimonies: readonly Testimony[]): Pick<Fork, "seq" | "replicas"> | null {

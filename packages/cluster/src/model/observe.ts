@@ -32,6 +32,7 @@ type Observed =
   | { kind: "members"; facts: ClusterModel["facts"]; seq: number; added: readonly number[] }
   /** Another cluster has taken the place of the one that was watched. */
   | { kind: "replaced"; facts: ClusterModel["facts"] }
+  | { kind: "settings"; facts: ClusterModel["facts"] }
   /** What the folder or the traces say about a fork. */
   | { kind: "fork"; fork: Fork | null; problem: string | null }
   | { kind: "nodes"; view: NodesView }
@@ -82,6 +83,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
   if (action.kind === "fork") return onFork(model, action);
   if (action.kind === "tick") return onTick(model, action.atMs);
+  if (action.kind === "settings") return { ...model, facts: action.facts };
   if (action.kind === "members") return onMembers(model, action);
   if (action.kind === "replaced")
     return noted(newModel(action.facts, action.atMs), action.atMs, "a new cluster has replaced the earlier one", "warn");

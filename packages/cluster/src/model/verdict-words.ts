@@ -2,11 +2,13 @@ import { dirFlag } from "@bft/basics/errors";
 import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { forkText } from "@bft/nodes";
-import { counted, replicasNamed, replicasThat, timeSpan } from "../base/text.js";
+import { counted, prefixed, replicasNamed, replicasThat, timeSpan } from "../base/text.js";
 import { heldBy, neededText, stakeNote } from "../folder/stakes.js";
 import { absences, both, remedyText, replayText } from "./absence.js";
 import type { NodeTurnout, VerdictCause } from "./cause.js";
 import { tooFewText } from "./classic.js";
+import { formerLiarsText } from "./dag.js";
+import { forkAdvice } from "./fault-count.js";
 import { isCutFrom } from "./links.js";
 import { absenceOf, type ClusterModel, type Observation } from "./model.js";
 import { missingText, nodeFaults } from "./nodes.js";
@@ -58,7 +60,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
       return {
         label: `DIVERGED at ${cause.seq}`,
         why: `${replicasNamed(cause.replicas)} ${differ}`,
-        advice: `see: bft check${at}`,
+        advice: forkAdvice(cause, facts.dir),
       };
     }
     case "too-many-liars":
@@ -86,9 +88,16 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
       return { label, why: `a quorum needs ${doubtfulText(cause)}` };
     }
     case "requests-wait":
-      return { label: `WAITING for ${timeSpan(cause.waitedMs)}`, why: openText(cause.requests) };
+      return {
+        label: `WAITING for ${timeSpan(cause.waitedMs)}`,
+        why: openText(cause.requests) + prefixed("; ", formerLiarsText(model)),
+      };
     case "requests-stuck":
-      return { label: `STALLED for ${timeSpan(cause.waitedMs)}`, why: openText(cause.requests), advice: `see: bft explain${at}` };
+      return {
+        label: `STALLED for ${timeSpan(cause.waitedMs)}`,
+        why: openText(cause.requests) + prefixed("; ", formerLiarsText(model)),
+        advice: `see: bft explain${at}`,
+      };
     case "view-change":
     case "no-leader":
     case "leader-absent":

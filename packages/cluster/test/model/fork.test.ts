@@ -22,6 +22,11 @@ describe("a fork in the model", () => {
     expect(forkOf(seen(atCheckpoint("aaab", (id) => (id === 3 ? VIEWS_PER_EPOCH : 0))))).to.equal(null);
   });
 
+  it("shows in the batches although one side has begun another epoch", () => {
+    const ahead = { machine: { view: VIEWS_PER_EPOCH, lastExecuted: 2, slots: [slot(2, 4, { digest: "b" })] } };
+    expect(forkOf(seen(executing("aaab", (id) => (id === 3 ? ahead : {}))))).to.include({ seq: 2, differs: "batch" });
+  });
+
   it("names correct replicas rather than former liars", () => {
     const model = seen(executing("abab", (id) => ({ liesTold: id < 2 ? 1 : 0 })));
     expect(forkOf(model)).to.deep.include({ replicas: [2, 3], areCorrect: true });
@@ -30,6 +35,8 @@ describe("a fork in the model", () => {
   it("is shown but not kept if one lying host could have made it up", () => {
     expect(forkOf(onHosts(executing("aaab")))).to.include({ seq: 2 });
     expect(forkOf(onHosts([...executing("aaab"), ...allUp()]))).to.equal(null);
+    const afterTurns = executing("aaab", (id) => ({ liesTold: id < 2 ? 1 : 0 }));
+    expect(forkOf(onHosts([...afterTurns, ...allUp()]))).to.equal(null);
     expect(forkOf(onHosts([...executing("aabb"), ...allUp()]))).to.include({ seq: 2 });
   });
 });

@@ -157,9 +157,10 @@ export class Entry {
     return true;
   }
 
-  /** A liar stays one for this number, unless nothing has happened to the number yet. */
-  behaves(replica: number, behaviour: string | null): boolean {
-    if (behaviour === null) return this.attempts.length === 0 && this.liars.delete(replica);
+  /** A liar stays one for this number, unless it has stopped before any request came for the number. */
+  behaves(replica: number, behaviour: string | null, isWanted: boolean): boolean {
+    const isUnused = this.attempts.every(({ kind }) => kind === "change" && !isWanted);
+    if (behaviour === null) return isUnused && this.liars.delete(replica);
     if (this.isOver || this.hasExecuted(replica) || this.absent.has(replica)) return false;
     this.liars.set(replica, behaviour);
     return true;

@@ -311,7 +311,7 @@ export class Ledger {
   #onStanding(event: TraceEvent): void {
     const { kind } = event;
     if (kind === "view-entered" && !this.#liars.has(event.replica)) {
-      const onlyLieOf = (id: number) => (this.#down.has(id) || this.#post.hasCutLinks(id) ? undefined : this.#liars.get(id));
+      const onlyLieOf = (id: number) => (this.#down.has(id) || this.#post.hasFaultyLinks(id) ? undefined : this.#liars.get(id));
       this.#reigns.enter(event.at, event.view, event.primary, onlyLieOf);
     }
     if (kind !== "behaves" && kind !== "started" && kind !== "crashed" && kind !== "broke") return;
@@ -322,7 +322,10 @@ export class Ledger {
     else this.#down.add(replica);
     if (kind === "started" && !this.#liars.has(replica)) this.#executedTo = Math.max(this.#executedTo, event.lastExecuted);
     for (const entry of this.#entries.values()) {
-      const hasChanged = kind === "behaves" ? entry.behaves(replica, event.behaviour) : entry.runs(replica, kind === "started");
+      const hasChanged =
+        kind === "behaves"
+          ? entry.behaves(replica, event.behaviour, this.#waiting.size > 0)
+          : entry.runs(replica, kind === "started");
       if (hasChanged) this.#changed.add(entry.seq);
     }
   }

@@ -38,6 +38,7 @@ export class Post {
   readonly #changes = new LatestMap<number, Attempt>(VIEWS_MAX);
   /** Links as `from>to`. */
   readonly #cut = new Set<string>();
+  readonly #faulty = new Set<string>();
   /** The replicas whose latest input is a timer. */
   readonly #timedOut = new Set<number>();
   readonly #arrivals = new Arrivals((id, { replica }) => this.#underWay(id, replica));
@@ -48,9 +49,9 @@ export class Post {
     this.#entries = entries;
   }
 
-  hasCutLinks(replica: number): boolean {
+  hasFaultyLinks(replica: number): boolean {
     return range(this.#rules.replicas).some(
-      (other) => this.#cut.has(`${replica}>${other}`) || this.#cut.has(`${other}>${replica}`),
+      (other) => this.#faulty.has(`${replica}>${other}`) || this.#faulty.has(`${other}>${replica}`),
     );
   }
 
@@ -79,7 +80,8 @@ export class Post {
       case "link-fault":
         return this.#onLinks(event);
       case "started":
-        for (const link of this.#cut) if (link.startsWith(`${event.replica}>`)) this.#cut.delete(link);
+        for (const links of [this.#cut, this.#faulty])
+          for (const link of links) if (link.startsWith(`${event.replica}>`)) links.delete(link);
     }
   }
 
@@ -252,6 +254,8 @@ export class Post {
 
   #onLinks({ replica, towards, fault }: EventOf<"link-fault">): void {
     for (const to of towards) {
+      if (fault === null) this.#faulty.delete(`${replica}>${to}`);
+      else this.#faulty.add(`${replica}>${to}`);
       if (fault === "cut") this.#cut.add(`${replica}>${to}`);
       else if (this.#cut.delete(`${replica}>${to}`)) this.#reconnected(to);
     }

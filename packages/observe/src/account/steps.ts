@@ -167,7 +167,12 @@ function requestStep(account: Account): AccountStep {
       ? `${capital(seqName(account))} is next.`
       : `The client asks for ${operationsName(request.operations, request.operations.length)}.`;
   const waits = acts.length + executions.length === 0 && "No replica has proposed it yet.";
-  const text = sentences(asks, waits, downText(acts[0]?.down ?? down));
+  const [first] = acts;
+  const speakers = first?.phases.flatMap(sendersIn) ?? [];
+  const absent = (first?.down ?? down).filter((id) => !speakers.includes(id));
+  const isEarlier = first?.kind === "change" && first.at < (request?.askedAt ?? 0);
+  const earlier = isEarlier && "The next step began before this request.";
+  const text = sentences(asks, waits, downText(absent), earlier);
   return { name: "request", act: acts.length === 0 ? -1 : 0, reached: 0, text, mood: "plain" };
 }
 

@@ -16,7 +16,7 @@ const keptSchema = v.object({
 const forkSchema = v.object({
   seq: v.number(),
   replicas: keptSchema.entries.replicas,
-  /** States can also differ after equal batches, if the service is not deterministic. */
+  /** With `batch`, they executed different requests, or got different results. With `state`, checkpoints differ. */
   differs: v.picklist(["batch", "state"]),
   /** False if one of the replicas is known to have lied before. */
   areCorrect: v.boolean(),

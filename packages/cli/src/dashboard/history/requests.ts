@@ -2,7 +2,7 @@ import { counted, plural, printable, replicasNamed, shorten, timeSpan, widthOf, 
 import { verdictText } from "@bft/cluster/classic/words";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ExecutedRange } from "@bft/cluster/model/model";
-import { distinct, getOrCreate, truthy } from "@bft/core";
+import { distinct, getOrCreate, truthy, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import {
   type Account,
@@ -37,6 +37,8 @@ const SUBJECT_WIDTH = 32;
 const RESULT_WIDTH = 16;
 /** The time of day has whole milliseconds. A request must not come before the view change that it has waited for. */
 const CLOCK_ERROR_MS = 2;
+/** A replica that executes a number so long after the first one has only caught up. */
+const LATE_MS = 1000;
 
 /** What a row says after the request's name. The later clauses are left out if the row is full. */
 type Clauses = Readonly<{ result: readonly Span[]; more: readonly Span[]; weight: HistoryItem["weight"] }>;
@@ -44,15 +46,16 @@ type Clauses = Readonly<{ result: readonly Span[]; more: readonly Span[]; weight
 /** Accounts never change, and each frame asks about the same ones. */
 const known = new WeakMap<Account, Clauses>();
 
-/** The latest `count` requests, the one that is replayed, and the latest that timed out. */
+/** The latest `count` requests, the one that is replayed, the first fork, and the latest that timed out. */
 export function requestItems(state: DashboardState, count: number, columns: number): readonly HistoryItem[] {
   const { cluster, replay } = state;
   const all = worthTelling(state.accounts).filter(
     (account, index, sorted) => correctExecutions(account).length > 0 || !isAftermath(account, sorted[index - 1] ?? account),
   );
   const timedOut = all.findLast((account) => hasChange(account) && timeoutText(account) !== null);
+  const forkSeq = cluster.fork?.seq;
   const accounts = all.filter(
-    (each, index) => index >= all.length - count || each === timedOut || each.seq === replay.account?.seq,
+    (each, index) => index >= all.length - count || each === timedOut || each.seq === forkSeq || each.seq === replay.account?.seq,
   );
   const ranges = reportsOf(cluster, "executed");
   const decidedMs = (account: Account) => (decidedAtMs(state, account) ?? 0) + CLOCK_ERROR_MS;
@@ -67,7 +70,10 @@ export function requestItems(state: DashboardState, count: number, columns: numb
     const weight = account === timedOut ? "latest-view" : "minor";
     const before =
       timeout === null ? [] : [{ atMs: timeOf(account), sentences: [[span(timeout, "warn")]], weight, seq } as const];
-    return [...before, accountItem(account, timeOf(account), columns)];
+    const item = accountItem(account, timeOf(account), columns);
+    // What follows from a fork must not displace the fork and its cause.
+    const isSequel = seq > (forkSeq ?? seq) && outcomeOf(account).kind === "diverged";
+    return [...before, isSequel ? { ...item, weight: "routine" } : item];
   });
   const gaps = accounts
     .slice(0, -1)
@@ -126,7 +132,9 @@ function rangeItem({ cluster }: DashboardState, range: Reported<"executed">): Hi
 function accountItem(account: Account, atMs: number | null, columns: number): HistoryItem {
   const { seq, rules } = account;
   const { result, more, weight } = getOrCreate(known, account, () => clausesOf(account));
-  const words = [...numbersLabel(rules.words.seq, seq, seq), ...result];
+  // In a DAG, a request gets its number only when it is executed.
+  const hasNumber = !isDag(rules.protocol) || account.executions.length > 0;
+  const words = [...(hasNumber ? numbersLabel(rules.words.seq, seq, seq) : [span("request", "dim")]), ...result];
   for (const clause of more) {
     const added = [span(clause.text.startsWith(" ") ? "" : ", "), clause];
     if (lineWidth([...words, ...added]) <= columns) words.push(...added);
@@ -145,18 +153,21 @@ function clausesOf(account: Account): Clauses {
   const { kind } = outcomeOf(account);
   const subject = span(`  ${shorten(subjectOf(account), SUBJECT_WIDTH)}`);
   const notable = (result: readonly Span[]) => ({ result: [subject, ...result], more: [], weight: "event" }) as const;
-  if (kind === "diverged")
-    return {
-      result: [span("  a fork: ", "bad"), span(shorten(subjectOf(account), 2 * SUBJECT_WIDTH))],
-      more: [],
-      weight: "event",
-    };
+  if (kind === "diverged") {
+    const isOneBatch = distinct(correctExecutions(account).map(({ digest }) => digest)).length === 1;
+    const sides = shorten(subjectOf(account), 2 * SUBJECT_WIDTH) + (isOneBatch ? " had different results" : "");
+    return { result: [span("  a fork: ", "bad"), span(sides)], more: [], weight: "event" };
+  }
   if (kind === "open" && account.request?.answer)
     return notable([span(" was answered, but no correct replica has executed it", "bad")]);
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
   if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
-    return { result: [subject, span(", skipped as a repeat", "dim")], more: [], weight: "minor" };
+    return {
+      result: [subject, span(", skipped", "dim")],
+      more: [span("since its timestamp is a repeat", "dim")],
+      weight: "minor",
+    };
   const answer = answerOf(account);
   const value = answer === null ? null : shorten(printable(resultsText(answer.results)), RESULT_WIDTH);
   if (kind === "misled") return notable([span(` → ${value}: the client accepted a wrong answer`, "bad")]);
@@ -165,7 +176,9 @@ function clausesOf(account: Account): Clauses {
   const took = tookMs(account);
   const hidden = hiddenLiesIn(account).filter((lie) => lie.kind !== "mute");
   const liars = distinct([...liesIn(account), ...hidden].map(({ replica }) => replica));
-  const executors = distinct(executions.map(({ replica }) => replica)).length;
+  const [first] = executions;
+  const late = executions.filter(({ at }) => at > (first?.at ?? at) + LATE_MS).map(({ replica }) => replica);
+  const executors = without(distinct(executions.map(({ replica }) => replica)), ...late).length;
   const by = executors === rules.replicas ? `all ${executors} replicas` : counted(executors, "replica");
   const round = shownRound(account);
   const change = round && changeBefore(account, round);
@@ -176,6 +189,7 @@ function clausesOf(account: Account): Clauses {
     change !== undefined && span(`after ${changeName(account, change)}`, "warn"),
     down.length > 0 && span(`without ${replicasNamed(down)}`),
     isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
+    isRoutine && down.length === 0 && late.length > 0 && span(`later by ${replicasNamed(distinct(late))}`),
   ]);
   const usual = isInternal(account) ? "minor" : "routine";
   return { result: [subject, ...result], more, weight: isRoutine ? usual : "event" };

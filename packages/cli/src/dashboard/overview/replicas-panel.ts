@@ -79,5 +79,7 @@ export function replicasPanel(state: DashboardState, columns: number, rowsMax: n
   const kept = sum(all, widthAt) - GAP > columns ? without(all, VIEW_COLUMN) : all;
   const padded = (each: Line, column: number) => [...each, span(" ".repeat(widthAt(column) - lineWidth(each)))];
   const lines = table.map((cells) => kept.flatMap((column) => padded(cells[column] ?? [], column)).slice(0, -1));
-  return { title: [span("replicas now", "strong")], lines: lines.slice(0, rowsMax) };
+  const hidden = groups.slice(rowsMax).flat();
+  const remarks = hidden.length === 0 ? [] : [[span(`no room for ${replicasNamed(hidden)}`, "dim")]];
+  return { title: [span("replicas now", "strong")], remarks, lines: lines.slice(0, rowsMax) };
 }

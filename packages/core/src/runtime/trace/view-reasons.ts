@@ -23,6 +23,10 @@ type ValuesIn<Sentence> = { readonly [Field in FieldsIn<Sentence>]: Field extend
 export type ReasonForView = { [Kind in keyof Sentences]: { readonly kind: Kind } & ValuesIn<Sentences[Kind]> }[keyof Sentences];
 
 const FIELD = /\{(\w+)\}/g;
+const PATTERNS = Object.entries(SENTENCES).map(([kind, sentence]) => {
+  const source = sentence.replace(FIELD, (_, field) => `(?<${field}>${field === "request" ? "\\S+" : "\\d+(?:\\.\\d+)?"})`);
+  return { kind, pattern: new RegExp(`^${source}$`) };
+});
 
 export function viewReasonText(reason: ReasonForView): string {
   return SENTENCES[reason.kind].replace(FIELD, (_, field: keyof ReasonForView) => reason[field]);
@@ -30,9 +34,8 @@ export function viewReasonText(reason: ReasonForView): string {
 
 /** Returns null for any other sentence, such as one of a liar or of a later release. */
 export function readViewReason(text: string): ReasonForView | null {
-  for (const [kind, sentence] of Object.entries(SENTENCES)) {
-    const pattern = sentence.replace(FIELD, (_, field) => `(?<${field}>${field === "request" ? "\\S+" : "\\d+(?:\\.\\d+)?"})`);
-    const match = new RegExp(`^${pattern}$`).exec(text);
+  for (const { kind, pattern } of PATTERNS) {
+    const match = pattern.exec(text);
     if (match === null) continue;
     const values = Object.entries(match.groups ?? {}).map(([field, value]) => [
       field,
