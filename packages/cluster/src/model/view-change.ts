@@ -61,9 +61,8 @@ export function viewChangeOf({ replicas, facts }: ClusterModel): ViewChange | nu
   const primary = leaderOf(facts.protocol, view, replicas.length) ?? onlyCandidate ?? null;
   const joined = candidates.find(({ id }) => id === primary);
   const wanting = idsOf(wanted.filter((each) => each.view === view));
-  // A restarted leader is outside of its old ballot, but will never ask for that one again.
-  const hasLed = (id: number) => honest.some((each) => each.viewChange === null && each.view === view && each.primary === id);
-  const stands = (id: number) => id === (primary ?? id) && !hasLed(id) && candidates.some((each) => each.id === id);
+  const stands = (id: number) =>
+    id === (primary ?? id) && candidates.some((each) => each.id === id && each.viewChange?.votes.length !== 0);
   return {
     view,
     wanting,

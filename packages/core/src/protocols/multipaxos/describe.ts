@@ -40,6 +40,8 @@ function valuesIn({ accepted, chosen }: Instance): number {
 }
 
 function promisesFor(r: PaxosState): number[] {
+  // A restarted leader never asks for its old ballot again.
+  if (r.candidacy === null && ownerOf(r.promised, r.system.replicas) === r.self) return [];
   const others = [...(r.candidacy?.promises ?? [])].filter(([, { next }]) => next === null).map(([id]) => id);
   const known = new Set([ownerOf(r.promised, r.system.replicas), ...others]);
   if (r.standing === "voting") known.add(r.self);
