@@ -35,6 +35,10 @@ overlay="\"$PWD/exact.go\": \"$copies/exact.go\""
 for file in clock.go limits.go random.go; do
   overlay="$overlay, \"$library/runtime/bft_$file\": \"$PWD/_runtime/$file\""
 done
+# Go ignores a file whose name begins with _, so an engine without protobuf doesn't depend on it.
+if go list -e -deps . 2>/dev/null | grep -qx google.golang.org/protobuf/proto; then
+  overlay="$overlay, \"$PWD/bft_protobuf.go\": \"$PWD/_bft_protobuf.go\""
+fi
 
 # change FILE SCRIPT...: edits a copy with sed, and checks that each script has changed something.
 change() {

@@ -95,6 +95,51 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
       .and.include('{"Bytes":"AA=="},"Signed":true');
   });
 
+  describe("with many kinds of types", () => {
+    before(async () => {
+      await skeletonWith(lab, "kinds");
+      inFolder("kinds", "go", "get", "google.golang.org/protobuf@v1.36.11");
+      inFolder("kinds", "./build.sh");
+    });
+
+    function ask(type, ...lines) {
+      const all = [{ type: "init", id: 1, n: 4, f: 1, seed: 1 }, { type: "show" }, ...lines];
+      const input = all.map((line) => `${JSON.stringify({ ...line, body: { type } })}\n`).join("");
+      const { stdout, stderr } = spawnSync(join(lab.dir, "kinds/replica"), { input, encoding: "utf8" });
+      expect(stderr).to.equal("");
+      return JSON.parse(stdout.trim().split("\n").at(-1))[0];
+    }
+    const forged = (type, change) => ask(type, { type: "forge", fields: change(ask(type).fields) }).body.vote;
+
+    for (const type of ["library", "votes", "opaque", "open"])
+      it(`rebuilds the sample "${type}" from its unchanged tree`, () => expect(forged(type, (tree) => tree)).to.equal("same"));
+
+    it("moves what is hidden with its element, and changes only the appended copy", () => {
+      expect(ask("votes").fields[0]).to.eql({ place: { Round: 1 }, $hidden: ["signature"] });
+      expect(forged("votes", ([a, b]) => [b, a, { place: { Round: 9 } }])).to.equal("&[2b 1a 9a]");
+    });
+
+    it("changes protobuf messages of both APIs, by the paths of release 0.10.0", () => {
+      expect(forged("opaque", ({ I1 }) => ({ I1: I1 + 1 }))).to.equal("i1:8");
+      expect(ask("open").fields).to.have.nested.property("Fields.votes.Kind.ListValue.Values[1].Kind.StringValue", "b");
+      const other = { Fields: { votes: { Kind: { BoolValue: null } } } };
+      expect(forged("open", () => other))
+        .to.contain("bool_value:false")
+        .and.not.contain("list_value");
+    });
+
+    it("names the types of messages without fields in the verdict", async () => {
+      const flags = ["--behaviour", "invented", "--work", "1", "--seed", "1", "--jobs", "1", "--json"];
+      const { stdout } = await lab.run("test", "kinds/replica", "--without", "liveness", ...flags);
+      expect(JSON.parse(stdout).notTested.join()).to.match(/lies about [^:]*proposal[^:]*: the adapter shows no fields/);
+    });
+
+    it("leaves an adapter without protobuf free of it", () => {
+      inFolder("mine", "go", "mod", "tidy");
+      expect(readFileSync(join(lab.dir, "mine/go.mod"), "utf8")).to.not.contain("require");
+    });
+  });
+
   describe("with chained blocks", () => {
     const manual = readFileSync(inProject("docs/engines/chains.md"), "utf8");
     const mistakes = [...manual.matchAll(/^\| (a [^|]+) \| `(.+)` \| `(.+)` \|$/gm)];

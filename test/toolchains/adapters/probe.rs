@@ -29,7 +29,16 @@ enum Proof {
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "$type")]
 enum Tagged {
-    Seal { bytes: Vec<u8>, nonce: u64 },
+    Seal {
+        bytes: Vec<u8>,
+        nonce: u64,
+    },
+    Peer {
+        address: std::net::IpAddr,
+        key: std::ffi::CString,
+        name: String,
+        flags: Vec<u8>,
+    },
 }
 
 fn draw() -> String {

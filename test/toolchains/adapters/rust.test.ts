@@ -163,6 +163,13 @@ describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rust
       expect(forged(treeOf(body))).to.eql({ ...body, parent: "0x01" });
     });
 
+    it("tells bytes, text and a type with two forms apart under a tag", () => {
+      const tagged = { $type: "Peer", address: "127.0.0.1", key: [1, 255], name: "0x02", flags: [3] };
+      const body = bodyWith(JSON.stringify({ ...EMPTY, hash: [0, 0], tagged }));
+      expect(treeOf(body).tagged).to.eql({ ...tagged, key: "0x01ff", flags: "0x03" });
+      expect(firstActionFor({ ...forge(treeOf(body)), body }).body.data).to.equal(body.data);
+    });
+
     it("reads null as an empty value, wraps integers around, and pads arrays", () => {
       expect(treeOf(forged(null))).to.eql(EMPTY);
       const tree = treeOf(forged({ ...EMPTY, view: -1, hash: "0x07", proof: { Timeout: { view: 257 } } }));

@@ -2,7 +2,7 @@ import { printable } from "@bft/cluster/base/text";
 import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/search";
 import type { ProgramProtocol } from "@bft/sim/program";
-import { limitsOf, UNLISTED, unusedLiesIn } from "@bft/testing/simulated/gaps";
+import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn } from "@bft/testing/simulated/gaps";
 import { type Line, paragraph, span } from "../terminal/line.js";
 
 /** What JSON says about the phases at which the faults aim. */
@@ -41,7 +41,11 @@ export function liesText({ lies }: ProgramSurvey): string {
 /** What a search could not test in a program. */
 export function gapsIn(program: ProgramProtocol, survey: ProgramSurvey): readonly string[] {
   const unused = unusedLiesIn(program, survey);
-  return truthy([unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`, ...limitsOf(program)]);
+  return truthy([
+    unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`,
+    ...limitsOf(program),
+    ...fieldGapsIn(survey).map(printable),
+  ]);
 }
 
 /** What JSON says about the differences from a real node. Null means that they are unknown. */

@@ -1,4 +1,5 @@
-import { ascending, distinct, objectOf, sum } from "@bft/core";
+import { ascending, distinct, groupBy, objectOf, sum } from "@bft/core";
+import type { FieldGap } from "@bft/sim/program";
 import type { Freedom, Freedoms } from "./freedoms.js";
 
 /** The search starts again for each number of views, and so do the counts of states. */
@@ -33,6 +34,8 @@ export const NO_PROGRESS: Readonly<Progress> = {
   continued: { deadEnds: 0, others: 0 },
 };
 
+export type TypeGap = FieldGap & Readonly<{ type: string }>;
+
 /** What the search has really tested in a program. */
 export interface ProgramSurvey {
   readonly runs: number;
@@ -42,6 +45,8 @@ export interface ProgramSurvey {
   readonly lies: Readonly<Record<string, number>>;
   /** What the program did differently when a run was repeated. */
   readonly different: string | null;
+  /** The types of messages about which the adapter can't tell every lie. */
+  readonly fieldGaps?: readonly TypeGap[];
 }
 
 /** What has been searched so far. */
@@ -107,5 +112,11 @@ function mergedPrograms(all: readonly ProgramSurvey[]): ProgramSurvey {
     heights: sum(all, ({ heights }) => heights),
     lies: objectOf(names, (name) => sum(all, ({ lies }) => lies[name] ?? 0)),
     different: all.find(({ different }) => different !== null)?.different ?? null,
+    fieldGaps: mergedGaps(all.flatMap(({ fieldGaps = [] }) => fieldGaps)),
   };
+}
+
+function mergedGaps(all: readonly TypeGap[]): readonly TypeGap[] {
+  const groups = [...groupBy(all, ({ kind, type }) => `${kind} ${type}`).values()];
+  return groups.map((alike) => ({ ...alike[0], fields: distinct(alike.flatMap(({ fields }) => fields)) }));
 }

@@ -19,7 +19,16 @@ export {
 } from "../plan/actions.js";
 export type { Plan, UntimedAction } from "../plan/plan.js";
 export { liesOffered } from "../program/declaration.js";
-export { type BlockNames, blocksIn, familyOf, INVENTED, isInvented, type LieDraft, TWICE } from "../program/invention.js";
+export {
+  type BlockNames,
+  blocksIn,
+  type FieldGap,
+  familyOf,
+  INVENTED,
+  isInvented,
+  type LieDraft,
+  TWICE,
+} from "../program/invention.js";
 export { isCueFor, Journal, type LieCue } from "../program/journal.js";
 export { partsOf } from "../program/json.js";
 export { ON_CUE, TWIN } from "../program/lie-effects.js";

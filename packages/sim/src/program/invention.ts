@@ -38,9 +38,15 @@ export function blocksIn(body: Json): BlockNames {
   return { vote: named("vote"), parent: named("parent"), certifies: named("certifies") };
 }
 
+/** Why some lies about a message can't be told. `fields` are paths in its tree. */
+export type FieldGap = Readonly<{ kind: "no-fields" | "not-rebuilt" | "damaged" | "hidden"; fields: readonly string[] }>;
+
 /** A message that a liar is about to send, for whoever chooses its lies. */
 export interface LieDraft {
   readonly blocks: BlockNames;
+  /** Equal for messages that have the same fields. */
+  readonly shape: string;
+  gaps(): readonly FieldGap[];
   /** The names of the small changes that fit this message. */
   changes(): readonly string[];
 }

@@ -55,6 +55,20 @@ describe("an invented lie", () => {
       expect(told(`${change}(block.qc.sigs)`, PROPOSAL)[0].block.qc.sigs.map(({ signer }: Parsed) => signer)).to.eql(signers);
     });
 
+  it("reaches each element of a list, an appended one, and the absence of a number", () => {
+    const long = packed({ ...VOTE.data, signers: [5, 6, 7, 8] });
+    const appended = "append-first(signers)+plus-1000(signers.4)";
+    expect(forgerOf(long).changes()).to.include.members(["plus-1(signers.3)", appended, "drop(view)", "append-empty(signers)"]);
+    expect(told(appended, long)[0].signers).to.eql([5, 6, 7, 8, 1005]);
+    expect(told("drop(view)", long)[0].view).to.equal(null);
+  });
+
+  it("moves protobuf's time by years, and counts with a small big integer", () => {
+    const body = packed({ ...VOTE.data, time: { Seconds: 1, Nanos: 2 }, stake: "9" });
+    expect(told("plus-1(time)", body)[0].time).to.eql({ Seconds: 31_536_001, Nanos: 2 });
+    expect(["plus-1", "negative", "zero"].map((verb) => told(`${verb}(stake)`, body)[0].stake)).to.eql(["10", "-1", "0"]);
+  });
+
   it("is signed again, unless it is about the signature", () => {
     expect(told("flip(hash)", VOTE)[0].sig).to.eql(signature(LIAR, "0xb7c0"));
     expect(told("flip(hash)+unsigned()", VOTE)[0].sig).to.eql(VOTE.data.sig);

@@ -1,9 +1,9 @@
 import { manualPage } from "@bft/basics/manual";
-import { quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
+import { groupBy, listed, quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { FREEDOMS, type Freedom, type ProgramSurvey, type Survey } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import { liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";
+import { type FieldGap, liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";
 
 // What a search in the simulator has left out. `bft test`, `bft sim explore` and `bft sim run` use the same words.
 
@@ -29,6 +29,30 @@ export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
     declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
     declared?.restarts === false && "restarts of correct replicas",
   ]);
+}
+
+const NAMES_MAX = 6;
+
+/** Each says what the adapter can't do with these types of messages, and what the user can do about it. */
+const GAP_TEXTS: Readonly<Record<FieldGap["kind"], (types: string, fields: string) => string>> = {
+  "no-fields": (types) =>
+    `lies about ${types}: the adapter shows no fields; decode such a message into a struct with public fields`,
+  "not-rebuilt": (types) =>
+    `lies about ${types}: the adapter can't rebuild such a message from its unchanged fields; show a struct with plainer types`,
+  damaged: (types, fields) =>
+    `exact lies about ${types}: rebuilt from its unchanged fields, such a message differs in ${fields || "its bytes"}; let the adapter show and pack all of it`,
+  hidden: (types, fields) => `lies about the hidden ${fields} of ${types}; copy that into a public field`,
+};
+
+export function fieldGapsIn({ fieldGaps = [] }: ProgramSurvey): readonly string[] {
+  const some = (names: readonly string[]) =>
+    listed(truthy([...names.slice(0, NAMES_MAX), names.length > NAMES_MAX && `${names.length - NAMES_MAX} more`]));
+  const groups = [...groupBy(fieldGaps, ({ kind, fields }) => `${kind} ${fields}`).values()];
+  return groups.map((alike) => {
+    const [{ kind, fields }] = alike;
+    const types = listed(alike.map(({ type }) => type).sort());
+    return GAP_TEXTS[kind](types, fields.length === 0 ? "" : some(fields));
+  });
 }
 
 export const UNLISTED = `whatever this program leaves out of a real node; it declares no list ("notTested" in ${manualPage("adapter-protocol")})`;

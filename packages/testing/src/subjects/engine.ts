@@ -7,7 +7,7 @@ import type { FindingGroup, TestContext } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { ReportedFinding } from "../report/report.js";
 import { identified, type SimulatedFinding } from "../simulated/finding.js";
-import { limitsOf, UNLISTED, unusedLiesIn } from "../simulated/gaps.js";
+import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn } from "../simulated/gaps.js";
 import { type SearchedCluster, statisticsOf } from "../simulated/searches.js";
 import type { CounterexampleWriter } from "../simulated/subject.js";
 import { renewPrograms } from "../user-code/custom-code.js";
@@ -65,7 +65,12 @@ export class EngineSubject extends ProtocolSubject {
       ...coverage,
       unconfirmed: coverage.unconfirmed + this.#unrepeatedCrashes,
       notTried: [...coverage.notTried, ...unusedLies.map((name) => `the lie ${name}`)],
-      notTested: [...coverage.notTested, ...limitsOf(program), ...(program.declared?.notTested ?? [UNLISTED])],
+      notTested: [
+        ...coverage.notTested,
+        ...(tested ? fieldGapsIn(tested) : []),
+        ...limitsOf(program),
+        ...(program.declared?.notTested ?? [UNLISTED]),
+      ],
       // After a signal, the program is not to blame for acting differently.
       obstacles: truthy([!isInterrupted && irregularity, ...coverage.obstacles]),
     };

@@ -4,7 +4,7 @@
 //! `None`, zero, an empty list, a struct of such values, or an enum's first variant. An integer outside its type's range
 //! wraps around, and an array is cut or padded to its length.
 
-use super::to_tree::EXACT_MAX;
+use super::to_tree::{BYTE_LIST, BYTES, EXACT_MAX, INTEGER};
 use serde::de::value::{MapAccessDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 use serde_json::{Error, Map, Result, Value};
@@ -12,10 +12,12 @@ use serde_json::{Error, Map, Result, Value};
 /// The empty value of a recursive enum can be endless, and a stack overflow would end the process.
 const DEPTH_MAX: usize = 100;
 
-pub fn value_of<T: DeserializeOwned>(tree: Value) -> Result<T> {
+pub fn value_of<T: DeserializeOwned>(tree: Value, shape: &Value, is_readable: bool) -> Result<T> {
     let read = |tree, guesses| {
         T::deserialize(Reader {
             tree,
+            shape,
+            is_readable,
             depth: 0,
             guesses,
         })
@@ -23,25 +25,28 @@ pub fn value_of<T: DeserializeOwned>(tree: Value) -> Result<T> {
     read(tree.clone(), false).or_else(|_| read(tree, true))
 }
 
-struct Reader {
+struct Reader<'s> {
     tree: Value,
+    /// Under `flatten`, `tag` and `untagged`, serde doesn't say which type it wants. The true message's shape does.
+    shape: &'s Value,
+    is_readable: bool,
     depth: usize,
-    /// Under `flatten`, `tag` and `untagged`, serde doesn't say which type it wants. If this is set, a string there
-    /// that looks like bytes or like a large integer is read as such.
+    /// Where the true message has nothing, a string that looks like bytes or like a large integer is read as such.
     guesses: bool,
 }
 
-type Entries<'de> = MapDeserializer<'de, std::vec::IntoIter<(Reader, Reader)>, Error>;
+type Entries<'de, 's> = MapDeserializer<'de, std::vec::IntoIter<(Reader<'s>, Reader<'s>)>, Error>;
 
-impl Reader {
-    fn child(&self, tree: Value) -> Result<Self> {
+impl<'s> Reader<'s> {
+    fn child(&self, tree: Value, shape: &'s Value) -> Result<Self> {
         if self.depth == DEPTH_MAX {
             return Err(Error::custom("the value is nested too deeply"));
         }
         Ok(Self {
             tree,
+            shape,
             depth: self.depth + 1,
-            guesses: self.guesses,
+            ..*self
         })
     }
 
@@ -78,12 +83,14 @@ impl Reader {
             _ => return Err(self.mismatch("a list")),
         };
         list.resize(length.unwrap_or(list.len()), Value::Null);
-        let children: Result<Vec<_>> = list.into_iter().map(|tree| self.child(tree)).collect();
+        let child =
+            |(place, tree)| self.child(tree, self.shape.get(place).unwrap_or(&self.shape[0]));
+        let children: Result<Vec<_>> = list.into_iter().enumerate().map(child).collect();
         Ok(SeqDeserializer::new(children?.into_iter()))
     }
 
     /// `null` stands for an object with the keys `if_null`, and a string for a variant without fields.
-    fn entries<'de>(mut self, if_null: &[&str]) -> Result<Entries<'de>> {
+    fn entries<'de>(mut self, if_null: &[&str]) -> Result<Entries<'de, 's>> {
         let empty = |key: &str| (key.to_string(), Value::Null);
         let object = match &mut self.tree {
             Value::Object(object) => std::mem::take(object),
@@ -91,7 +98,10 @@ impl Reader {
             Value::String(variant) => Map::from_iter([empty(variant)]),
             _ => return Err(self.mismatch("an object")),
         };
-        let entry = |(key, tree)| Ok((self.child(tree_of_key(key))?, self.child(tree)?));
+        let entry = |(key, tree): (String, Value)| {
+            let value = self.child(tree, &self.shape[&key])?;
+            Ok((self.child(tree_of_key(key), &Value::Null)?, value))
+        };
         let entries: Result<Vec<_>> = object.into_iter().map(entry).collect();
         Ok(MapDeserializer::new(entries?.into_iter()))
     }
@@ -131,7 +141,7 @@ macro_rules! scalars {
     };
 }
 
-impl<'de> Deserializer<'de> for Reader {
+impl<'de> Deserializer<'de> for Reader<'_> {
     type Error = Error;
 
     integers! {
@@ -148,7 +158,6 @@ impl<'de> Deserializer<'de> for Reader {
     }
 
     scalars! {
-        deserialize_bool => false,
         deserialize_f32 => 0,
         deserialize_f64 => 0,
         deserialize_char => "\0",
@@ -160,7 +169,12 @@ impl<'de> Deserializer<'de> for Reader {
     }
 
     fn is_human_readable(&self) -> bool {
-        false
+        self.is_readable
+    }
+
+    /// As a map's key, a boolean is a string.
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        visitor.visit_bool(self.tree == true || self.tree == "true")
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
@@ -168,12 +182,20 @@ impl<'de> Deserializer<'de> for Reader {
         match &self.tree {
             Value::Array(_) => self.deserialize_seq(visitor),
             Value::Object(_) => self.deserialize_map(visitor),
-            Value::String(_) if self.guesses => match self.integer().filter(is_large) {
-                Some(..0) => self.deserialize_i64(visitor),
-                Some(_) => self.deserialize_u64(visitor),
-                None if self.bytes().is_some() => self.deserialize_seq(visitor),
-                None => self.deserialize_string(visitor),
-            },
+            Value::String(_) if self.shape == BYTES => self.deserialize_byte_buf(visitor),
+            Value::String(_) if self.shape == BYTE_LIST => self.deserialize_seq(visitor),
+            Value::String(digits) if self.shape == INTEGER && digits.starts_with('-') => {
+                self.deserialize_i64(visitor)
+            }
+            Value::String(_) if self.shape == INTEGER => self.deserialize_u64(visitor),
+            Value::String(_) if self.guesses && !self.shape.is_string() => {
+                match self.integer().filter(is_large) {
+                    Some(..0) => self.deserialize_i64(visitor),
+                    Some(_) => self.deserialize_u64(visitor),
+                    None if self.bytes().is_some() => self.deserialize_seq(visitor),
+                    None => self.deserialize_string(visitor),
+                }
+            }
             _ => self.tree.deserialize_any(visitor),
         }
     }
@@ -242,7 +264,7 @@ impl<'de> Deserializer<'de> for Reader {
     }
 }
 
-impl IntoDeserializer<'_, Error> for Reader {
+impl IntoDeserializer<'_, Error> for Reader<'_> {
     type Deserializer = Self;
 
     fn into_deserializer(self) -> Self {

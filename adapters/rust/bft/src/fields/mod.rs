@@ -48,12 +48,15 @@ pub fn declare_fields<T: Serialize + DeserializeOwned + 'static>(
         panic!("declare_fields must catch panics; remove panic = \"abort\" from Cargo.toml");
     }
     let answerer = move |node: &Node, message: &Message, forgery| {
+        let truth = attempt("unpack", message, || Ok(unpack(message))).flatten();
         let Some(Forgery { fields, sign }) = forgery else {
-            let value = attempt("unpack", message, || Ok(unpack(message)))??;
-            let tree = attempt("show", message, || to_tree::tree_of(&value))?;
+            let value = truth?;
+            let tree = attempt("show", message, || {
+                to_tree::tree_of(&value, needs_text(&value))
+            })?;
             return Some(json!({"do": "fields", "fields": tree}));
         };
-        let mut value = attempt("forge", message, || from_tree::value_of(fields))?;
+        let mut value = attempt("forge", message, || forged(truth, fields))?;
         if sign {
             attempt("sign", message, || {
                 resign(&mut value, node);
@@ -65,6 +68,20 @@ pub fn declare_fields<T: Serialize + DeserializeOwned + 'static>(
     };
     let is_first = ANSWERER.set(Box::new(answerer)).is_ok();
     assert!(is_first, "the fields are declared twice");
+}
+
+/// A hash is best shown as bytes. But under `flatten`, `tag` and `untagged`, serde reads only its form for humans.
+fn needs_text<T: Serialize + DeserializeOwned>(value: &T) -> bool {
+    let rebuilt = |is_readable| {
+        let shape = to_tree::shape_of(value, is_readable)?;
+        from_tree::value_of::<T>(to_tree::tree_of(value, is_readable)?, &shape, is_readable)
+    };
+    rebuilt(false).is_err() && rebuilt(true).is_ok()
+}
+
+fn forged<T: Serialize + DeserializeOwned>(truth: Option<T>, tree: Value) -> serde_json::Result<T> {
+    let is_readable = truth.as_ref().is_some_and(needs_text);
+    from_tree::value_of(tree, &to_tree::shape_of(&truth, is_readable)?, is_readable)
 }
 
 pub fn are_declared() -> bool {

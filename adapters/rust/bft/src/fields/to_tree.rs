@@ -6,8 +6,26 @@ use serde_json::{Error, Result, Value, json};
 /// The largest integer that bft reads exactly.
 pub const EXACT_MAX: u64 = (1 << 53) - 1;
 
-pub fn tree_of(value: &(impl Serialize + ?Sized)) -> Result<Value> {
-    value.serialize(Writer).map(Part::into_tree)
+/// What a string in a tree stands for. A *shape* is a tree that has these words in place of its strings.
+pub const TEXT: &str = "text";
+pub const BYTES: &str = "bytes";
+pub const BYTE_LIST: &str = "byte list";
+pub const INTEGER: &str = "integer";
+
+pub fn tree_of(value: &(impl Serialize + ?Sized), is_readable: bool) -> Result<Value> {
+    let writer = Writer {
+        is_readable,
+        is_shape: false,
+    };
+    writer.write(value)
+}
+
+pub fn shape_of(value: &impl Serialize, is_readable: bool) -> Result<Value> {
+    let writer = Writer {
+        is_readable,
+        is_shape: true,
+    };
+    writer.write(value)
 }
 
 /// serde presents `Vec<u8>` and `[u8; 32]` like any other list, so only their elements reveal that they are bytes.
@@ -45,7 +63,25 @@ fn integer(number: impl TryInto<i64> + ToString + Copy) -> Value {
     }
 }
 
-struct Writer;
+#[derive(Clone, Copy)]
+struct Writer {
+    is_readable: bool,
+    is_shape: bool,
+}
+
+impl Writer {
+    fn write(self, value: &(impl Serialize + ?Sized)) -> Result<Value> {
+        value.serialize(self).map(Part::into_tree)
+    }
+
+    fn plain(self, tree: Value) -> Part {
+        Part::Tree(tree)
+    }
+
+    fn marked(self, (kind, tree): (&str, Value)) -> Part {
+        Part::Tree(if self.is_shape { kind.into() } else { tree })
+    }
+}
 
 type Name = &'static str;
 
@@ -53,7 +89,7 @@ type Name = &'static str;
 macro_rules! methods {
     ($output:ty, $wrap:path; $($method:ident($($name:tt: $type:ty),*) => $result:expr;)*) => {
         $(fn $method(self, $($name: $type),*) -> Result<$output> {
-            Ok($wrap($result))
+            Ok($wrap(self, $result))
         })*
     };
 }
@@ -69,26 +105,29 @@ impl Serializer for Writer {
     type SerializeStruct = Compound;
     type SerializeStructVariant = Compound;
 
-    methods! { Part, Part::Tree;
+    methods! { Part, Self::plain;
         serialize_bool(value: bool) => value.into();
         serialize_i8(value: i8) => value.into();
         serialize_i16(value: i16) => value.into();
         serialize_i32(value: i32) => value.into();
-        serialize_i64(value: i64) => integer(value);
-        serialize_i128(value: i128) => integer(value);
         serialize_u16(value: u16) => value.into();
         serialize_u32(value: u32) => value.into();
-        serialize_u64(value: u64) => integer(value);
-        serialize_u128(value: u128) => integer(value);
         serialize_f32(value: f32) => value.into();
         serialize_f64(value: f64) => value.into();
         serialize_char(value: char) => json!(value);
-        serialize_str(value: &str) => value.into();
-        serialize_bytes(value: &[u8]) => hex(value);
         serialize_none() => Value::Null;
         serialize_unit() => Value::Null;
         serialize_unit_struct(_: Name) => Value::Null;
         serialize_unit_variant(_: Name, _: u32, variant: Name) => variant.into();
+    }
+
+    methods! { Part, Self::marked;
+        serialize_i64(value: i64) => (INTEGER, integer(value));
+        serialize_i128(value: i128) => (INTEGER, integer(value));
+        serialize_u64(value: u64) => (INTEGER, integer(value));
+        serialize_u128(value: u128) => (INTEGER, integer(value));
+        serialize_str(value: &str) => (TEXT, value.into());
+        serialize_bytes(value: &[u8]) => (BYTES, hex(value));
     }
 
     methods! { Compound, Compound::new;
@@ -101,9 +140,8 @@ impl Serializer for Writer {
         serialize_struct_variant(_: Name, _: u32, variant: Name, _: usize) => Some(variant);
     }
 
-    /// Hashes and keys then present their bytes, instead of a string in base64 or another encoding.
     fn is_human_readable(&self) -> bool {
-        false
+        self.is_readable
     }
 
     fn serialize_u8(self, value: u8) -> Result<Part> {
@@ -111,11 +149,11 @@ impl Serializer for Writer {
     }
 
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<Part> {
-        tree_of(value).map(Part::Tree)
+        self.write(value).map(Part::Tree)
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: Name, value: &T) -> Result<Part> {
-        tree_of(value).map(Part::Tree)
+        self.write(value).map(Part::Tree)
     }
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
@@ -125,7 +163,7 @@ impl Serializer for Writer {
         variant: Name,
         value: &T,
     ) -> Result<Part> {
-        Ok(tagged(Some(variant), tree_of(value)?))
+        Ok(tagged(Some(variant), self.write(value)?))
     }
 }
 
@@ -138,14 +176,16 @@ fn tagged(variant: Option<Name>, tree: Value) -> Part {
 
 /// A list or an object that is being written.
 struct Compound {
+    writer: Writer,
     variant: Option<Name>,
     keys: Vec<String>,
     parts: Vec<Part>,
 }
 
 impl Compound {
-    fn new(variant: Option<Name>) -> Self {
+    fn new(writer: Writer, variant: Option<Name>) -> Self {
         Self {
+            writer,
             variant,
             keys: Vec::new(),
             parts: Vec::new(),
@@ -153,14 +193,16 @@ impl Compound {
     }
 
     fn push(&mut self, value: &(impl Serialize + ?Sized)) -> Result<()> {
-        self.parts.push(value.serialize(Writer)?);
+        self.parts.push(value.serialize(self.writer)?);
         Ok(())
     }
 
     fn into_list(self) -> Part {
         let bytes: Option<Vec<u8>> = self.parts.iter().map(Part::byte).collect();
         let tree = match bytes {
-            Some(bytes) if !bytes.is_empty() => hex(&bytes),
+            Some(bytes) if !bytes.is_empty() => {
+                self.writer.marked((BYTE_LIST, hex(&bytes))).into_tree()
+            }
             _ => self.parts.into_iter().map(Part::into_tree).collect(),
         };
         tagged(self.variant, tree)
@@ -204,10 +246,11 @@ impl ser::SerializeMap for Compound {
     type Error = Error;
 
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<()> {
-        self.keys.push(match tree_of(key)? {
-            Value::String(text) => text,
-            other => other.to_string(),
-        });
+        self.keys
+            .push(match tree_of(key, self.writer.is_readable)? {
+                Value::String(text) => text,
+                other => other.to_string(),
+            });
         Ok(())
     }
 

@@ -3,11 +3,16 @@
 // loses weight with each try, so that untried ones come first. It gains weight if a replica has reacted to it, and
 // more if no message of that type had caused such a reaction. A lie that a replica only stores looks like a refused
 // one, so no weight falls to zero.
+
 import { distinct, getOrCreate, groupBy, range } from "@bft/core";
 import type { Step } from "@bft/sim";
 import { type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
 import { pickWeighted } from "../../driver/archive.js";
 import type { Strategy } from "../../driver/strategy.js";
+import type { TypeGap } from "../../driver/survey.js";
+
+/** The keys of a map can make each message look new. */
+const SHAPES_MAX = 16;
 
 interface Experience {
   tries: number;
@@ -32,6 +37,8 @@ export function lieOf(steps: readonly string[]): string {
 export class Inventor {
   readonly #experience = new Map<string, Experience>();
   readonly #reactions = new Set<string>();
+  readonly gaps: TypeGap[] = [];
+  readonly #checkedShapes = new Map<string, Set<string>>();
   /** The weights change, but a run that goes back to a situation needs the lies that have led there. */
   readonly #chosen = new WeakMap<Strategy, Map<string, readonly string[]>>();
 
@@ -41,6 +48,7 @@ export class Inventor {
   }
 
   #choose(strategy: Strategy, { type, draft, count, wantsRival = false }: LieOrder): readonly string[] {
+    this.#checkKit(type, draft);
     const tuning = strategy.tuning.programs.invention;
     const random = strategy.choice(`changes of ${type}`);
     const kinds = [...groupBy(draft.changes(), (change) => this.#experienceOf(type, change))];
@@ -89,13 +97,24 @@ export class Inventor {
     for (const experience of this.#stepsOf(type, lie)) experience.findings += 1;
   }
 
+  /** The first message of a type often lacks a proof, so a message with other fields is checked too. */
+  #checkKit(type: string, draft: LieDraft): void {
+    const shapes = getOrCreate(this.#checkedShapes, type, () => new Set());
+    if (shapes.size >= SHAPES_MAX || shapes.has(draft.shape)) return;
+    shapes.add(draft.shape);
+    this.gaps.push(...draft.gaps().map((gap) => ({ ...gap, type })));
+  }
+
   #stepsOf(type: string, lie: string): readonly Experience[] {
     return lie.split("+").map((change) => this.#experienceOf(type, change));
   }
 
-  /** Changes are alike if they differ only in the place within a list, or in which message of a type they copy from. */
+  /**
+   * Changes are alike if they differ only in the place within a list, in which message of a type they copy from, or in
+   * what they do to one field of an appended element.
+   */
   #experienceOf(type: string, change: string): Experience {
-    const kind = `${type} ${change.replace(/\.\d+\b|\/[^,)]*/g, "")}`;
+    const kind = `${type} ${change.replace(/\.\d+\b|\/[^,)]*|(?<=\+)[\w-]+/g, "")}`;
     return getOrCreate(this.#experience, kind, () => ({ tries: 0, hasCausedReaction: false, newReactions: 0, findings: 0 }));
   }
 }

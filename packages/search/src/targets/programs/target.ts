@@ -95,7 +95,13 @@ export class ProgramTarget implements Target<Situation> {
 
   get counts(): { readonly program: ProgramSurvey } {
     return {
-      program: { runs: this.runs, heights: this.#heights, lies: Object.fromEntries(this.#lies), different: this.#different },
+      program: {
+        runs: this.runs,
+        heights: this.#heights,
+        lies: Object.fromEntries(this.#lies),
+        different: this.#different,
+        fieldGaps: [...this.#inventor.gaps],
+      },
     };
   }
 

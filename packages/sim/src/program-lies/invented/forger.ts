@@ -1,12 +1,14 @@
 // Turns the name of an invented lie into messages. A name is a list of steps, such as
 // `branch(proposal/1/3/from-0)+plus-1(Block.QC.View)`, which docs/engines/lies.md explains. The steps change the tree
 // of a true message, and the liar's adapter signs the result. So a replay needs only the name, and no random numbers.
-import { getOrCreate, groupBy, isObject } from "@bft/core";
-import { blocksIn, type FieldAdapter, type LiarMemory, type LieDraft, TWICE } from "../../program/invention.js";
+
+import { distinct, getOrCreate, groupBy, isObject } from "@bft/core";
+import { blocksIn, type FieldAdapter, type FieldGap, type LiarMemory, type LieDraft, TWICE } from "../../program/invention.js";
 import { changedAt } from "../../program/json.js";
 import { canonical, type Json } from "../../program/lines.js";
 import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
 import { FIELD_CHANGES } from "./changes.js";
+import { gapsIn } from "./self-check.js";
 import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField } from "./tree.js";
 
 /** Votes for the false versions of the block that the true vote is for. */
@@ -22,7 +24,7 @@ const INVENTED_BLOCKS_MAX = 8;
 /** Of each type, the liar copies from the first message and from so many recent ones. */
 const RECENT_DONORS = 3;
 const COPIES_PER_FIELD = 3;
-/** The elements of a list are alike, so changes reach only the first three. */
+/** The elements of a list are alike, so the liar copies only from the first three. */
 const LATER_ELEMENT = /(?:^|\.)(?:[3-9]|\d{2,})(?:\.|$)/;
 
 /** A lie after some of its steps. */
@@ -49,24 +51,35 @@ export class Forger implements LieDraft {
     return blocksIn(this.#body);
   }
 
+  get shape(): string {
+    return distinct(fieldsOf(this.#adapter.show(this.#body)).map(({ key }) => key.replace(/^\d.*/, ""))).join();
+  }
+
+  gaps(): readonly FieldGap[] {
+    return gapsIn(this.#body, this.#adapter);
+  }
+
   changes(): readonly string[] {
     const tree = this.#adapter.show(this.#body);
     if (tree === null) return [];
-    const fields = changeableIn(tree);
+    const fields = fieldsOf(tree);
     const byType = groupBy([...this.#memory.messages], ([, { type }]) => type);
     const donors = [...byType.values()].flatMap(([first, ...rest]) => [first, ...rest.slice(-RECENT_DONORS)]).reverse();
     const others = donors.filter(([, { body }]) => body !== this.#body);
     const parts = others.flatMap(([donor, { body }]) =>
-      changeableIn(this.#adapter.show(body)).map((field) => ({ ...field, donor })),
+      copyableIn(this.#adapter.show(body)).map((field) => ({ ...field, donor })),
     );
     const partsByKey = groupBy(parts, ({ key }) => key);
+    const versionsOf = (key: string) => groupBy(partsByKey.get(key) ?? [], (part) => canonical(part.value));
+    const versionsByKey = new Map<string, ReturnType<typeof versionsOf>>();
     const copiesInto = ({ name, key, value }: TreeField) => {
-      const versions = groupBy(partsByKey.get(key) ?? [], (part) => canonical(part.value));
+      const versions = new Map(getOrCreate(versionsByKey, key, () => versionsOf(key)));
       for (const useless of [value, null]) versions.delete(canonical(useless));
       return [...versions.values()].slice(0, COPIES_PER_FIELD).map(([part]) => `copy(${name},${part.donor},${part.name})`);
     };
     const whole = [TWICE, "shift(1)", "shift(-1)", ...others.map(([donor]) => `echo(${donor})`)];
-    const all = [...whole, ...fields.flatMap(changesOf), ...fields.flatMap(copiesInto), ...swapsAmong(fields)];
+    const appended = fields.flatMap(falseAdditionsTo);
+    const all = [...whole, ...fields.flatMap(changesOf), ...appended, ...fields.flatMap(copiesInto), ...swapsAmong(fields)];
     return all.filter(({ length }) => length <= STEP_LENGTH_MAX);
   }
 
@@ -176,7 +189,7 @@ function withField(forgery: Forgery | null, name: string | undefined, value: Jso
   return { ...forgery, tree: changedAt(forgery.tree, field.path, value), changed: [...forgery.changed, field.name] };
 }
 
-function changeableIn(tree: Json): readonly TreeField[] {
+function copyableIn(tree: Json): readonly TreeField[] {
   return fieldsOf(tree).filter(({ name }) => !LATER_ELEMENT.test(name));
 }
 
@@ -189,6 +202,14 @@ function changesOf({ name, value }: TreeField): readonly string[] {
     results.add(JSON.stringify(result));
     return `${verb}(${name})`;
   });
+}
+
+/** A proof that is complete, and then has a false vote: an engine might check only as many votes as it needs. */
+function falseAdditionsTo({ name, value }: TreeField): readonly string[] {
+  if (!Array.isArray(value) || value.length === 0) return [];
+  const parts = fieldsOf({ [value.length]: value[0] });
+  const changes = parts.flatMap((part) => changesOf({ ...part, name: `${name}.${part.name}` }));
+  return changes.map((change) => `append-first(${name})+${change}`);
 }
 
 /** Two elements of a list exchange one field, such as their signers. */

@@ -21,6 +21,7 @@ const WORDINGS: ReadonlyMap<string, Wording> = new Map<string, Wording>([
   ["keep-first", (field) => `keeps only the first element of the list ${field}`],
   ["repeat-first", (field) => `replaces each element of the list ${field} with the first one`],
   ["append-first", (field) => `repeats the first element of the list ${field} at its end`],
+  ["append-empty", (field) => `adds an empty element to the list ${field}`],
   ["reverse", (field) => `reverses the list ${field}`],
   ["swap", (one, other) => `swaps the fields ${one} and ${other}`],
   [

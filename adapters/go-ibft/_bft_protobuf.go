@@ -1,0 +1,1 @@
+../go/_bft_protobuf.go
