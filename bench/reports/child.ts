@@ -1,0 +1,58 @@
+// Explains one case with the code of one checkout, in the current folder. Each case has a new process, as for a user.
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Counterexample, Quote } from "@bft/counterexamples";
+import { stopwatch } from "@bft/testing/runner/clock";
+import { lineText } from "../../packages/cli/src/terminal/line.js";
+import { REPORT_CASES, type ReportCase, writeCase } from "./cases.js";
+
+/** Each entry of `without` asks for one report, with these techniques switched off. */
+export type ReportTrial = Readonly<{ name: string; checkout: string; without: readonly (readonly string[])[] }>;
+
+/** `lines` is the report as `bft test` prints it, and `ms` the CPU time of explaining. */
+export type ReportScore = Readonly<{ isQuoted: boolean; isTop: boolean; ms: number; lines: readonly string[] }>;
+
+const COLUMNS = 100;
+
+const { name, checkout, without } = JSON.parse(process.argv[2] as string) as ReportTrial;
+const subject = REPORT_CASES.find((each) => each.name === name) as ReportCase;
+
+function load<Module>(file: string): Promise<Module> {
+  return import(pathToFileURL(join(checkout, "packages", file)).href);
+}
+
+const sim = await load<typeof import("@bft/sim")>("sim/dist/index.js");
+const reports = await load<typeof import("@bft/counterexamples")>("counterexamples/dist/index.js");
+const code = await load<typeof import("@bft/testing/user-code/custom-code")>("testing/dist/user-code/custom-code.js");
+const { storyLines } = await load<typeof import("../../packages/cli/src/sim/story.js")>("cli/dist/sim/story.js");
+
+/** The quote of a statement goes on into its further lines. */
+function isFaulty(quote: Quote): boolean {
+  const source = subject.source.split("\n").map((text) => text.trim());
+  const reaches = (line: number) => quote.code.includes(source.slice(quote.line - 1, line).join(" "));
+  return subject.faulty.some((line) => line === quote.line || (line > quote.line && reaches(line)));
+}
+
+/** The main line of each suspect has rank 0. Release 0.10.0 has no suspects, so its three best lines count. */
+function scoreOf(report: Counterexample, ms: number): ReportScore {
+  const lines = storyLines(report, COLUMNS).map(lineText);
+  const isPrinted = ({ line }: Quote) => lines.some((text) => new RegExp(`^ +(\\S+:)?${line}  `).test(text));
+  const quotes = report.scenes.flatMap(({ beats }) => beats.flatMap(({ quote }) => quote ?? []));
+  const best = quotes.toSorted((a, b) => a.rank - b.rank).slice(0, 3);
+  return { isQuoted: quotes.filter(isPrinted).some(isFaulty), isTop: best.filter(isPrinted).some(isFaulty), ms, lines };
+}
+
+const { protocol, transcript } = writeCase(subject, process.cwd());
+code.loadOwnProtocol(protocol);
+const parsed = sim.parseTranscript(transcript);
+if (!parsed.ok) throw new RangeError(parsed.error);
+const { plan } = parsed.transcript;
+const recording = new reports.RunRecording();
+const { violation } = sim.simulate(plan, recording.observe, [], recording);
+if (violation === null) throw new RangeError(`the transcript of ${name} shows no violation`);
+const scores = without.map((_off) => {
+  const usedMs = stopwatch("cpu");
+  const report = reports.explainRecording(plan, recording, violation, code.tracerFor(protocol));
+  return scoreOf(report, usedMs());
+});
+process.stdout.write(JSON.stringify(scores));
