@@ -1,15 +1,26 @@
-import { ascending, groupBy, type ProtocolWords, range, replicaIn, runsOf, type SlotStatus } from "@bft/core";
+import {
+  ascending,
+  groupBy,
+  type ProtocolWords,
+  range,
+  replicaIn,
+  runsOf,
+  type SlotStatus,
+  type VotesToDecide,
+  votesToDecide,
+} from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Falsehood, falsehoodOf, seenTruths } from "@bft/observe/account";
 import type { Chart } from "@bft/observe/chart";
 import { Contents } from "./contents.js";
 
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)): Facts {
-  const { title, words, toleratesLies, quorums, clientRules, explanations } = protocolNamed(protocol);
+  const { title, words, toleratesLies, quorums, clientRules, explanations, plain } = protocolNamed(protocol);
   const system = quorums(replicas, faults);
   const { answers } = clientRules(system, "ordered");
   const { leaderTimeout } = explanations.timers;
-  return { title, words, toleratesLies, replicas, faults, quorum: system.quorum, answers, leaderTimeout };
+  const needed = votesToDecide(plain?.module, system);
+  return { title, words, toleratesLies, replicas, faults, quorum: system.quorum, needed, answers, leaderTimeout };
 }
 
 /** What the page knows about a cluster and its protocol before anything happens. */
@@ -20,6 +31,8 @@ export interface Facts {
   readonly replicas: number;
   readonly faults: number;
   readonly quorum: number;
+  /** A file with `decides` can need more votes than a quorum. */
+  readonly needed: VotesToDecide;
   /** How many matching answers a client waits for. */
   readonly answers: number;
   /** If the timer with this name fires, a replica suspects its leader. */

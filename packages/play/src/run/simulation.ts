@@ -166,14 +166,14 @@ export class Simulation {
     return this.run.requests.every(({ answer }) => answer !== null);
   }
 
-  /** Wherever a quorum is connected, its replicas must have a leader and the same `lastExecuted`. */
+  /** Wherever enough replicas are connected, they must have a leader and the same `lastExecuted`. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
     if (!this.isAnswered) return false;
     return run.groupsAt(now).every((group) => {
       const up = group.map((id) => run.stateAt(id, now)).filter((state) => state.up);
-      if (up.length < run.facts.quorum) return true;
+      if (up.length < run.facts.needed.voters) return true;
       // If a replica's timer runs, and its leader is down or cut off, the replica will soon start an election.
       const isLed = group.every((id) => {
         const { leader, lie } = run.stateAt(id, now);

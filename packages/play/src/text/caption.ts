@@ -89,7 +89,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
       const isTorn = storiesAbout(run, burst).length > 1;
       // In HotStuff, only the next leader counts the votes.
       if (facts.toleratesLies && !isTorn && facts.words.phases.length === 2 && messages.every(({ to }) => to === first.to))
-        return `The replicas send their votes only to replica ${first.to}, the next ${primary}. It needs ${facts.quorum} of them.`;
+        return `The replicas send their votes only to replica ${first.to}, the next ${primary}. It needs ${facts.needed.first} of them.`;
       const senders = sendersOf(messages);
       if (!facts.toleratesLies) {
         const isAll = without(run.replicas, first.to, ...senders).length === 0;
@@ -100,12 +100,12 @@ function burstText(run: Run, t: number, burst: Burst): string {
       const compare =
         senders.length === 1 ? `Replica ${first.from} tells the others what it heard.` : "The replicas compare what they heard.";
       return isTorn
-        ? `${compare} Only what ${facts.quorum} of them heard can win.`
-        : `${compare} It counts if ${facts.quorum} of ${facts.replicas} heard the same.`;
+        ? `${compare} Only what ${facts.needed.first} of them heard can win.`
+        : `${compare} It counts if ${facts.needed.first} of ${facts.replicas} heard the same.`;
     }
     case "commit":
       return facts.toleratesLies
-        ? `“${facts.quorum} of us heard the same.” When ${facts.quorum} replicas say so, it is final.`
+        ? `“${facts.needed.first} of us heard the same.” When ${facts.needed.last} replicas say so, it is final.`
         : finalText(run, burst);
     case "reply":
       return replyText(run, burst);

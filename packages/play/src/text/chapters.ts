@@ -87,7 +87,7 @@ export const CHAPTERS: readonly Chapter[] = [
         question: "How many of the 4 replicas must agree before Alice gets the seat?",
         guesses: [1, 3, 4].map((count) => ({
           text: count === 1 ? "1, the primary" : count === 4 ? "All 4" : `${count} of 4`,
-          isRight: ({ facts }) => facts.quorum === count,
+          isRight: ({ facts }) => facts.needed.voters === count,
         })),
         happened: aliceHasSeat,
         why: [
@@ -254,12 +254,12 @@ export const CHAPTERS: readonly Chapter[] = [
   },
 ];
 
-export function freePlay({ title, replicas, faults, quorum, toleratesLies }: Facts): Pick<Chapter, "title" | "ask"> {
+export function freePlay({ title, replicas, faults, needed, toleratesLies }: Facts): Pick<Chapter, "title" | "ask"> {
   const lies = faults === 1 ? "replica that crashes or lies" : "replicas that crash or lie";
   const crashes = faults === 1 ? "crash, but no lies" : "crashes, but no lies";
   const survives = `${faults} ${toleratesLies ? lies : crashes}`;
   return {
     title: `${title} with ${replicas} replicas`,
-    ask: `This cluster is built to survive ${survives}. For every decision, ${quorum} replicas must agree. Click a replica, and see what happens.`,
+    ask: `This cluster is built to survive ${survives}. For every decision, ${needed.voters} replicas must agree. Click a replica, and see what happens.`,
   };
 }

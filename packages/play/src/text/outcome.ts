@@ -130,17 +130,18 @@ function misledText({ run, answered, disagreement }: Moment): string {
 
 function whyNoAnswer(now: Moment): string {
   const { run, t, states } = now;
-  const { quorum, words } = now.facts;
+  const { needed, words } = now.facts;
+  const { voters } = needed;
   const up = states.filter((state) => state.up);
   const correct = up.filter(({ lie }) => lie === null);
   const safer = "No answer is better than a wrong one.";
   const only = ({ length }: typeof up) =>
-    `${quorum} of ${states.length} replicas must agree, but only ${length} ${length === 1 ? "is" : "are"} running`;
-  if (up.length < quorum) return `${only(up)}. ${safer}`;
-  if (run.groupsAt(t).every((group) => up.filter(({ id }) => group.includes(id)).length < quorum))
-    return `${quorum} replicas must agree, but no side of the cut has ${quorum}. ${safer}`;
+    `${voters} of ${states.length} replicas must agree, but only ${length} ${length === 1 ? "is" : "are"} running`;
+  if (up.length < voters) return `${only(up)}. ${safer}`;
+  if (run.groupsAt(t).every((group) => up.filter(({ id }) => group.includes(id)).length < voters))
+    return `${voters} replicas must agree, but no side of the cut has ${voters}. ${safer}`;
   // A liar can complete a quorum, so an answer can still come, and can be wrong.
-  if (correct.length < quorum) return `${only(correct)} and honest. So the answer depends on a liar.`;
+  if (correct.length < voters) return `${only(correct)} and honest. So the answer depends on a liar.`;
   if (correct.some(({ election }) => election !== null)) return `There are not enough votes for a new ${words.primary} yet.`;
   const changedAt = lastChange(now).at;
   const open = now.open.filter(({ at }) => at > changedAt);

@@ -113,7 +113,7 @@ function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardPr
   const { primary, phases } = facts.words;
   if (!run.hasPhases) return null;
   const [first, second] = isDense ? [card.h > 60 ? 42 : 33, 0] : ROWS;
-  if (election !== null) return row(first, isDense ? "" : "votes", election, null);
+  if (election !== null) return row(first, isDense ? "" : "votes", facts.quorum, election, null);
   const told = lie === null || isDense ? [] : lies();
   if (told.length > 0) return told;
   const slot = run.slotAt(id, focus, t);
@@ -123,14 +123,15 @@ function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardPr
     const words = `The ${primary} says`;
     return [text(first, words), chip(first, digest, 18 + words.length * 6.6, `${run.numberOf(slot.seq)} `)];
   }
-  // Without a quorum of commits, a replica executes a slot only if others have proved the decision.
-  if (slot !== null && digest !== null && slot.seq <= lastExecuted && slot.commits.length < facts.quorum)
+  // Without enough commits, a replica executes a slot only if others have proved the decision.
+  if (slot !== null && digest !== null && slot.seq <= lastExecuted && slot.commits.length < facts.needed.last)
     return isDense ? null : text(first, card.w < 230 ? "Others proved it" : "The others proved their votes");
   const rounds = phases.flatMap(({ name, shows }) => (shows === "prePrepared" ? [] : [{ name, by: slot?.[shows] ?? [] }]));
   const rows = rounds.map(({ name, by }, index) => {
     const isFirst = index === 0;
     const y = isFirst || isDense || isShort ? first : second;
-    return row(y, isDense ? "" : name, by, digest, isFirst ? (slot?.contrary ?? []) : [], isFirst);
+    const need = isFirst ? facts.needed.first : facts.needed.last;
+    return row(y, isDense ? "" : name, need, by, digest, isFirst ? (slot?.contrary ?? []) : [], isFirst);
   });
   // If only one round of votes fits, show the second as soon as it begins.
   return isDense || isShort ? (rows[rounds.findLastIndex(({ by }) => by.length > 0)] ?? rows[0]) : rows;
@@ -182,8 +183,7 @@ function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardPr
   }
 
   /** The replicas in `votes` voted for `says`, and those in `others` for something else. */
-  function row(y: number, name: string, votes: Ids, says: string | null, others: Ids = [], isRing = false) {
-    const need = facts.quorum;
+  function row(y: number, name: string, need: number, votes: Ids, says: string | null, others: Ids = [], isRing = false) {
     const isFull = votes.length >= need;
     const [size, gap] = isDense ? [Math.min(13, (card.w - 40) / need - 2.5), 2.5] : [20, 3];
     const start = name === "" ? 12 : Math.max(68, 20 + name.length * 7.1);
