@@ -10,7 +10,18 @@ export * from "./base/stake-lists.js";
 export * from "./base/stakes.js";
 export * from "./base/wire/cbor.js";
 export * from "./base/wire/link-limits.js";
-export { capital, idRanges, isWireText, jsonIn, listed, quoted, replicaList, replicasDo, utf8Length } from "./base/wire/text.js";
+export {
+  capital,
+  idRanges,
+  isWireText,
+  jsonIn,
+  listed,
+  plural,
+  quoted,
+  replicaList,
+  replicasDo,
+  utf8Length,
+} from "./base/wire/text.js";
 export * from "./runtime/machine.js";
 export type { Link } from "./runtime/one-file/declared.js";
 export { ADDED, evidenceKind, relayKind } from "./runtime/one-file/duties/declaration.js";

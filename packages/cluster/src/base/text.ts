@@ -1,5 +1,5 @@
 import path from "node:path";
-import { replicaList, replicasDo } from "@bft/core";
+import { plural, replicaList, replicasDo } from "@bft/core";
 import stringWidth from "fast-string-width";
 
 /**
@@ -90,9 +90,7 @@ export function prefixed(prefix: string, text: string | number | null): string {
   return text === null ? "" : prefix + text;
 }
 
-export function plural(word: string): string {
-  return word === "index" ? "indexes" : `${word.replace(/(?<![aeiou])y$/, "ie")}s`;
-}
+export { plural };
 
 export function missingText({ missing }: { readonly missing: number | null }): string {
   return missing === null ? "" : `, ${missing} missing`;

@@ -1,4 +1,4 @@
-import { capital, distinct, groupBy, type OperationResult, operationText, replicaList } from "@bft/core";
+import { capital, distinct, groupBy, type OperationResult, operationText, plural, replicaList } from "@bft/core";
 import {
   type Account,
   type Act,
@@ -109,7 +109,7 @@ type NamedVersion = { readonly name: string; readonly to: readonly number[]; rea
 
 /** Some protocols name their votes with a verb, which has no plural. */
 export function votesName(word: string): string {
-  return /(s|ed|^acknowledge)$/.test(word) ? "votes" : `${word}s`;
+  return /(s|ed|^acknowledge)$/.test(word) ? "votes" : plural(word);
 }
 
 /** Whether the leader's proposal is one of the votes of this phase, as the pre-prepare is in PBFT (§4.2). */

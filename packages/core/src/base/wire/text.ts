@@ -100,3 +100,7 @@ export function splitOnce(text: string): readonly [string, string?] {
   const at = text.indexOf(" ");
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
 }
+
+export function plural(word: string): string {
+  return word === "index" ? "indexes" : `${word.replace(/(?<![aeiou])y$/, "ie")}s`;
+}
