@@ -40,12 +40,9 @@ export class Exchange {
 
   /** A replica counts one message of each sender, and none once it has enough. */
   arrive(message: Writable<Delivery>): void {
-    const counted = this.#messages.get(message.to)?.filter(({ fate }) => fate === "counted") ?? [];
-    const votersFor = (says: string | null) => counted.flatMap((each) => (each.says === says ? each.from : []));
-    const hasEnough = counted.some(({ says }) => stakeOf(this.#rules, votersFor(says)) >= this.#enough);
-    if (counted.some(({ from }) => from === message.from))
+    if (this.#countedBy(message.to).some(({ from }) => from === message.from))
       Object.assign(message, { fate: "refused", because: "it contradicts an earlier one" });
-    else Object.assign(message, { fate: this.isVote && hasEnough ? "late" : "counted", because: null });
+    else Object.assign(message, { fate: this.isVote && this.#hasEnough(message.to) ? "late" : "counted", because: null });
   }
 
   /** A replica's own vote needs no network. */
@@ -53,6 +50,25 @@ export class Exchange {
     if (this.find(replica, replica) !== undefined) return;
     this.send(replica, replica, says);
     this.arrive(this.find(replica, replica) as Delivery);
+  }
+
+  /** A replica that restarts with too few votes loses those of the others. They count again if they are resent. */
+  forget(replica: number, leader: number | null): void {
+    if (!this.isVote || this.#hasEnough(replica)) return;
+    // A proposal that counts as a vote is on the replica's disk.
+    const hasProposal = this.#rules.proposalIsVote && this.name === this.#rules.words.phases[1]?.name;
+    const kept = hasProposal ? [replica, leader] : [replica];
+    for (const message of this.#countedBy(replica)) if (!kept.includes(message.from)) message.fate = "lost";
+  }
+
+  #countedBy(replica: number): readonly Writable<Delivery>[] {
+    return this.#messages.get(replica)?.filter(({ fate }) => fate === "counted") ?? [];
+  }
+
+  #hasEnough(replica: number): boolean {
+    const counted = this.#countedBy(replica);
+    const votersFor = (says: string | null) => counted.flatMap((each) => (each.says === says ? each.from : []));
+    return counted.some(({ says }) => stakeOf(this.#rules, votersFor(says)) >= this.#enough);
   }
 
   read(): Phase {
@@ -154,6 +170,7 @@ export class Entry {
     this.down = isUp ? without(this.down, replica) : ascending([...this.down, replica]);
     const latest = this.attempts.at(-1);
     if (latest !== undefined) latest.down = this.down;
+    if (isUp && latest !== undefined) for (const phase of latest.phases) phase.forget(replica, latest.leader);
     return true;
   }
 
