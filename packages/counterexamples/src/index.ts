@@ -1,6 +1,8 @@
 export { certificatesIn } from "./recording/certificates.js";
+export type { Letter } from "./recording/notes.js";
 export { MessageReader, type Saying } from "./recording/reading.js";
-export { keyOf, RunRecording } from "./recording/recording.js";
+export { RunRecording } from "./recording/recording.js";
+export { RunIndex } from "./recording/run-index.js";
 export { accountFor } from "./report/account.js";
 export type * from "./report/counterexample.js";
 export { withDefinitions } from "./report/definitions.js";

@@ -4,7 +4,7 @@ import { distinct, invariant, listed } from "@bft/core";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";
 import { paragraphWith } from "./diagram/emphasis.js";
-import type { Replay } from "./diagram/replay.js";
+import type { LessonRun } from "./diagram/lesson-run.js";
 import { lowered, repairLines } from "./lines.js";
 import { type Comparison, cellTexts, commandLines, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";
 
@@ -56,7 +56,7 @@ function startText({ flawed, steps }: Comparison): string {
   return skipsViews ? ` Earlier ${plural(flawed.protocol.words.view)} are not shown.` : "";
 }
 
-function harmText({ harm }: Flaw, run: Replay): string {
+function harmText({ harm }: Flaw, run: LessonRun): string {
   if (harm === "fork") {
     const sides = sidesOf(run).map(({ replica, name }) => `replica ${replica} executes ${name}`);
     return `A fork at sequence number 1: ${sides.join(", but ")}.`;

@@ -3,15 +3,15 @@ import type { Plan } from "@bft/sim";
 import { type Line, span } from "../terminal/line.js";
 import { type Departure, type DrawnStep, departureOf, diagramLines, stepsOf } from "./diagram/diagram.js";
 import { paragraphWith } from "./diagram/emphasis.js";
+import { LessonRun, NEVER, type ReplayedExecution } from "./diagram/lesson-run.js";
 import { OUTLINES } from "./diagram/outlines.js";
-import { NEVER, Replay, type ReplayedExecution } from "./diagram/replay.js";
 import { RequestNames } from "./diagram/request-names.js";
 import { termLines } from "./terms.js";
 
 /** The same attack on a protocol with a flaw, and on the protocol with its rule or fix. */
 export interface Comparison {
-  readonly flawed: Replay;
-  readonly fixed: Replay;
+  readonly flawed: LessonRun;
+  readonly fixed: LessonRun;
   /** The diagram of the flawed run. */
   readonly steps: readonly DrawnStep[];
   /** Null unless the fixed run holds, and departs from the attack in one of the steps. */
@@ -23,9 +23,9 @@ export function compare(name: string, flawedPlan: Plan, fixedPlan: Plan): Compar
   const outline = OUTLINES[name];
   invariant(outline !== undefined, `the lesson ${name} has no outline`);
   const names = new RequestNames();
-  const flawed = new Replay(flawedPlan, names);
+  const flawed = new LessonRun(flawedPlan, names);
   const steps = stepsOf(outline, flawed);
-  const fixed = new Replay(fixedPlan, names);
+  const fixed = new LessonRun(fixedPlan, names);
   const departure = fixed.violation === null ? departureOf(steps, stepsOf(outline, fixed), fixed) : null;
   return { flawed, fixed, steps, departure };
 }
@@ -124,7 +124,7 @@ export function cellTexts({ steps }: Comparison): readonly string[] {
 /** Announces the faults that the diagram shows, such as `Replica 1 lies, and messages get lost.` */
 export function faultsText(comparison: Comparison): string {
   const { liars, replicas } = comparison.flawed;
-  const crashed = replicas.filter((id) => comparison.flawed.isDown(id, NEVER));
+  const crashed = replicas.filter((id) => comparison.flawed.index.isDown(id, NEVER));
   const hasLosses = cellTexts(comparison).some((text) => text.endsWith(" lost"));
   if (hasLosses && liars.length === 0 && crashed.length === 0) return "Nobody lies; the attack only loses messages.";
   const others = truthy([hasLosses && "messages get lost", crashed.length > 0 && replicasDo(crashed, "crash", "crashes")]);
@@ -135,7 +135,7 @@ export function faultsText(comparison: Comparison): string {
 }
 
 /** The first two replicas that execute different batches, with the names of those. */
-export function sidesOf({ executions, names }: Replay) {
+export function sidesOf({ executions, names }: LessonRun) {
   const [first] = executions;
   const rival = executions.find(({ digest }) => digest !== first?.digest);
   invariant(first !== undefined && rival !== undefined, "the run of this lesson has a fork");

@@ -5,7 +5,7 @@ import { outcomeOf } from "./fates.js";
 import { isDown } from "./incidents.js";
 import type { CellTally, PictureCell } from "./picture.js";
 import { type BoardMessage, type BoardRun, heardAt } from "./run.js";
-import { type CellArrival, type CellCount, Counter } from "./tally.js";
+import { type CellArrival, type CellCount, CellSlots } from "./tally.js";
 import { isAddressedTo } from "./thresholds.js";
 
 /** The messages of one row, and those of all rows of the same kind and view. */
@@ -96,7 +96,7 @@ export class BoardColumn {
   }
 
   #count(kind: string, arrivals: readonly CellArrival[]): CellCount {
-    return new Counter(this.#run, kind, this.#replica, this.#proposals).count(arrivals);
+    return new CellSlots(this.#run, kind, this.#replica, this.#proposals).count(arrivals);
   }
 
   /** Full slots promise the next step. If the replica doesn't take it, this says what stands in its way. */

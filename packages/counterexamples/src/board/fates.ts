@@ -24,7 +24,7 @@ export function outcomeOf(run: BoardRun, shown: BoardMessage, to: number): Messa
   if (letter.from === to) return { fate: "own", how: "", why: null, isInTime: true };
   const taken = letter.taken.get(to);
   if (taken === undefined) return untaken(run, shown, to);
-  const loss = run.recording.whyLost(letter.signed, to);
+  const loss = letter.lost.get(to);
   const isResent = loss !== undefined && letter.tick <= run.healed && taken > run.healed;
   if (!isResent && loss !== undefined && taken > run.end) return lost(loss);
   const late = lateness(run, shown, to, taken);
@@ -56,7 +56,7 @@ function untaken(run: BoardRun, shown: BoardMessage, to: number): MessageOutcome
   if (letter.dropped.get(to) === "below-window" && run.executions.some(({ replica }) => replica === to))
     return missed("late", ` is ignored, because replica ${to} has already decided`, "not needed any more");
   if (reason !== undefined) return missed("late", ` is ignored, because ${reason.words}`, `ignored: ${reason.words}`);
-  const loss = recording.whyLost(letter.signed, to);
+  const loss = letter.lost.get(to);
   const isComing = loss === undefined && (letter.due.get(to) ?? 0) >= (recording.world?.scheduler.now ?? 0);
   if (isComing) return missed("coming", " is still on its way when the run ends", "still on its way");
   return isDown(run, to, letter.tick)

@@ -48,12 +48,8 @@ function crashesOf(run: BoardRun, replica: number): readonly Happened[] {
   });
 }
 
-export function isDown({ recording }: BoardRun, replica: number, tick: number): boolean {
-  const lives = recording.run.events.filter(
-    (each) => each.kind === "started" || each.kind === "crashed" || each.kind === "broke",
-  );
-  const latest = lives.findLast((each) => each.replica === replica && each.tick < tick);
+export function isDown({ recording, index }: BoardRun, replica: number, tick: number): boolean {
   // A replica reports its start only after the step in which it starts.
   const hasStarted = recording.stateAt(replica, tick)?.started === tick;
-  return latest !== undefined && latest.kind !== "started" && !hasStarted;
+  return index.isDown(replica, tick - 1) && !hasStarted;
 }

@@ -1,7 +1,7 @@
 import { getOrCreate, isRuntimeTimer, messageIdOf, type Signed, type TraceEvent } from "@bft/core";
 import type { Flight, Step, Watcher, World } from "@bft/sim";
 import type { MessageFields } from "../recording/notes.js";
-import { keyOf, RunRecording } from "../recording/recording.js";
+import { RunRecording } from "../recording/recording.js";
 import type { Cutoff } from "./cutoff.js";
 
 /** The states end after so many steps without a fault or an executed request. */
@@ -32,9 +32,6 @@ export class BoardRecording implements Watcher {
   /** The last tick before the faults end. */
   healed = 0;
   readonly #states = new Map<number, StateAfterStep[]>();
-  readonly #losses = new Map<string, string>();
-  /** For each replica and message: that replica's latest start before each copy has arrived. */
-  readonly #starts = new Map<string, Set<number>>();
   readonly #cutoff: Cutoff | null;
   #tick = 0;
   #lastKept = STATES_MAX;
@@ -53,10 +50,7 @@ export class BoardRecording implements Watcher {
 
   readonly onFlight = (flight: Flight): void => {
     this.run.onFlight(flight);
-    const { signed, to, fate } = flight;
-    if (!this.isWhole) return;
-    getOrCreate(this.sent, messageIdOf(signed), () => signed);
-    if (typeof fate === "string" && to.role === "replica") this.#losses.set(`${to.id} ${messageIdOf(signed)}`, fate);
+    if (this.isWhole) getOrCreate(this.sent, messageIdOf(flight.signed), () => flight.signed);
   };
 
   readonly onStep = (step: Step): void => {
@@ -78,8 +72,6 @@ export class BoardRecording implements Watcher {
       if (effect.kind === "cancel-timer") timers.delete(effect.timer);
     }
     const started = before?.started ?? this.#tick;
-    if (input.kind === "message" && input.signed.kind === "own")
-      getOrCreate(this.#starts, `${replica} ${keyOf(input.signed)}`, () => new Set()).add(started);
     const { view, primary, lastExecuted } = machine.inspect();
     const { memory = {}, slots = new Map() } = machine.forInvariants?.()?.state ?? {};
     states.push({
@@ -119,15 +111,5 @@ export class BoardRecording implements Watcher {
       else high = middle;
     }
     return states[low - 1];
-  }
-
-  /** The ticks of the starts after which the replica has got this message. */
-  startsBefore(signed: Signed, to: number): readonly number[] {
-    return [...(this.#starts.get(`${to} ${keyOf(signed)}`) ?? [])];
-  }
-
-  /** The simulator's reason, such as `the link is cut`. */
-  whyLost(signed: Signed, to: number): string | undefined {
-    return this.#losses.get(`${to} ${messageIdOf(signed)}`);
   }
 }

@@ -1,9 +1,10 @@
-import { groupBy, messageIdOf, type Protocol, range, without } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { groupBy, messageIdOf, type Protocol, without } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { lyingReplicas, type Plan, simulate } from "@bft/sim";
+import { type Plan, simulate } from "@bft/sim";
+import { NAME, type Threshold } from "../recording/declaration.js";
 import type { Letter, RecordedExecution } from "../recording/notes.js";
 import { operationsOf, type Saying } from "../recording/reading.js";
+import { RunIndex } from "../recording/run-index.js";
 import { TraceSlice } from "../recording/trace-slice.js";
 import { ReportNames } from "../report/names.js";
 import { type Lasso, lassoOf } from "../report/stalls/lasso.js";
@@ -12,7 +13,7 @@ import { type BoardJudgement, Cutoff, reachFor } from "./cutoff.js";
 import type { Guide } from "./picture.js";
 import { BoardRecording } from "./record.js";
 import { Slots } from "./slots.js";
-import { claimedVoterOf, NAME, type Threshold, thresholdsOf } from "./thresholds.js";
+import { claimedVoterOf, thresholdsOf } from "./thresholds.js";
 
 /** A message on the board. `row` is its view, else that of its certificate, else its sender's or first receiver's. */
 export type BoardMessage = Readonly<{ letter: Letter; saying: Saying; row: number }>;
@@ -33,6 +34,7 @@ export class BoardRun {
   readonly plan: Plan;
   readonly protocol: Protocol;
   readonly recording: BoardRecording;
+  readonly index: RunIndex;
   /** True if the run has ended before its verdict. */
   readonly isCut: boolean;
   /** Undefined if the run is cut, and the verdict is not known from elsewhere. */
@@ -67,10 +69,11 @@ export class BoardRun {
     const { run } = recording;
     this.recording = recording;
     this.plan = plan;
-    this.protocol = protocolNamed(plan.protocol);
-    this.liars = lyingReplicas(plan);
-    this.correct = without(range(plan.replicas), ...this.liars);
     const { violation, unconfirmed } = simulate(plan, recording.observe, [], recording);
+    this.index = new RunIndex(plan, run);
+    this.protocol = this.index.protocol;
+    this.liars = this.index.liars;
+    this.correct = this.index.correct;
     this.isCut = cutoff !== null && cutoff.reason !== null;
     this.violation = this.isCut ? (judgement?.violation ?? null) : violation;
     const lasso = this.violation && lassoOf(plan, run, this.violation);
@@ -90,7 +93,7 @@ export class BoardRun {
     this.executions = run.executions.filter((each) => each.seq === this.seq && this.correct.includes(each.replica));
     for (const { digest, requests } of this.executions)
       if (!this.slots.reader.batches.has(digest)) this.slots.reader.batches.set(digest, operationsOf(requests));
-    const all = run.letters.flatMap((letter) => this.#read(letter));
+    const all = this.index.sent.flatMap((letter) => this.#read(letter));
     const told = new Set(slice?.messages.map(({ signed }) => signed));
     const rows = new Set(all.filter(({ letter }) => told.has(letter.signed)).map(({ row }) => row));
     // A replica that is behind takes part in a view change, too.
@@ -100,7 +103,7 @@ export class BoardRun {
     this.hasOtherNumbers = this.shown.length < all.length;
     this.#byView = groupBy(this.shown, ({ row }) => row);
     this.guide = guide;
-    this.thresholds = thresholdsOf(this.protocol, plan, guide);
+    this.thresholds = thresholdsOf(this.index.thresholds, guide);
     this.beginnings = this.#findBeginnings();
   }
 
@@ -140,9 +143,7 @@ export class BoardRun {
 
   #read(letter: Letter): readonly BoardMessage[] {
     const { from, to, tick, signed } = letter;
-    // The machine of a silent liar also talks to itself.
-    const isUnsent = this.liars.includes(from) && without([...to], from).length === 0;
-    const saying = tick > this.end || isUnsent ? null : this.slots.sayingOf(signed);
+    const saying = tick > this.end ? null : this.slots.sayingOf(signed);
     if (saying === null) return [];
     const [witness = from] = this.liars.includes(from) ? without([...to], from) : [from];
     return [{ letter, saying, row: this.slots.viewOf(signed) ?? this.#viewAt(witness, tick - 1, saying.seq) }];

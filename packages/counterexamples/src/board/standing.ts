@@ -1,11 +1,10 @@
-import { distinct, groupBy, isObject, keptField, listed, stakeOf, truthy, viewName } from "@bft/core";
+import { ascending, groupBy, isObject, keptField, listed, truthy, viewName } from "@bft/core";
 import { NIL } from "../recording/reading.js";
 import { announcementsIn } from "./announcements.js";
 import { isDown } from "./incidents.js";
 import type { CellInspection } from "./picture.js";
 import type { StateAfterStep } from "./record.js";
 import type { BoardMessage, BoardRun } from "./run.js";
-import { ballotOf, isAddressedTo, voterOf } from "./thresholds.js";
 
 /** What a replica remembers after the step `tick`, and what it waits for. */
 export function standingOf(run: BoardRun, replica: number, tick: number): Omit<CellInspection, "title" | "lies"> {
@@ -51,12 +50,10 @@ function isUnused(fields: unknown): boolean {
  * What it lacks from the leader of its view, and each certificate for which it has some votes but too few.
  * This follows from the table of messages, so it misses what the rules count by themselves.
  */
-function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }: StateAfterStep): readonly string[] {
-  const { protocol, plan } = run;
-  const had = run.shown.filter(({ letter, row }) => {
-    const since = letter.from === replica ? letter.tick : letter.taken.get(replica);
-    return row >= view && since !== undefined && since <= tick && (since >= started || letter.from === replica);
-  });
+function waitsOf(run: BoardRun, replica: number, { view, leader, tick }: StateAfterStep): readonly string[] {
+  const { protocol, plan, index } = run;
+  const has = ({ letter }: BoardMessage) => (letter.from === replica ? letter.tick <= tick : index.holds(letter, replica, tick));
+  const had = run.shown.filter((each) => each.row >= view && has(each));
   const proposal = protocol.plain?.module.phases?.[0];
   const hasProposal = had.some(({ saying, letter }) => saying.phase === 0 || (saying.phase !== null && letter.from === replica));
   const isLed = leader !== null && leader !== replica;
@@ -68,14 +65,14 @@ function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }
   );
   const ballots = run.thresholds.flatMap((rule) => {
     const { name, needs } = rule;
-    const keyOf = (vote: BoardMessage) => ballotOf(protocol, vote, rule).join();
+    const keyOf = (vote: BoardMessage) => index.ballotOf(vote.letter, rule.same).join();
     // What only begins a view no longer matters once its leader has spoken.
     const isOver = ({ saying, row }: BoardMessage) =>
       hasBegun && saying.phase === null && row === view && isOpening(run, row, rule.of);
-    const votes = had.filter((each) => each.saying.kind === rule.of && isAddressedTo(each, replica) && !isOver(each));
+    const votes = had.filter((each) => each.saying.kind === rule.of && index.holds(each.letter, replica, tick) && !isOver(each));
     return [...groupBy(votes, keyOf).values()].flatMap((alike) => {
-      const voters = distinct(alike.map((vote) => voterOf(vote, rule))).sort((a, b) => a - b);
-      const has = stakeOf(plan, voters);
+      const letters = alike.map(({ letter }) => letter);
+      const { voters, stake } = index.count(letters, replica, tick);
       const { digest } = alike[0].saying;
       const subject = digest === null ? rule.of : `${rule.of} for ${run.batches.nameOf(digest)}`;
       const amount = `${plan.stakes === undefined ? "" : "stake "}${needs}${rule.countsProposal ? " besides the proposal" : ""}`;
@@ -83,8 +80,8 @@ function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }
       const decides = digest !== NIL && deciding.includes(name);
       const size = isNamed ? `${amount} for "${name}"${decides ? " (which decides)" : ""}` : amount;
       const about = `${subject} in ${protocol.words.view} ${viewName(alike[0].row)}`;
-      const heard = `${voters.length > 1 ? "replicas" : "replica"} ${listed(voters)}`;
-      return has >= needs ? [] : { about, size, heard, needs };
+      const heard = `${voters.length > 1 ? "replicas" : "replica"} ${listed(ascending(voters))}`;
+      return stake >= needs ? [] : { about, size, heard, needs };
     });
   });
   // The same votes can count for several certificates.

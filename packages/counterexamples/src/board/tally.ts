@@ -1,9 +1,12 @@
-import { distinct, groupBy, stakeOf } from "@bft/core";
+import { groupBy } from "@bft/core";
+import type { Threshold } from "../recording/declaration.js";
+import type { Letter } from "../recording/notes.js";
 import { NIL } from "../recording/reading.js";
+import type { VoteCount } from "../recording/run-index.js";
 import type { MessageOutcome } from "./fates.js";
 import type { CellTally } from "./picture.js";
 import type { BoardMessage, BoardRun } from "./run.js";
-import { ballotOf, isAddressedTo, type Threshold, voterOf } from "./thresholds.js";
+import { isAddressedTo } from "./thresholds.js";
 
 // A cell has one set of slots, although its votes can be for several things. The slots belong to the ballot that has
 // enough votes, else to the one that the replica has voted for, else to that of its proposal, else to the largest.
@@ -21,15 +24,15 @@ export type CellCount = Readonly<{
 /** The votes for one thing. `proposal` is the one for that batch which the replica has made or accepted. */
 type Ballot = Readonly<{
   votes: readonly BoardMessage[];
-  kept: readonly BoardMessage[];
+  peak: VoteCount<Letter>;
   proposal: BoardMessage | undefined;
   has: number;
 }>;
 
 const NO_COUNT: CellCount = { tally: null, counted: new Set(), excuses: new Map() };
 
-/** Counts the messages of one kind that one replica has in one view. */
-export class Counter {
+/** Fills the slots of one replica for one kind of message in one view. The run's index counts the votes. */
+export class CellSlots {
   readonly #run: BoardRun;
   readonly #replica: number;
   readonly #proposals: readonly BoardMessage[];
@@ -52,12 +55,11 @@ export class Counter {
     const heard = arrivals.flatMap(({ shown, outcome }) =>
       outcome.isInTime && isAddressedTo(shown, this.#replica) ? shown : [],
     );
-    const ballots = [...groupBy(heard, (vote) => ballotOf(this.#run.protocol, vote, threshold).join()).values()];
+    const ballots = [...groupBy(heard, (vote) => this.#run.index.ballotOf(vote.letter, threshold.same).join()).values()];
     const [main = this.#ballotOf([], threshold)] = ballots
       .map((votes) => this.#ballotOf(votes, threshold))
       .sort((a, b) => this.#rankOf(b, threshold) - this.#rankOf(a, threshold) || b.has - a.has);
-    const byVoter = groupBy(main.kept, (vote) => voterOf(vote, threshold));
-    const counted = new Set([...byVoter.values()].map(([first]) => first));
+    const counted = new Set(main.votes.filter(({ letter }) => main.peak.counted.includes(letter)));
     const excuses = heard.flatMap((vote) => (counted.has(vote) ? [] : [[vote, this.#excuseFor(vote, main, threshold)] as const]));
     return { tally: this.#tallyOf(main, threshold), counted, excuses: new Map(excuses) };
   }
@@ -65,24 +67,12 @@ export class Counter {
   #ballotOf(votes: readonly BoardMessage[], threshold: Threshold): Ballot {
     const digest = votes[0]?.saying.digest;
     const proposal = this.#proposals.find(({ saying }) => digest === undefined || saying.digest === digest);
-    const stakeIn = (some: readonly BoardMessage[]) =>
-      stakeOf(
-        this.#run.plan,
-        some.map((vote) => voterOf(vote, threshold)),
-      );
-    const lives = this.#livesOf(votes);
-    const kept = lives.some((some) => stakeIn(some) >= threshold.needs) ? votes : (lives.at(-1) ?? votes);
-    if (!this.#hasProposalSlot(threshold)) return { votes, kept, proposal, has: stakeIn(kept) };
+    const letters = votes.map(({ letter }) => letter);
+    const peak = this.#run.index.peak(letters, this.#replica);
+    if (!this.#hasProposalSlot(threshold)) return { votes, peak, proposal, has: peak.stake };
     // No number of votes makes up for the proposal.
-    const has = proposal === undefined ? Math.min(stakeIn(kept), threshold.needs) : stakeIn(kept) + 1;
-    return { votes, kept, proposal, has };
-  }
-
-  /** A replica that restarts forgets the votes of others. These are the votes that it has between two restarts. */
-  #livesOf(votes: readonly BoardMessage[]): readonly (readonly BoardMessage[])[] {
-    const startsOf = ({ letter }: BoardMessage) => this.#run.recording.startsBefore(letter.signed, this.#replica);
-    const starts = distinct(votes.flatMap(startsOf)).sort((a, b) => a - b);
-    return starts.map((start) => votes.filter((vote) => vote.letter.from === this.#replica || startsOf(vote).includes(start)));
+    const has = proposal === undefined ? Math.min(peak.stake, threshold.needs) : peak.stake + 1;
+    return { votes, peak, proposal, has };
   }
 
   #hasProposalSlot({ countsProposal }: Threshold): boolean {
@@ -103,13 +93,21 @@ export class Counter {
   }
 
   #excuseFor(vote: BoardMessage, main: Ballot, threshold: Threshold): string {
-    if (main.kept.includes(vote)) return "counted only once";
-    if (main.votes.includes(vote)) return "forgotten in a restart";
+    if (main.peak.held.includes(vote.letter)) return "counted only once";
+    if (this.#run.index.isSecond(vote.letter, this.#replica)) return "only its sender's first one counts";
+    if (main.votes.includes(vote)) return this.#whyApart(vote, main);
     const [other = vote] = main.votes;
     const { digest } = vote.saying;
     if (digest !== null && digest !== other.saying.digest) return `for ${this.#run.batches.nameOf(digest)}`;
-    const [mine, theirs] = [vote, other].map((each) => ballotOf(this.#run.protocol, each, threshold));
+    const [mine, theirs] = [vote, other].map((each) => this.#run.index.ballotOf(each.letter, threshold.same));
     return `with another ${threshold.same.find((_, index) => mine?.[index] !== theirs?.[index])}`;
+  }
+
+  /** A restart lies between this vote and those in the slots. */
+  #whyApart({ letter }: BoardMessage, { peak }: Ballot): string {
+    const arrivalOf = (each: Letter) => this.#run.index.arrival(each, this.#replica) ?? 0;
+    const isLater = peak.held.every((each) => arrivalOf(each) < arrivalOf(letter));
+    return isLater ? "a restart parts it from the others" : "forgotten in a restart";
   }
 
   #tallyOf({ votes, proposal, has }: Ballot, threshold: Threshold): CellTally {

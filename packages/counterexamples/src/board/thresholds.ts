@@ -1,44 +1,17 @@
-import { type Protocol, votesNeeded } from "@bft/core";
-import { rulesOf } from "@bft/observe/account";
-import { contentOf, type Plan, type UntimedAction } from "@bft/sim";
+import type { UntimedAction } from "@bft/sim";
+import { NAME, type Threshold } from "../recording/declaration.js";
 import type { Letter } from "../recording/notes.js";
 import type { Saying } from "../recording/reading.js";
 import type { Guide } from "./picture.js";
 
 type Vote = Readonly<{ letter: Letter; saying: Saying }>;
 
-/** The field with which an unsigned vote names its voter. */
-export const NAME = "name";
-
-/** How many matching messages of one kind a certificate needs. */
-export interface Threshold {
-  /** The certificate's name. */
-  readonly name: string;
-  readonly of: string;
-  /** The fields in which the votes must agree. */
-  readonly same: readonly string[];
-  /** An amount of stake, without the proposal. */
-  readonly needs: number;
-  /** The leader sends no such vote, because its proposal counts as one. */
-  readonly countsProposal: boolean;
-  /** A vote counts for the name in it, and not for its sender. */
-  readonly isByName: boolean;
-}
-
-/**
- * The thresholds in the protocol's table, with the corrections of the board's guide. If one vote with a name is a
- * certificate, then the rules count the names themselves, and only a guide can say how many they need.
- */
-export function thresholdsOf(protocol: Protocol, plan: Plan, guide: Guide): readonly Threshold[] {
-  const { replicas, faults, stakes } = plan;
-  const { quorum } = rulesOf(plan.protocol, replicas, faults, "ordered", stakes);
-  return Object.entries(protocol.plain?.certificates ?? {}).flatMap(([name, rule]) => {
-    const declared = { needs: votesNeeded(rule, { replicas, faults, stakes, quorum }), countsProposal: rule.fewer === 1 };
-    const isByName = declared.needs === 1 && rule.same.includes(NAME);
-    const corrected = guide.thresholds?.[name];
-    if (isByName && corrected === undefined) return [];
-    const same = isByName ? rule.same.filter((field) => field !== NAME) : rule.same;
-    return { name, of: rule.of, same, isByName, ...(corrected ?? declared) };
+/** The declared thresholds, with the corrections of the board's guide. Only a guide can say how many names count. */
+export function thresholdsOf(declared: readonly Threshold[], guide: Guide): readonly Threshold[] {
+  return declared.flatMap((threshold) => {
+    const corrected = guide.thresholds?.[threshold.name];
+    if (!threshold.isByName) return { ...threshold, ...corrected };
+    return corrected === undefined ? [] : { ...threshold, ...corrected, same: threshold.same.filter((field) => field !== NAME) };
   });
 }
 
@@ -58,14 +31,4 @@ export function claimedVoterOf(action: UntimedAction): number | null {
 /** Whether the message is addressed to this replica. A broadcast also goes to its sender. */
 export function isAddressedTo({ letter }: Vote, replica: number): boolean {
   return letter.to.has(replica) || (letter.from === replica && letter.isBroadcast);
-}
-
-export function voterOf(vote: Vote, { isByName }: Threshold): number {
-  return (isByName ? aliasOf(vote) : null) ?? vote.letter.from;
-}
-
-/** The values of the fields in which matching votes agree, each as a string. */
-export function ballotOf(protocol: Protocol, { letter }: Vote, { same }: Threshold): readonly string[] {
-  const { fields } = contentOf(protocol, letter.signed);
-  return same.map((field) => JSON.stringify(fields[field]));
 }

@@ -78,11 +78,11 @@ function quorumOf({ quorum, isProposalVote }: TraceSlice, phase: number | null):
 /** The least stake of such votes that counts, and its name: a quorum, or the size of another certificate. */
 export function thresholdOf(slice: TraceSlice, { kind, phase }: Saying): Readonly<{ stake: number; name: string }> {
   const quorum = quorumOf(slice, phase);
-  const [smallest] = slice.certificates.filter(({ of }) => of === kind).sort((a, b) => a.votes - b.votes);
+  const [smallest] = slice.certificates.filter(({ of }) => of === kind).sort((a, b) => a.needs - b.needs);
   const needed = phase === null ? slice.quorum : phase === 1 ? slice.needed.first : slice.needed.last;
   const isQuorumEnough = needed <= slice.quorum;
-  if (smallest === undefined || (smallest.votes >= quorum && isQuorumEnough)) return { stake: quorum, name: "a quorum" };
-  return { stake: smallest.votes, name: `enough for "${smallest.name}"` };
+  if (smallest === undefined || (smallest.needs >= quorum && isQuorumEnough)) return { stake: quorum, name: "a quorum" };
+  return { stake: smallest.needs, name: `enough for "${smallest.name}"` };
 }
 
 /** Such as `"fastCommit" or "finals" decides`. Empty unless the file declares that. */
@@ -96,8 +96,8 @@ export function pathsText({ paths, protocol }: TraceSlice): string {
 export function sizesText(slice: TraceSlice): string {
   const { protocol, plan, quorum } = slice;
   const phaseOf = (kind: string) => protocol.words.phases.findIndex(({ name }) => name === kind);
-  const others = slice.certificates.filter(({ of, votes }) => votes !== quorumOf(slice, phaseOf(of)));
-  const sizes = [...groupBy(others, ({ votes }) => votes)].map(([votes, some]) => {
+  const others = slice.certificates.filter(({ of, needs }) => needs !== quorumOf(slice, phaseOf(of)));
+  const sizes = [...groupBy(others, ({ needs }) => needs)].map(([votes, some]) => {
     const size = plan.stakes ? `stake ${votes}` : `${votes} vote${votes > 1 ? "s" : ""}`;
     return `${listed(some.map(({ name }) => `"${name}"`))} ${some.length > 1 ? "take" : "takes"} ${size}`;
   });

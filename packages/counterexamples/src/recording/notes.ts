@@ -46,6 +46,10 @@ export interface Letter extends RecordedMoment {
   readonly due: Map<number, number>;
   /** The tick at which each replica first took it. */
   readonly taken: Map<number, number>;
+  /** The same, and also the first tick after each of that replica's restarts. */
+  readonly takings: Map<number, number[]>;
+  /** Why the network has last lost a copy for each replica, such as `the link is cut`. */
+  readonly lost: Map<number, string>;
   /** The latest reason for which each replica has dropped it. */
   readonly dropped: Map<number, string>;
 }

@@ -22,6 +22,8 @@ export class RunRecording implements Watcher {
   readonly events: Noted[] = [];
   /** The latest step of each replica. */
   readonly lastSteps = new Map<number, RecordedReaction>();
+  /** The ticks of the steps in which each replica has started. */
+  readonly starts = new Map<number, number[]>();
   readonly reports = new ProgramReports();
   #afterFaults: AfterFaults | null = null;
   readonly #byId = new Map<string, Letter>();
@@ -71,6 +73,7 @@ export class RunRecording implements Watcher {
 
   readonly onStep = ({ process, replica, machine, input, honest: effects }: Step): void => {
     this.#times.push(this.#now.at);
+    if (input.kind === "start" && process === replica) getOrCreate(this.starts, replica, () => []).push(this.#tick);
     const letter = input.kind === "message" ? this.#letterOf(input.signed, null) : null;
     if (letter !== null && input.kind === "message") {
       const drop = effects.find((each) => each.kind === "dropped" && each.message === input.signed.kind);
@@ -78,7 +81,7 @@ export class RunRecording implements Watcher {
       if (drop?.kind === "dropped") letter.dropped.set(replica, drop.reason);
       // A replica that already has enough such votes doesn't read further ones. They have reached it all the same.
       const isTaken = drop?.kind !== "dropped" || this.#world?.protocol.core.explanations.reasons[drop.reason]?.kind === "repeat";
-      if (isTaken && !letter.taken.has(replica)) letter.taken.set(replica, this.#tick);
+      if (isTaken) this.#noteTaken(letter, replica);
     }
     const own = effects.flatMap((each) => (each.kind === "told-itself" ? [each.own] : []));
     const honest = [
@@ -108,6 +111,13 @@ export class RunRecording implements Watcher {
     for (const signed of own) this.#letterOf(signed, reaction)?.to.add(replica);
   };
 
+  #noteTaken({ taken, takings }: Letter, replica: number): void {
+    if (!taken.has(replica)) taken.set(replica, this.#tick);
+    const ticks = getOrCreate(takings, replica, () => []);
+    const started = this.starts.get(replica)?.at(-1) ?? 0;
+    if (ticks.every((tick) => tick < started)) ticks.push(this.#tick);
+  }
+
   readonly onFlight = ({ from, to, signed, fate }: Flight): void => {
     if (from.role !== "replica" || to.role !== "replica") return;
     const letter = this.#letterOf(signed, this.#latest?.replica === from.id ? this.#latest : null);
@@ -115,6 +125,7 @@ export class RunRecording implements Watcher {
       letter.to.add(to.id);
       letter.lastSent = this.#tick;
     }
+    if (typeof fate === "string") letter?.lost.set(to.id, fate);
     if (typeof fate === "number" && letter?.due.has(to.id) === false) letter.due.set(to.id, fate);
   };
 
@@ -145,7 +156,8 @@ export class RunRecording implements Watcher {
       if (program !== undefined) this.reports.noteVote(signed, this.#tick);
       const isBroadcast = this.#broadcast.has(signed);
       const known = { from: signed.signer.id, signed, reaction, isHonest, isBroadcast, lastSent: this.#tick, program };
-      const letter = { ...this.#now, ...known, to: new Set<number>(), due: new Map(), taken: new Map(), dropped: new Map() };
+      const fates = { due: new Map(), taken: new Map(), takings: new Map(), lost: new Map(), dropped: new Map() };
+      const letter = { ...this.#now, ...known, to: new Set<number>(), ...fates };
       this.letters.push(letter);
       return letter;
     });

@@ -10,19 +10,19 @@ import {
   stakeOf,
   thresholdsOf,
   type VotesToDecide,
-  votesNeeded,
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { rulesOf } from "@bft/observe/account";
-import { lyingReplicas, type Plan, simProtocolNamed } from "@bft/sim";
+import { type Plan, simProtocolNamed } from "@bft/sim";
+import { declaredThresholds, type Threshold } from "./declaration.js";
 import { ownersOf } from "./evidence.js";
-import { memoryIn } from "./memory-in.js";
-import type { Letter, MessageFields, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
+import type { Letter, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
 import { isChainedProgram, sayingsOf } from "./program-reports.js";
 import { MessageReader, operationsOf, type Saying } from "./reading.js";
 import type { RunRecording } from "./recording.js";
+import { RunIndex } from "./run-index.js";
 
 /** A message that belongs to the report. If it names no view, `view` is the latest one of its sender. */
 export type SliceMessage = Letter & Omit<Saying, "view"> & Readonly<{ view: number; namesView: boolean }>;
@@ -37,13 +37,14 @@ export class TraceSlice {
   readonly plan: Plan;
   readonly protocol: Protocol;
   readonly violation: Violation;
+  readonly index: RunIndex;
   readonly reader: MessageReader;
   readonly liars: readonly number[];
   readonly correct: readonly number[];
   /** The number of replicas in the cluster that orders `seq`. */
   readonly replicas: number;
   /** The certificates that the protocol declares, with their sizes in this cluster. */
-  readonly certificates: readonly Readonly<{ name: string; of: string; same: readonly string[]; votes: number }>[];
+  readonly certificates: readonly Threshold[];
   /** The kinds of messages that `bft` sends on the file's behalf. */
   readonly addedKinds: readonly string[];
   /** For each way to decide that the file declares, the names of its certificates. */
@@ -88,7 +89,6 @@ export class TraceSlice {
   readonly #evidence = new Map<Letter["signed"], Letter>();
   readonly #sent: ReadonlyMap<number, readonly SliceMessage[]>;
   readonly #alike: ReadonlyMap<string, readonly SliceMessage[]>;
-  readonly #lives: readonly Readonly<{ replica: number; tick: number; isDown: boolean }>[];
   readonly #deadlines = new Map<string, number>();
   readonly #left = new Map<string, SliceMessage | undefined>();
 
@@ -102,18 +102,14 @@ export class TraceSlice {
       ? { ...protocol, words: { ...protocol.words, view: "round", seq: "height", noOp: "block without requests" } }
       : protocol;
     this.violation = violation;
-    this.liars = lyingReplicas(plan);
+    this.index = new RunIndex(plan, recording);
+    this.liars = this.index.liars;
     // The checkers judge an execution only once it is durable. By then, its rival can have come, too.
     const isDeferred =
       stakeOf(plan, this.liars) > (this.protocol.toleratesLies ? plan.faults : 0) && violation.checker !== "agreement";
     this.endsAt = isDeferred ? violation.at + ROUNDING_MS : endsAt;
     this.end = recording.lastTickAt(this.endsAt);
     this.events = until(recording.events);
-    this.#lives = this.events.flatMap((each) =>
-      each.kind === "started" || each.kind === "crashed" || each.kind === "broke"
-        ? { ...each, isDown: each.kind !== "started" }
-        : [],
-    );
     this.reactions = until(recording.reactions);
     const executions = until(decisions.length > 0 ? decisions : recording.executions).filter(
       ({ replica }) => !this.liars.includes(replica),
@@ -124,14 +120,8 @@ export class TraceSlice {
     const { replicas, faults } = entered?.kind === "cluster-entered" ? entered : plan;
     this.replicas = replicas;
     const { quorum, needed, proposalIsVote } = rulesOf(plan.protocol, replicas, faults, "ordered", plan.stakes);
-    const certificates = Object.entries(protocol.plain?.certificates ?? {});
     const cluster = { replicas, faults, quorum, stakes: plan.stakes };
-    this.certificates = certificates.map(([name, rule]) => ({
-      name,
-      of: rule.of,
-      same: rule.same,
-      votes: votesNeeded(rule, cluster),
-    }));
+    this.certificates = declaredThresholds({ ...plan, replicas, faults });
     this.quorum = quorum;
     this.needed = needed;
     const module = protocol.plain?.module;
@@ -147,7 +137,7 @@ export class TraceSlice {
     this.isChainedProgram = isChainedProgram(this.letters, decisions);
     this.lastSteps = recording.lastSteps;
     // Any block of a DAG can have a part in any later decision.
-    this.messages = this.#joined(this.#select(this.letters, protocol.hasLinks ? 0 : before));
+    this.messages = this.#joined(this.#select(until(this.index.sent), protocol.hasLinks ? 0 : before));
     for (const { digest, requests } of executions)
       if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
     const truths = [...this.sayings].flatMap(([{ from }, saying]) => (this.lies(from) ? [] : saying));
@@ -185,16 +175,17 @@ export class TraceSlice {
     return this.violation.checker === "liveness" ? highest + 1 : Math.max(1, highest);
   }
 
-  /** @param before the tick at which the previous number was first executed */
+  /**
+   * The ids of findings depend on this selection, so it must not change.
+   * @param before the tick at which the previous number was first executed
+   */
   #select(letters: readonly Letter[], before: number): readonly SliceMessage[] {
     const latest = new Map<number, number>();
-    const ofProgram = sayingsOf(simProtocolNamed(this.plan.protocol), letters, this.seq);
+    const ofProgram = sayingsOf(simProtocolNamed(this.plan.protocol), this.letters, this.seq);
     const read = ({ program, signed, from, to }: Letter) =>
       program ? ofProgram(program, from) : this.reader.read(signed, this.seq, [...to][0]);
     const all = letters.flatMap((letter): SliceMessage[] => {
-      // A liar's machine also hears itself when the liar sends nothing.
-      const isUnsent = this.liars.includes(letter.from) && [...letter.to].every((id) => id === letter.from);
-      const said = letter.from < this.replicas && !isUnsent && read(letter);
+      const said = letter.from < this.replicas && read(letter);
       if (said) this.sayings.set(letter, said);
       if (!said || this.#isProof(letter, said) || (said.view === null && said.seq === null)) return [];
       const view = said.view ?? latest.get(letter.from) ?? 0;
@@ -345,16 +336,15 @@ export class TraceSlice {
     return getOrCreate(this.#left, `${replica} ${view}`, () => this.sentBy(replica).find((each) => each.view > view));
   }
 
-  /** The tick at which `replica` got the message, or undefined. A replica has its own message at once. */
-  arrival({ from, tick, to, taken, isBroadcast }: Letter, replica: number): number | undefined {
-    if (from !== replica) return taken.get(replica);
-    const isToAll = this.protocol.usesRuntime === true && !this.lies(from) ? isBroadcast : to.size > 1;
-    return isToAll || to.has(from) ? tick : undefined;
+  /** The messages like this one that `replica` holds after the step `tick`. */
+  had(message: SliceMessage, replica: number, tick: number): readonly SliceMessage[] {
+    return this.index.count(this.alike(message), replica, tick).held;
   }
 
-  /** The messages like this one that `replica` had got by `tick`. */
-  had(message: SliceMessage, replica: number, tick: number): readonly SliceMessage[] {
-    return this.alike(message).filter((each) => (this.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= tick);
+  /** The most stake of such messages that `replica` holds at any time of the report. */
+  mostOf(message: SliceMessage, replica: number): number {
+    const hasArrived = (each: SliceMessage) => (this.index.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= this.end;
+    return this.index.peak(this.alike(message).filter(hasArrived), replica).stake;
   }
 
   /** Whether `replica` got the message before it spoke of a later view, or while it still acted in this one. */
@@ -367,21 +357,7 @@ export class TraceSlice {
       );
       return Math.max(this.leaving(replica, view)?.tick ?? this.end, vote?.tick ?? 0, execution?.tick ?? 0);
     });
-    return (this.arrival(message, replica) ?? Number.POSITIVE_INFINITY) <= deadline;
-  }
-
-  isDown(replica: number, tick: number): boolean {
-    return this.#lives.findLast((each) => each.tick <= tick && each.replica === replica)?.isDown ?? false;
-  }
-
-  /** The replica's latest start between two ticks. */
-  restartOf(replica: number, after: number, until: number): number | undefined {
-    return this.#lives.findLast((each) => each.replica === replica && !each.isDown && each.tick >= after && each.tick <= until)
-      ?.tick;
-  }
-
-  memoryAt(replica: number, tick: number): MessageFields | undefined {
-    return memoryIn(this.reactions, replica, tick);
+    return (this.index.arrival(message, replica) ?? Number.POSITIVE_INFINITY) <= deadline;
   }
 }
 

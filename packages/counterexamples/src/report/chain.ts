@@ -141,7 +141,7 @@ export class ChainReport {
     const [before, after] = [votes[index], votes[index + 1]];
     if (before === undefined || after === undefined) return null;
     const [one, other] = [before, after].map(({ block }) => this.names.batches.get(block) ?? block.slice(0, 8));
-    const when = this.#slice.restartOf(replica, before.tick, after.tick) === undefined ? "then" : "after a restart";
+    const when = this.#slice.index.restartOf(replica, before.tick, after.tick) === undefined ? "then" : "after a restart";
     return { from: replica, tick: after.tick, text: `for ${one}, and ${when} for ${other} on the other branch` };
   }
 }

@@ -237,7 +237,7 @@ function opening(
   const subject = slice.isChainedProgram ? protocol.title : `${protocol.title}, ${names.seq()}`;
   const cluster = `${subject}: ${replicas} replicas${stakes}, ${sizes}.`;
   const tick = slice.beginning - 1;
-  const down = range(replicas).filter((id) => slice.isDown(id, tick));
+  const down = range(replicas).filter((id) => slice.index.isDown(id, tick));
   const told = scenes.flatMap(({ drafts }) => drafts);
   const fields = glossary(told);
   const epoch = epochOf(slice.messages.findLast(({ from }) => !slice.lies(from))?.view ?? 0);
@@ -303,6 +303,6 @@ function cardOf(slice: TraceSlice, names: ReportNames, replica: number, { tick, 
     // A card has room for only one of several fields with the same value.
     remembers: isShown ? names.claimTexts(names.claimsIn(names.memory(replica, tick)), 1) : [],
     executed: names.batches.get(execution?.digest ?? "") ?? null,
-    isDown: slice.isDown(replica, tick),
+    isDown: slice.index.isDown(replica, tick),
   };
 }

@@ -76,7 +76,7 @@ function hasCrashed(slice: TraceSlice, replica: number, until: number): boolean 
 }
 
 function healedText(slice: TraceSlice, { tick, core }: Extract<Noted, { readonly kind: "healed" }>): string {
-  const down = range(slice.replicas).filter((id) => slice.isDown(id, tick));
+  const down = range(slice.replicas).filter((id) => slice.index.isDown(id, tick));
   const rest = down.length === 0 ? "" : `, but ${ids(down)} ${down.length > 1 ? "are" : "is"} down`;
   const liars = slice.liars.filter((id) => slice.sentBy(id).some((each) => each.tick > tick && !each.isHonest));
   const lies = liars.length === 0 ? "" : ` But ${ids(liars)} still ${liars.length > 1 ? "lie" : "lies"}.`;

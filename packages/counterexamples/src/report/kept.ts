@@ -35,7 +35,7 @@ function described(slice: TraceSlice, names: ReportNames, replica: number, all: 
 }
 
 function keptAt(slice: TraceSlice, names: ReportNames, replica: number, tick: number): readonly Kept[] {
-  return described(slice, names, replica, keptIn(slice, slice.memoryAt(replica, tick)));
+  return described(slice, names, replica, keptIn(slice, slice.index.memoryAt(replica, tick)));
 }
 
 const everKept = new WeakMap<TraceSlice, readonly Kept[]>();

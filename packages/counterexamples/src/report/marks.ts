@@ -39,7 +39,7 @@ export function marksOfTalk(
   });
   const hearing = areReports ? reportsHeard : first.phase === 0 ? proposalHeard : first.phase === null ? () => null : votesHeard;
   const heard = slice.correct.flatMap((replica): GridMark[] => {
-    const line = slice.isDown(replica, first.tick) ? null : hearing(talk, replica);
+    const line = slice.index.isDown(replica, first.tick) ? null : hearing(talk, replica);
     return line === null ? [] : [{ replica, ...line, tone: "aside" }];
   });
   return [...said, ...heard];
@@ -118,7 +118,7 @@ function proposalOf({ inView }: Talk, replica: number | null): SliceMessage | un
 function reportedBy(talk: Talk, own: readonly SliceMessage[]): readonly Line[] {
   const { slice, names, first } = talk;
   const leader = slice.leaderOf(first.view);
-  const arrivalOf = (each: SliceMessage) => slice.arrival(each, leader ?? -1) ?? Number.POSITIVE_INFINITY;
+  const arrivalOf = (each: SliceMessage) => slice.index.arrival(each, leader ?? -1) ?? Number.POSITIVE_INFINITY;
   const inTime = own.filter((each) => arrivalOf(each) <= (proposalOf(talk, leader)?.tick ?? slice.end));
   const counted = inTime.sort((a, b) => arrivalOf(a) - arrivalOf(b)).at(-1) ?? own.at(-1);
   // A field can also be about an earlier number, for which the grid has no sign.
@@ -150,7 +150,7 @@ export function signersIn(slice: TraceSlice, names: ReportNames, { details }: Sl
 /** What the leader has heard about the past determines what it proposes. */
 function reportsHeard(talk: Talk, replica: number): Line | null {
   const until = proposalOf(talk, replica)?.tick ?? 0;
-  const had = talk.messages.filter((each) => (talk.slice.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= until);
+  const had = talk.slice.index.count(talk.messages, replica, until).held;
   return had.length > 1 ? { text: `${TERMS.hears} ${idsText(sendersOf(had))}`, term: "hears" } : null;
 }
 
@@ -169,26 +169,26 @@ function votesHeard({ slice, names, first, messages, inView, collector }: Talk, 
   const isAsked = inView.some((each) => each.phase === 0 && each.from !== replica && slice.isInTime(each, replica));
   if (first.phase === 1 && isAsked && own === undefined && hasLeft) return { text: "doesn't vote" };
   const isHeard = (vote: SliceMessage) =>
-    slice.isChainedProgram ? slice.arrival(vote, replica) !== undefined : slice.isInTime(vote, replica);
+    slice.isChainedProgram ? slice.index.arrival(vote, replica) !== undefined : slice.isInTime(vote, replica);
   const got = messages.filter((each) => each.digest !== NIL && isHeard(each));
-  const [best] = [...groupBy(got, (each) => slice.ballotOf(each)).values()].sort(
-    (a, b) => slice.stakeBehind(b) - slice.stakeBehind(a),
-  );
-  if (best === undefined || (collector ?? replica) !== replica) return null;
-  const [senders, { digest }] = [sendersOf(best), best[0]];
+  const ballots = [...groupBy(got, (each) => slice.ballotOf(each)).values()];
+  const [best] = ballots.map((votes) => slice.index.peak(votes, replica)).sort((a, b) => b.stake - a.stake);
+  const sample = best?.held[0];
+  if (best === undefined || sample === undefined || (collector ?? replica) !== replica) return null;
+  const [senders, { digest }] = [sendersOf(best.held), sample];
   const enough = thresholdOf(slice, first).stake;
   const isOther = own?.digest !== digest && digest !== null && messages.some((each) => each.digest !== digest);
-  const what = isOther && `${names.sign({ ...best[0], digest })} from`;
+  const what = isOther && `${names.sign({ ...sample, digest })} from`;
   const hears: Line = { text: truthy([TERMS.hears, what, idsText(senders)]).join(" "), term: "hears" };
   if (slice.isChainedProgram) return senders.some((id) => id !== replica) ? hears : null;
-  if (slice.stakeBehind(best) >= enough) return hears;
-  const isLate = messages.some((each) => each.digest !== NIL && slice.stakeBehind(slice.had(each, replica, slice.end)) >= enough);
+  if (best.stake >= enough) return hears;
+  const isLate = messages.some((each) => each.digest !== NIL && slice.mostOf(each, replica) >= enough);
   if (isLate) return { text: `${TERMS.hears} ${TERMS.late}`, term: "late" };
   const until = slice.leaving(replica, first.view)?.tick ?? slice.end;
   if (messages.some((each) => each.digest !== NIL && hasCertificate(slice, each, replica, until))) return null;
   const forNil = messages.filter((each) => each.digest === NIL && slice.isInTime(each, replica));
-  if (slice.stakeBehind(forNil) >= enough)
-    return { text: `${TERMS.hears} ${NIL} from ${idsText(sendersOf(forNil))}`, term: "hears" };
+  const nil = slice.index.peak(forNil, replica);
+  if (nil.stake >= enough) return { text: `${TERMS.hears} ${NIL} from ${idsText(nil.voters)}`, term: "hears" };
   // A run can end while the votes are on their way.
-  return (hasLeft && own !== undefined) || slice.stakeBehind(slice.alike(best[0])) >= enough ? { text: "no quorum" } : null;
+  return (hasLeft && own !== undefined) || slice.stakeBehind(slice.alike(sample)) >= enough ? { text: "no quorum" } : null;
 }

@@ -369,7 +369,7 @@ export class ReportNames {
   memory(replica: number, tick: number): MessageFields {
     const { seq, protocol, addedKinds } = this.#slice;
     const place = [protocol.words.view, protocol.words.seq, "view", "seq"];
-    const fields = Object.entries(this.#slice.memoryAt(replica, tick) ?? {}).flatMap(([field, value]) => {
+    const fields = Object.entries(this.#slice.index.memoryAt(replica, tick) ?? {}).flatMap(([field, value]) => {
       const [, slot, name = field] = /^(\d+) (.*)$/.exec(field) ?? [];
       const isOfFile = addedKinds.length === 0 || !name.includes(" ");
       const isShown = (slot === undefined || Number(slot) === seq) && !place.includes(name) && isOfFile;

@@ -47,7 +47,7 @@ export function restartBehind(slice: TraceSlice, names: ReportNames, turn: Slice
 
 /** A restart right after a step has the tick of that step. */
 function restartBefore(slice: TraceSlice, { from, tick }: SliceMessage): number | undefined {
-  return slice.restartOf(from, slice.sentBy(from)[0]?.tick ?? tick, tick - 1);
+  return slice.index.restartOf(from, slice.sentBy(from)[0]?.tick ?? tick, tick - 1);
 }
 
 /** What the sender has said before its restart about the view of this message, or a later one. */

@@ -1,4 +1,4 @@
-import { capital, distinct, groupBy, isFailureOfCode, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
+import { capital, distinct, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
 import { falsehoodOf } from "@bft/observe/account";
 import { familyOf } from "@bft/sim";
 import { hasCertificate, thresholdOf } from "../recording/certificates.js";
@@ -83,7 +83,7 @@ function hasLied(slice: TraceSlice, sender: number, versions: readonly Version[]
   const truths = said.filter(
     (each) => each.all.some(({ from }) => !slice.lies(from)) || sentIn(each).every(({ isHonest }) => isHonest),
   );
-  const isRefused = said.flatMap(sentIn).some((message) => slice.correct.some((id) => refusalOf(slice, message, id) !== null));
+  const isRefused = said.flatMap(sentIn).some((message) => slice.correct.some((id) => slice.index.refusal(message, id) !== null));
   return falsehoodOf({ isLiar: slice.lies(sender), said, truths, isRefused }) !== null;
 }
 
@@ -146,7 +146,7 @@ function omittedVote(
 /** The sentence stands where the first of its messages is sent, which can be before another sender restarts. */
 function restartedText(slice: TraceSlice, messages: readonly SliceMessage[]): string {
   const late = messages.filter(
-    ({ from, tick }) => slice.restartOf(from, Math.max(messages[0]?.tick ?? 0, slice.replicas), tick - 1) !== undefined,
+    ({ from, tick }) => slice.index.restartOf(from, Math.max(messages[0]?.tick ?? 0, slice.replicas), tick - 1) !== undefined,
   );
   return late.length === 0 ? "" : `${idsDo(sendersOf(late), "send")} it after a restart`;
 }
@@ -217,7 +217,8 @@ function isOnItsWay(slice: TraceSlice, { view, tick, due }: SliceMessage): boole
 
 /** Says `in time` only if it makes a difference. */
 function inTime(slice: TraceSlice, messages: readonly SliceMessage[], replicas: readonly number[]): string {
-  const isLate = (message: SliceMessage, id: number) => slice.arrival(message, id) !== undefined && !slice.isInTime(message, id);
+  const isLate = (message: SliceMessage, id: number) =>
+    slice.index.arrival(message, id) !== undefined && !slice.isInTime(message, id);
   return messages.some((message) => replicas.some((id) => isLate(message, id))) ? " in time" : "";
 }
 
@@ -227,7 +228,7 @@ function reachText(slice: TraceSlice, proposals: readonly SliceMessage[]): strin
     const sent = proposals.filter(({ to, from }) => to.has(id) && from !== id);
     return (
       sent.length > 0 &&
-      !slice.isDown(id, sent[0]?.tick ?? 0) &&
+      !slice.index.isDown(id, sent[0]?.tick ?? 0) &&
       sent.every((each) => !slice.isInTime(each, id) && (each.taken.has(id) || !each.dropped.has(id)))
     );
   };
@@ -245,8 +246,9 @@ function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
     if (!slice.isVote(first) || first.digest === NIL || (first.digest === null && first.phase === null)) return "";
     const sent = slice.stakeBehind(votes);
     const { stake: enough, name: threshold } = thresholdOf(slice, first);
-    const receivers = slice.correct.filter((id) => votes.some(({ to }) => to.has(id)) && !slice.isDown(id, first.tick));
-    const countAt = (id: number) => slice.stakeBehind(votes.filter((each) => slice.isInTime(each, id)));
+    const receivers = slice.correct.filter((id) => votes.some(({ to }) => to.has(id)) && !slice.index.isDown(id, first.tick));
+    const timelyAt = (id: number) => votes.filter((each) => slice.isInTime(each, id));
+    const countAt = (id: number) => slice.index.peak(timelyAt(id), id).stake;
     if (sent < enough || receivers.every((id) => countAt(id) === sent)) return "";
     const few = receivers.filter((id) => countAt(id) < enough);
     if (few.some((id) => hasCertificate(slice, first, id, slice.leaving(id, first.view)?.tick ?? slice.end))) return "";
@@ -267,16 +269,9 @@ function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   return truthy(texts).join("; ");
 }
 
-/** The reason, if the replica has dropped the message as invalid. */
-function refusalOf(slice: TraceSlice, { dropped, taken }: SliceMessage, replica: number): string | null {
-  const reason = taken.has(replica) ? undefined : dropped.get(replica);
-  if (reason === undefined) return null;
-  return slice.protocol.explanations.reasons[reason]?.kind === "fault" || isFailureOfCode(reason) ? reason : null;
-}
-
 function refusalText(slice: TraceSlice, messages: readonly SliceMessage[]): string {
   const refusals = messages.flatMap((message) =>
-    slice.correct.flatMap((id) => (refusalOf(slice, message, id) === null ? [] : [{ id, from: message.from }])),
+    slice.correct.flatMap((id) => (slice.index.refusal(message, id) === null ? [] : [{ id, from: message.from }])),
   );
   const texts = [...groupBy(refusals, ({ from }) => from)].map(([from, all]) => {
     const isOnly = messages.filter((each) => each.from === from).length === 1;

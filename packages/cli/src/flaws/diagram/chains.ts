@@ -1,6 +1,6 @@
 import { isObject } from "@bft/core";
 import { span } from "../../terminal/line.js";
-import { NEVER, type Replay, type SentMessage } from "./replay.js";
+import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
 import { BLANK, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";
 
 /** A whole view of a chained protocol: the leader's block, the votes for it, and the replica that collects them. */
@@ -15,25 +15,26 @@ export const chainedView: StepDrawer = (run, view) => {
   return { label: `${run.protocol.words.view} ${view}`, cells };
 };
 
-function idleCell(run: Replay, view: number, id: number): StepCell {
-  if (run.isDown(id, NEVER)) return id === run.leaderOf(view) ? { words: span("crashed leader", "bad") } : DOWN;
+function idleCell(run: LessonRun, view: number, id: number): StepCell {
+  if (run.index.isDown(id, NEVER)) return id === run.leaderOf(view) ? { words: span("crashed leader", "bad") } : DOWN;
   const hasTimedOut = run.messages.some((each) => each.from === id && each.view === view + 1 && each.phase === null);
   return hasTimedOut ? { words: span("timeout", "warn") } : BLANK;
 }
 
-function activeCell(run: Replay, block: SentMessage, votes: readonly SentMessage[], id: number): StepCell {
+function activeCell(run: LessonRun, block: SentMessage, votes: readonly SentMessage[], id: number): StepCell {
   const root = run.names.of(rootOf(run, block));
   if (id === block.from) return { words: span(`${block.seq === 1 ? "proposes" : "extends"} ${root}`, "strong") };
   const { quorum } = run;
   const addressed = votes.filter(({ to }) => to.has(id));
-  if (run.isDown(id, block.tick)) return addressed.length < quorum ? DOWN : { words: span(`misses ${quorum} votes`, "bad") };
-  const got = addressed.filter(({ taken }) => taken.has(id)).length;
+  if (run.index.isDown(id, block.tick))
+    return addressed.length < quorum ? DOWN : { words: span(`misses ${quorum} votes`, "bad") };
+  const got = run.index.peak(addressed, id).stake;
   if (got >= quorum) return { words: span(`${slots(got, quorum)} certifies it`, "good") };
   if (votes.some(({ from }) => from === id)) return { words: span("sends its vote") };
-  return block.lostFor.has(id) ? { words: span("message lost", "warn") } : BLANK;
+  return block.lost.has(id) ? { words: span("message lost", "warn") } : BLANK;
 }
 
-function withExecution(run: Replay, block: SentMessage, id: number, cell: StepCell): StepCell {
+function withExecution(run: LessonRun, block: SentMessage, id: number, cell: StepCell): StepCell {
   const executed = run.executions.find(({ replica, view }) => replica === id && view === block.view);
   if (executed === undefined) return { ...cell, deed: { gist: "", verb: "execute", object: "nothing yet" } };
   const name = run.names.of(executed.digest);
@@ -42,7 +43,7 @@ function withExecution(run: Replay, block: SentMessage, id: number, cell: StepCe
 }
 
 /** The digest of the first block in the chain that ends with this one. */
-function rootOf(run: Replay, block: SentMessage): string | null {
+function rootOf(run: LessonRun, block: SentMessage): string | null {
   const { qc } = block.details;
   const parent = isObject(qc) && run.messages.find(({ phase, details }) => phase === 0 && details["id"] === qc["id"]);
   return parent ? rootOf(run, parent) : block.digest;

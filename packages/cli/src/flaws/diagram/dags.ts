@@ -1,19 +1,19 @@
 import { counted } from "@bft/cluster/base/text";
 import { type DagBlock, distinct, listed, without } from "@bft/core";
 import { span } from "../../terminal/line.js";
-import type { Replay } from "./replay.js";
+import type { LessonRun } from "./lesson-run.js";
 import { BLANK, briefList, type LessonStep, type StepCell, type StepDrawer, slots } from "./step.js";
 
 // The steps of a DAG protocol. Their "view" is the round of a leader's block, which the following rounds decide.
 
 /** The blocks that one replica has, or else that any correct replica has. */
-function blocksIn(run: Replay, round: number, holder?: number): readonly DagBlock[] {
+function blocksIn(run: LessonRun, round: number, holder?: number): readonly DagBlock[] {
   const holders = holder === undefined ? run.correct : [holder];
   const added = run.events.flatMap((each) => (each.kind === "block-added" && holders.includes(each.replica) ? each : []));
   return added.filter((each) => each.round === round);
 }
 
-export function leaderBlockIn(run: Replay, round: number): DagBlock | undefined {
+export function leaderBlockIn(run: LessonRun, round: number): DagBlock | undefined {
   return blocksIn(run, round).find(({ isLeader }) => isLeader);
 }
 
@@ -22,20 +22,20 @@ function authorsOf(blocks: readonly DagBlock[]): readonly number[] {
 }
 
 /** The blocks of the next round that link to the leader's block. */
-function votesFor(run: Replay, round: number): readonly DagBlock[] {
+function votesFor(run: LessonRun, round: number): readonly DagBlock[] {
   const leader = leaderBlockIn(run, round);
   return blocksIn(run, round + 1).filter(({ links }) => leader !== undefined && links.includes(leader.block));
 }
 
 /** The blocks two rounds later that link to a quorum of votes. */
-function certificatesFor(run: Replay, round: number, holder?: number): readonly DagBlock[] {
+function certificatesFor(run: LessonRun, round: number, holder?: number): readonly DagBlock[] {
   const votes = votesFor(run, round);
   const votersIn = ({ links }: DagBlock) => authorsOf(votes.filter(({ block }) => links.includes(block)));
   return blocksIn(run, round + 2, holder).filter((block) => votersIn(block).length >= run.quorum);
 }
 
 /** A row with each replica's own block of a round. */
-function roundOf(run: Replay, round: number, cellOf: (block: DagBlock) => StepCell, missing = BLANK): LessonStep {
+function roundOf(run: LessonRun, round: number, cellOf: (block: DagBlock) => StepCell, missing = BLANK): LessonStep {
   const cells = run.replicas.map((id): StepCell => {
     const block = blocksIn(run, round).find(({ author }) => author === id);
     if (block === undefined) return blocksIn(run, round + 1).some(({ author }) => author === id) ? missing : BLANK;
@@ -49,7 +49,7 @@ function roundOf(run: Replay, round: number, cellOf: (block: DagBlock) => StepCe
 const PLAIN_BLOCK: StepCell = { words: span("a block", "dim") };
 
 /** The digests of the batches that replicas execute first. A fork has two. */
-function rivalsIn({ executions }: Replay): readonly string[] {
+function rivalsIn({ executions }: LessonRun): readonly string[] {
   return distinct(executions.map(({ digest }) => digest));
 }
 
@@ -60,7 +60,7 @@ export const rivalBlocks: StepDrawer = (run, round) =>
   );
 
 /** The blocks to which a path of links leads from this one. */
-function historyOf(run: Replay, top: DagBlock): readonly DagBlock[] {
+function historyOf(run: LessonRun, top: DagBlock): readonly DagBlock[] {
   const history = [top];
   for (let round = top.round - 1; round > 0; round--)
     history.push(...blocksIn(run, round).filter(({ block }) => history.some(({ links }) => links.includes(block))));
@@ -93,7 +93,7 @@ export const certifyingBlocks: StepDrawer = (run, round) => {
   return roundOf(run, round + 2, cellOf, { words: span("jumps over it", "warn") });
 };
 
-function decisionOf(run: Replay, round: number, id: number) {
+function decisionOf(run: LessonRun, round: number, id: number) {
   const decisions = run.events.flatMap((each) => (each.kind === "leader-decided" ? each : []));
   return decisions.find((each) => each.replica === id && each.round === round);
 }

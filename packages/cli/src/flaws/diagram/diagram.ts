@@ -3,8 +3,8 @@ import { groupBy, replicasDo } from "@bft/core";
 import { type DiagramRow, diagramLayout } from "../../sim/grid.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { paragraphWith } from "./emphasis.js";
+import type { LessonRun } from "./lesson-run.js";
 import { fitsColumns, listedLines } from "./listed.js";
-import type { Replay } from "./replay.js";
 import type { LessonStep, StepDrawer } from "./step.js";
 
 // A lesson's diagram has the layout of a finding's, but only about twelve lines. No heuristic picks the right twelve
@@ -16,7 +16,7 @@ import type { LessonStep, StepDrawer } from "./step.js";
 export interface Section {
   readonly view: number;
   /** The heading of the steps. Without one, their labels name the view. */
-  readonly caption: ((run: Replay, view: number, steps: readonly LessonStep[]) => string) | null;
+  readonly caption: ((run: LessonRun, view: number, steps: readonly LessonStep[]) => string) | null;
   /** A `brief` step shows the details of its cells only if the screen has room. */
   readonly steps: readonly (StepDrawer | Readonly<{ brief: StepDrawer }>)[];
 }
@@ -36,14 +36,14 @@ export interface DrawnStep extends LessonStep {
   readonly isBrief: boolean;
 }
 
-export function stepsOf(outline: Outline, run: Replay): readonly DrawnStep[] {
+export function stepsOf(outline: Outline, run: LessonRun): readonly DrawnStep[] {
   const all = outline.flatMap((section) => sectionSteps(section, run));
   return all.map(({ isNumbered, ...step }, index) =>
     isNumbered ? { ...step, label: `${index + 1}. ${step.label}`, name: `step ${index + 1}` } : { ...step, name: step.label },
   );
 }
 
-function sectionSteps({ view, caption, steps }: Section, run: Replay) {
+function sectionSteps({ view, caption, steps }: Section, run: LessonRun) {
   const drawn = steps.map((entry) =>
     "brief" in entry ? { ...entry.brief(run, view), isBrief: true } : { ...entry(run, view), isBrief: false },
   );
@@ -55,7 +55,7 @@ function sectionSteps({ view, caption, steps }: Section, run: Replay) {
 export type Departure = Readonly<{ step: DrawnStep; text: string }>;
 
 /** Null if the correct replicas act alike in all steps. */
-export function departureOf(attack: readonly DrawnStep[], other: readonly DrawnStep[], run: Replay): Departure | null {
+export function departureOf(attack: readonly DrawnStep[], other: readonly DrawnStep[], run: LessonRun): Departure | null {
   for (const [index, step] of attack.entries()) {
     // What the leader does differently explains what the others do.
     const leaderFirst = run.correct.toSorted(
@@ -88,7 +88,7 @@ export function replicaTitle(id: number, liars: readonly number[]): Span {
   return liars.includes(id) ? span(`replica ${id} LIES`, "lying") : span(`replica ${id}`, "strong");
 }
 
-export function diagramLines(run: Replay, steps: readonly DrawnStep[], options: DiagramOptions): readonly Line[] {
+export function diagramLines(run: LessonRun, steps: readonly DrawnStep[], options: DiagramOptions): readonly Line[] {
   const { width } = options;
   const titles = run.replicas.map((id) => [replicaTitle(id, run.liars)]);
   const heading: DiagramRow = { label: [], cells: titles };

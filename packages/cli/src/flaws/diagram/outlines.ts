@@ -11,8 +11,8 @@ import {
   votingBlocks,
 } from "./dags.js";
 import { AFTER_TIMEOUT, type Outline, type Section } from "./diagram.js";
+import type { LessonRun } from "./lesson-run.js";
 import { announcement, newView, proposal, reports } from "./proposals.js";
-import type { Replay } from "./replay.js";
 import type { LessonStep, StepDrawer } from "./step.js";
 import { execution, votes, wishesToLeave } from "./votes.js";
 
@@ -20,10 +20,12 @@ import { execution, votes, wishesToLeave } from "./votes.js";
 
 type Steps = Section["steps"];
 
-function leaderText(run: Replay, view: number, word = run.protocol.words.primary): string {
+function leaderText(run: LessonRun, view: number, word = run.protocol.words.primary): string {
   const role = word === "primary" || word === "leader" ? word : `${word} (leader)`;
   const leader = `replica ${run.leaderOf(view)}`;
-  const hasTimedOut = run.messages.some((each) => each.view === view && each.phase === null && each.isAfterTimeout);
+  const hasTimedOut = run.messages.some(
+    (each) => each.view === view && each.phase === null && typeof each.reaction?.cause === "string",
+  );
   const text = view > 0 && hasTimedOut ? `${AFTER_TIMEOUT}, ${leader}` : leader;
   return `${capital(run.protocol.words.view)} ${view}: ${text} is the ${role}.`;
 }
@@ -32,7 +34,7 @@ function leaderText(run: Replay, view: number, word = run.protocol.words.primary
 const PLAIN_PHASES = ["proposal", "voting", "commit"];
 
 /** The phases that have taken place before the last of these steps, but have no step. */
-function skippedPhases(run: Replay, view: number, steps: readonly LessonStep[], names: readonly string[]): readonly string[] {
+function skippedPhases(run: LessonRun, view: number, steps: readonly LessonStep[], names: readonly string[]): readonly string[] {
   const shown = steps.flatMap(({ phase }) => phase ?? []);
   const played = ascending(distinct(run.sentIn(view).flatMap(({ phase }) => phase ?? [])));
   const skipped = played.filter((phase) => phase < Math.max(...shown) && !shown.includes(phase));
@@ -44,7 +46,7 @@ function skippedText(names: readonly string[]): string {
 }
 
 function view(number: number, ...steps: Steps): Section {
-  function caption(run: Replay, _: number, drawn: readonly LessonStep[]): string {
+  function caption(run: LessonRun, _: number, drawn: readonly LessonStep[]): string {
     const hasReports = run.sentIn(number).some(({ kind }) => kind === "view-change");
     const skipsReports = hasReports && drawn.every(({ label }) => label !== "report");
     const phases = skippedPhases(run, number, drawn, PLAIN_PHASES);
@@ -54,7 +56,7 @@ function view(number: number, ...steps: Steps): Section {
 }
 
 function pbftView(number: number, ...steps: Steps): Section {
-  function caption(run: Replay, _: number, drawn: readonly LessonStep[]): string {
+  function caption(run: LessonRun, _: number, drawn: readonly LessonStep[]): string {
     const shows = (kind: string) => drawn.some(({ label }) => label === kind);
     const skipsNewView = !shows("new-view") && run.sentIn(number).some(({ kind }) => kind === "new-view");
     const phases = skippedPhases(run, number, drawn, ["pre-prepare", "prepare", "commit"]);
@@ -78,7 +80,8 @@ function brief(step: StepDrawer): Steps[number] {
 }
 
 const prePrepare = proposal({ label: "pre-prepare", showsVotes: false });
-const prepare = votes("prepared", { countsProposal: true });
+const prepare = votes("prepared");
+const flawedPrepare = votes("prepared", { countsProposal: true });
 const commit = votes("committed");
 const viewChange = reports("view-change");
 const seat = execution((name) => `seat for ${name}`);
@@ -103,7 +106,7 @@ const mysticetiWave = [leaderBlock("leader's block"), votingBlocks, certifyingBl
 export const OUTLINES: Readonly<Record<string, Outline>> = {
   "three-replicas": [pbftView(0, prePrepare, prepare, commit, seat)],
   "trust-the-primary": [pbftView(0, announcement("decided"), seat)],
-  "no-signatures": [pbftView(0, prePrepare, prepare, commit, seat)],
+  "no-signatures": [pbftView(0, prePrepare, flawedPrepare, commit, seat)],
   "no-commit-phase": [pbftView(0, prePrepare, prepare, seat), pbftView(1, viewChange, prePrepare, brief(prepare), seat)],
   "empty-view-change": [
     pbftView(0, prePrepare, brief(prepare), commit, seat),
@@ -111,7 +114,7 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
   ],
   "few-commits": [pbftView(0, prePrepare, prepare, commit, seat), pbftView(1, viewChange, prePrepare, brief(commit), seat)],
   "few-prepares": [
-    pbftView(0, prePrepare, prepare, brief(commit), seat),
+    pbftView(0, prePrepare, flawedPrepare, brief(commit), seat),
     pbftView(1, brief(viewChange), prePrepare, brief(commit), seat),
   ],
   "primary-counts-twice": [

@@ -2,7 +2,7 @@ import { counted, plural } from "@bft/cluster/base/text";
 import { distinct, isObject } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
 import { span } from "../../terminal/line.js";
-import { digestIn, NEVER, type Replay, type SentMessage } from "./replay.js";
+import { digestIn, type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
 import { BLANK, briefList, DOWN, type StepCell, type StepDrawer } from "./step.js";
 
 // The steps in which a view begins: the reports to its leader, and what the leader makes of them.
@@ -21,7 +21,7 @@ export function proposal({ label = "proposal", showsVotes = true, lock }: Propos
     const proposals = run.proposalsIn(view);
     const tick = (proposals[0] ?? run.sentIn(view).at(-1))?.tick ?? NEVER;
     const cells = run.replicas.map((id) => {
-      if (run.isDown(id, tick)) return DOWN;
+      if (run.index.isDown(id, tick)) return DOWN;
       if (id === run.leaderOf(view)) return proposerCell(run, view, id);
       if (run.liars.includes(id) || run.hasExecutedBefore(id, view) || proposals.length === 0) return BLANK;
       return receiverCell(run, view, id, { showsVotes, lock });
@@ -30,7 +30,7 @@ export function proposal({ label = "proposal", showsVotes = true, lock }: Propos
   };
 }
 
-function proposerCell(run: Replay, view: number, leader: number): StepCell {
+function proposerCell(run: LessonRun, view: number, leader: number): StepCell {
   const proposals = run.proposalsIn(view);
   const name = run.names.ofAll(proposals.map(({ digest }) => digest));
   const tone = run.liars.includes(leader) ? "lying" : proposals.length === 0 ? "warn" : "strong";
@@ -39,7 +39,7 @@ function proposerCell(run: Replay, view: number, leader: number): StepCell {
   return { words, detail, deed: { gist: proposals.length === 0 ? "" : name, verb: "propose", object: name } };
 }
 
-function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock }: ProposalOptions): StepCell {
+function receiverCell(run: LessonRun, view: number, id: number, { showsVotes, lock }: ProposalOptions): StepCell {
   const proposals = run.proposalsIn(view);
   const vote = run.sentIn(view).find(({ from, phase }) => from === id && phase === 1);
   const followed = proposals.find(({ digest }) => digest === vote?.digest);
@@ -50,7 +50,7 @@ function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock 
   }
   const refused = proposals.find(({ taken }) => taken.has(id) && (taken.get(id) ?? NEVER) <= run.leaves(id, view));
   if (refused === undefined) {
-    const isLost = proposals.some(({ lostFor }) => lostFor.has(id));
+    const isLost = proposals.some(({ lost }) => lost.has(id));
     return isLost ? { words: span("message lost", "warn") } : BLANK;
   }
   const name = run.names.of(refused.digest);
@@ -78,7 +78,7 @@ export function reports(kind: string, label = kind): StepDrawer {
     const leader = run.leaderOf(view) ?? -1;
     const sent = run.sentIn(view);
     const opening = sent.find((each) => each.from === leader && each.kind !== kind)?.tick ?? NEVER;
-    const isInTime = ({ taken }: SentMessage) => run.liars.includes(leader) || (taken.get(leader) ?? NEVER) <= opening;
+    const isInTime = (report: SentMessage) => run.liars.includes(leader) || run.arrival(report, leader) <= opening;
     const chosen = run.replicas.map((id) => {
       const own = sent.filter((each) => each.from === id && each.kind === kind);
       return own.findLast(isInTime) ?? own[0];
@@ -94,7 +94,7 @@ export function reports(kind: string, label = kind): StepDrawer {
   };
 }
 
-function reportCell(run: Replay, view: number, report: SentMessage): StepCell {
+function reportCell(run: LessonRun, view: number, report: SentMessage): StepCell {
   const evidence = evidenceIn(run, report);
   const isLie = run.liars.includes(report.from);
   const text = evidence?.text ?? "empty report";
@@ -107,7 +107,7 @@ function reportCell(run: Replay, view: number, report: SentMessage): StepCell {
 }
 
 /** A replica of PBFT reports a request only if it has had enough prepares, and so has gone on to commit or execute. */
-function hasVotedInVain(run: Replay, view: number, { from, kind }: SentMessage): boolean {
+function hasVotedInVain(run: LessonRun, view: number, { from, kind }: SentMessage): boolean {
   const earlier = run.sentIn(view - 1).filter((each) => each.from === from);
   const hasGoneOn = earlier.some((each) => each.kind === "commit") || run.hasExecutedBefore(from, view);
   return kind === "view-change" && run.correct.includes(from) && earlier.some((each) => each.kind === "prepare") && !hasGoneOn;
@@ -117,7 +117,7 @@ function hasVotedInVain(run: Replay, view: number, { from, kind }: SentMessage):
 type Evidence = Readonly<{ digest: string; view: number | null; text: string; age: string }>;
 
 /** Null for an empty report. */
-function evidenceIn(run: Replay, { details }: SentMessage): Evidence | null {
+function evidenceIn(run: LessonRun, { details }: SentMessage): Evidence | null {
   for (const [field, { beforeBatch, beforeView }] of Object.entries(EVIDENCE)) {
     const value = details[field];
     const digest = digestIn(value);
@@ -130,21 +130,21 @@ function evidenceIn(run: Replay, { details }: SentMessage): Evidence | null {
   return null;
 }
 
-function newViewIn(run: Replay, view: number) {
+function newViewIn(run: LessonRun, view: number) {
   const message = run.sentIn(view).find(({ kind }) => kind === "new-view");
   const [changes] = certificatesIn(message?.details);
   return message && changes && { message, ...changes };
 }
 
 /** The batches that the view-changes in PBFT's new-view report, once for each report. */
-function reportedInNewView(run: Replay, view: number): readonly Evidence[] {
+function reportedInNewView(run: LessonRun, view: number): readonly Evidence[] {
   const { kind, signers = [] } = newViewIn(run, view) ?? {};
   const included = run.sentIn(view).filter((each) => each.kind === kind && signers.includes(each.from));
   return included.flatMap((each) => evidenceIn(run, each) ?? []);
 }
 
 /** Reports are proofs, and no votes. So if two from the same view disagree, their numbers don't matter. */
-function hasRivalReports(run: Replay, view: number): boolean {
+function hasRivalReports(run: LessonRun, view: number): boolean {
   const reported = reportedInNewView(run, view);
   const isOneView = distinct(reported.map((each) => each.view)).length === 1;
   return isOneView && distinct(reported.map(({ digest }) => digest)).length > 1;
@@ -159,7 +159,7 @@ export const newView: StepDrawer = (run, view) => {
   const { message, signers = [] } = newViewIn(run, view) ?? {};
   const reported = reportedInNewView(run, view);
   const cells = run.replicas.map((id): StepCell => {
-    if (message === undefined || !message.taken.has(id)) return BLANK;
+    if (message === undefined || (id !== message.from && !message.taken.has(id))) return BLANK;
     if (id !== message.from) {
       const name = run.names.ofAll(reported.map(({ digest }) => digest));
       return { words: span(`sees ${name}`), detail: span(`reported ${timesText(reported.length)}`, "dim") };
@@ -180,7 +180,7 @@ export function announcement(kind: string, label = kind): StepDrawer {
     const cells = run.replicas.map((id): StepCell => {
       if (told.some(({ from }) => from === id))
         return { words: span(`announces ${run.names.ofAll(told.map(batchOf))}`, "lying"), detail: span(evidence, "lying") };
-      const message = told.find(({ taken, refusedBy }) => taken.has(id) || refusedBy.has(id));
+      const message = told.find((each) => each.taken.has(id) || run.index.refusal(each, id) !== null);
       if (message === undefined) return BLANK;
       const name = run.names.of(batchOf(message));
       const verb = message.taken.has(id) ? "believe" : "refuse";

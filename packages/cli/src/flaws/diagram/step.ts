@@ -1,6 +1,6 @@
 import { ascending, listed } from "@bft/core";
 import { type Span, span } from "../../terminal/line.js";
-import type { Replay } from "./replay.js";
+import type { LessonRun } from "./lesson-run.js";
 
 /** What one replica does in one step of a lesson's diagram. */
 export interface StepCell {
@@ -32,7 +32,7 @@ export interface LessonStep {
 }
 
 /** Draws a step from what has happened in one view of a run. */
-export type StepDrawer = (run: Replay, view: number) => LessonStep;
+export type StepDrawer = (run: LessonRun, view: number) => LessonStep;
 
 export const BLANK: StepCell = { words: span("") };
 export const DOWN: StepCell = { words: span("has crashed", "bad") };

@@ -3,21 +3,22 @@ import { distinct, groupBy, replicaList, without } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
 import { claimedVoterOf } from "@bft/counterexamples/board";
 import { type Span, span } from "../../terminal/line.js";
-import { NEVER, type Replay, type SentMessage } from "./replay.js";
+import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
 import { BLANK, briefList, type Deed, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";
 
 // The steps in which replicas count votes, and the execution that follows.
 
 interface VoteOptions {
   readonly label?: string;
-  /** In PBFT, the pre-prepare is the primary's vote. */
+  /** Only if the flaw has changed the table, which then no longer says that the proposal is a vote. */
   readonly countsProposal?: boolean;
   /** The field in which a replica remembers its lock. */
   readonly lock?: string;
 }
 
 /** One round of votes. `kind` is their message, and `needed` includes a proposal that counts. */
-type Poll = VoteOptions & Readonly<{ run: Replay; view: number; kind: string; needed: number; sent: readonly SentMessage[] }>;
+type Poll = VoteOptions &
+  Readonly<{ run: LessonRun; view: number; kind: string; needed: number; countsProposal: boolean; sent: readonly SentMessage[] }>;
 
 /** The votes for one batch that a replica gets while it still takes part in the view. */
 interface Tally {
@@ -36,46 +37,39 @@ export function votes(certificate: string, options: VoteOptions = {}): StepDrawe
   };
 }
 
-function pollOf(run: Replay, view: number, certificate: string, options: VoteOptions): Poll {
-  const { kind, needed: declared } = run.certificate(certificate);
+function pollOf(run: LessonRun, view: number, certificate: string, options: VoteOptions): Poll {
+  const threshold = run.index.thresholds.find(({ name }) => name === certificate);
+  const { of: kind = certificate, needs = run.quorum, isByName = false } = threshold ?? {};
   const sent = run.sentIn(view).filter((each) => each.kind === kind);
   // A protocol without signatures declares single votes, and its code counts a quorum of the names in them.
-  const countsNames = sent.some(({ details }) => "name" in details);
-  const needed = countsNames ? run.quorum : declared + (options.countsProposal ? 1 : 0);
-  return { ...options, run, view, kind, needed, sent };
+  const countsProposal = options.countsProposal ?? threshold?.countsProposal ?? false;
+  const needed = isByName ? run.quorum : needs + Number(countsProposal);
+  return { ...options, run, view, kind, needed, countsProposal, sent };
 }
 
-/** The replica in whose name a vote counts. */
-function voterOf({ from, details: { name } }: SentMessage): number {
-  return typeof name === "number" ? name : from;
-}
-
-function isForged(vote: SentMessage): boolean {
-  return voterOf(vote) !== vote.from;
+function isForged({ index }: LessonRun, vote: SentMessage): boolean {
+  return index.voterOf(vote) !== vote.from;
 }
 
 /** Null if the replica hasn't voted for a batch of this view. */
-function tallyOf({ run, view, sent, needed, countsProposal }: Poll, id: number): Tally | null {
+function slotsOf({ run, view, sent, needed, countsProposal }: Poll, id: number): Tally | null {
   const proposals = run.proposalsIn(view);
   const cast = [...(countsProposal ? proposals : []), ...sent];
   const own = cast.find(({ from, digest }) => from === id && proposals.some((each) => each.digest === digest));
   if (own === undefined) return null;
   const until = run.leaves(id, view, own.tick);
-  const arrivalOf = ({ taken }: SentMessage) => taken.get(id) ?? NEVER;
-  const alike = cast.filter(({ digest }) => digest === own.digest);
-  const arrived = alike
-    .filter((each) => each.taken.has(id) && arrivalOf(each) <= until)
-    .sort((a, b) => arrivalOf(a) - arrivalOf(b));
-  // A forged vote and the true one count once.
-  const different = [...groupBy(arrived, (each) => `${each.kind} ${voterOf(each)}`).values()].map(([first]) => first);
-  return { own, votes: different.slice(0, needed), missed: without(alike, ...arrived) };
+  const alike = cast.filter(({ digest }) => digest === own.digest).sort((a, b) => run.arrival(a, id) - run.arrival(b, id));
+  // A proposal has a slot of its own, even if its sender also votes.
+  const counts = [...groupBy(alike, ({ kind }) => kind).values()].map((some) => run.index.count(some, id, until));
+  const counted = alike.filter((vote) => counts.some((count) => count.counted.includes(vote)));
+  return { own, votes: counted.slice(0, needed), missed: without(alike, ...counts.flatMap(({ held }) => held)) };
 }
 
 function voterCell(poll: Poll, id: number): StepCell {
   const { run, view, needed, sent } = poll;
-  const tally = tallyOf(poll, id);
+  const tally = slotsOf(poll, id);
   const noun = sent[0]?.phase === 1 ? "vote" : "commit";
-  if (tally === null && run.isDown(id, sent[0]?.tick ?? 0)) return DOWN;
+  if (tally === null && run.index.isDown(id, sent[0]?.tick ?? 0)) return DOWN;
   if (run.hasExecutedBefore(id, view) || !collects(poll, id)) return BLANK;
   if (tally === null) return { words: span(`no ${noun}`, "dim") };
   const { own, votes } = tally;
@@ -87,11 +81,11 @@ function voterCell(poll: Poll, id: number): StepCell {
     verb: "get",
     object: `${amount} ${noun}s needed for ${name}${refusalIn(poll, tally, id)}`,
   };
-  if (!isEnough && isCutShort(tally, id)) return { words: span(own.kind === poll.kind ? `votes for ${name}` : ""), deed };
+  if (!isEnough && isCutShort(run, tally, id)) return { words: span(own.kind === poll.kind ? `votes for ${name}` : ""), deed };
   const change = lockChangeOf(poll, tally, id);
   return {
     words: span(`${slots(votes.length, needed)} ${change === "locks" ? "locks" : "for"} ${name}`, isEnough ? "good" : "warn"),
-    detail: change === "drops" ? span("drops its lock", "bad") : sourcesOf(tally, id, isEnough),
+    detail: change === "drops" ? span("drops its lock", "bad") : sourcesOf(run, tally, id, isEnough),
     deed,
   };
 }
@@ -102,33 +96,33 @@ function collects({ run, sent }: Poll, id: number): boolean {
 }
 
 /** A run ends at its fork. Slots that are empty only for that reason would mislead. */
-function isCutShort({ missed }: Tally, id: number): boolean {
-  const isSettled = ({ taken, refusedBy, lostFor }: SentMessage) => taken.has(id) || refusedBy.has(id) || lostFor.has(id);
+function isCutShort({ index }: LessonRun, { missed }: Tally, id: number): boolean {
+  const isSettled = (vote: SentMessage) => vote.taken.has(id) || index.refusal(vote, id) !== null || vote.lost.has(id);
   return missed.some((vote) => vote.to.has(id) && !isSettled(vote));
 }
 
 /** Whether the last of these votes makes the replica lock their batch, or drop that lock. */
 function lockChangeOf({ run, lock }: Poll, { own, votes }: Tally, id: number): "locks" | "drops" | null {
   if (lock === undefined) return null;
-  const tick = votes.at(-1)?.taken.get(id) ?? 0;
+  const tick = Math.max(0, ...votes.map((vote) => run.arrival(vote, id)));
   const [wasLocked, isLocked] = [tick - 1, tick].map((each) => run.remembered(id, lock, each) === own.digest);
   if (wasLocked === isLocked) return null;
   return isLocked ? "locks" : "drops";
 }
 
 /** Whose votes a replica has, or how many of those that it lacks are lost. */
-function sourcesOf({ votes, missed }: Tally, id: number, isEnough: boolean): Span {
-  const lost = distinct(missed.filter(({ lostFor }) => lostFor.has(id)).map(({ from }) => from));
+function sourcesOf(run: LessonRun, { votes, missed }: Tally, id: number, isEnough: boolean): Span {
+  const lost = distinct(missed.filter((vote) => vote.lost.has(id)).map(({ from }) => from));
   if (!isEnough && lost.length > 0) return span(`${counted(lost.length, "vote")} lost`, "warn");
-  const forged = votes.filter(isForged);
+  const forged = votes.filter((vote) => isForged(run, vote));
   if (forged.length > 0) return span(`${counted(forged.length, "vote")} forged`, "lying");
-  const voters = votes.map(voterOf);
+  const voters = votes.map((vote) => run.index.voterOf(vote));
   if (distinct(voters).length < voters.length) return span("two from liar", "lying");
   return span(voters.length === 1 ? "only its own" : `from ${briefList(voters)}`, "dim");
 }
 
 function refusalIn({ run }: Poll, { missed }: Tally, id: number): string {
-  const refused = missed.find(({ refusedBy }) => refusedBy.has(id));
+  const refused = missed.find((vote) => run.index.refusal(vote, id) !== null);
   if (refused === undefined) return "";
   const lies = run.plan.actions.filter((each) => "wording" in each && each.wording.kind === refused.kind && each.receiver === id);
   const [voter] = lies.flatMap((lie) => claimedVoterOf(lie) ?? []);
@@ -138,8 +132,8 @@ function refusalIn({ run }: Poll, { missed }: Tally, id: number): string {
 function liarCell({ run, view, kind, sent, countsProposal }: Poll, liar: number): StepCell {
   const cell = (words: string, detail: string) => ({ words: span(words, "lying"), detail: span(detail, "lying") });
   const own = sent.filter(({ from }) => from === liar);
-  const forged = own.find(isForged);
-  if (forged !== undefined) return cell("forges a vote", `of replica ${voterOf(forged)}`);
+  const forged = own.find((vote) => isForged(run, vote));
+  if (forged !== undefined) return cell("forges a vote", `of replica ${run.index.voterOf(forged)}`);
   if (own.length === 0) {
     // A liar can complete a certificate with a vote that it doesn't send, and show that certificate in a later view.
     const later = run.messages.filter(({ from }) => from === liar).flatMap(({ details }) => certificatesIn(details));
@@ -161,11 +155,11 @@ export function wishesToLeave(kind: string): StepDrawer {
     const { quorum, protocol } = run;
     const asked = run.sentIn(view + 1).filter((each) => each.kind === kind);
     const cells = run.replicas.map((id): StepCell => {
-      if (run.isDown(id, asked[0]?.tick ?? NEVER)) return DOWN;
+      if (run.index.isDown(id, asked[0]?.tick ?? NEVER)) return DOWN;
       const hasCommitted = run.messages.some(({ from, phase }) => from === id && phase === 2);
       if (!asked.some(({ from }) => from === id))
         return { words: span("won't leave", "warn"), detail: hasCommitted ? span("has committed", "warn") : undefined };
-      const heard = asked.filter(({ taken }) => taken.has(id)).map(({ from }) => from);
+      const heard = run.index.peak(asked, id).voters;
       return {
         words: span(`${slots(heard.length, quorum)} to leave`, heard.length < quorum ? "warn" : "good"),
         detail: span(`from ${briefList(heard)}`, "dim"),
@@ -190,9 +184,9 @@ export function execution(wordsFor = (name: string) => `executes ${name}`): Step
 }
 
 /** How far a replica that executes nothing is from a quorum in the protocol's last phase. */
-function lackOf(run: Replay, view: number, id: number): Deed {
+function lackOf(run: LessonRun, view: number, id: number): Deed {
   const poll = pollOf(run, view, run.protocol.plain?.module.phases?.at(-1) ?? "", {});
-  const tally = tallyOf(poll, id);
+  const tally = slotsOf(poll, id);
   if (tally === null || tally.votes.length >= poll.needed) return { gist: "", verb: "execute", object: "nothing" };
   const amount = `only ${tally.votes.length} of the ${poll.needed} ${plural(poll.kind)}`;
   return { gist: "", verb: "get", object: `${amount} needed for ${run.names.of(tally.own.digest)}` };

@@ -114,7 +114,7 @@ function dissentText(slice: TraceSlice, own: SliceMessage): string {
   const different = without(slice.messages, ...slice.alike(own)).filter(
     (each) => each.kind === own.kind && each.view === own.view && each.seq === own.seq,
   );
-  const got = different.filter((each) => (slice.arrival(each, own.from) ?? Number.POSITIVE_INFINITY) <= slice.end);
+  const got = slice.index.count(different, own.from, slice.end).held;
   if (got.length === 0) return "";
   return `, besides ${got.length === 1 ? "a different one" : "different ones"} from ${ids(sendersOf(got))}`;
 }

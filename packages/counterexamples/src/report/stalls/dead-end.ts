@@ -139,8 +139,8 @@ function excusesOf(slice: TraceSlice, names: ReportNames, said: readonly ReadLet
 
 function fateText(slice: TraceSlice, message: ReadLetter, replica: number): string {
   const evidence = slice.evidenceOf(message);
-  const lacksEvidence = evidence !== undefined && slice.arrival(evidence, replica) === undefined;
-  if (slice.arrival(message, replica) !== undefined) {
+  const lacksEvidence = evidence !== undefined && slice.index.arrival(evidence, replica) === undefined;
+  if (slice.index.arrival(message, replica) !== undefined) {
     if (!lacksEvidence) return "which doesn't count";
     return evidence.dropped.has(replica) ? "whose evidence is dropped" : "whose evidence was lost";
   }
@@ -159,7 +159,7 @@ function splitsOf(
   return [...groupBy(waits, (wait) => subjectOf(names, wait))].flatMap(([subject, [{ kind, view, ballots }]]) => {
     const votes = said.filter((each) => each.kind === kind && each.view === view && each.seq === ballots[0]?.seq);
     const rules = slice.certificates.filter(({ of }) => of === kind);
-    const isSplit = rules.every(({ same, votes: needs }) => {
+    const isSplit = rules.every(({ same, needs }) => {
       const sides = [...groupBy(votes, ({ fields }) => JSON.stringify(same.map((field) => fields[field]))).values()];
       return sides.length > 1 && sides.every((side) => stakeOf(slice.plan, sendersOf(side)) < needs);
     });

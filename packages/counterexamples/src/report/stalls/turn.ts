@@ -13,7 +13,7 @@ import { basisText } from "../talk.js";
 
 /** Returns `is down` or `is silent`, if the replica is so at `tick` and after the faults. */
 export function absenceOf(slice: TraceSlice, replica: number, tick = slice.end): string | null {
-  if (slice.isDown(replica, tick) && slice.isDown(replica, slice.end)) return "is down";
+  if (slice.index.isDown(replica, tick) && slice.index.isDown(replica, slice.end)) return "is down";
   if (slice.executions.some((each) => each.replica === replica && each.tick <= tick)) return "has moved on";
   const since = Math.min(tick, slice.healed?.tick ?? 0);
   const speaks = [...slice.sayings.keys()].some(
@@ -68,7 +68,7 @@ export function failuresIn(slice: TraceSlice, names: ReportNames, { core, views 
     }
     // The replica can vote for nil or leave the view at once, or ignore the proposal until a timer fires.
     const answer = voteOf(refuser) ?? slice.leaving(refuser, view);
-    const arrival = slice.arrival(proposal, refuser) ?? 0;
+    const arrival = slice.index.arrival(proposal, refuser) ?? 0;
     const what = voteOf(refuser) === undefined ? voting : `${voting}${names.forBatch(proposal) || " for the proposal"}`;
     const refusal =
       answer?.tick === arrival ? whySent(names, answer) : skipped(refuser, voting, arrival, answer?.tick ?? slice.end, what);
@@ -84,7 +84,7 @@ function idleText(slice: TraceSlice, names: ReportNames, view: number, inView: r
   if (!slice.lacksProposal(view)) return false;
   const call = inView
     .filter((each) => slice.isVote(each) || isReport(names, each))
-    .find((each) => slice.stakeBehind(slice.had(each, leader, slice.end)) >= slice.quorum && slice.isInTime(each, leader));
+    .find((each) => slice.mostOf(each, leader) >= slice.quorum && slice.isInTime(each, leader));
   return `${names.replica(leader, view)} ${call === undefined ? "" : `gets a quorum of ${call.kind}, but `}proposes nothing`;
 }
 
@@ -121,8 +121,7 @@ function proposalText(
 export function streakOf(slice: TraceSlice): BeatDraft | null {
   if (slice.messages.every(({ seq }) => seq === null || seq === slice.seq)) return null;
   const has = (id: number, vote: SliceMessage) =>
-    slice.stakeBehind(slice.had(vote, id, slice.end)) >= thresholdOf(slice, vote).stake ||
-    hasCertificate(slice, vote, id, slice.end);
+    slice.mostOf(vote, id) >= thresholdOf(slice, vote).stake || hasCertificate(slice, vote, id, slice.end);
   const hasQuorum = (vote: SliceMessage) => vote.phase === 1 && slice.correct.some((id) => has(id, vote));
   const streaks = new Map<number, number>();
   for (const [view, all] of [...groupBy(slice.messages, ({ view }) => view)].sort(([a], [b]) => a - b))

@@ -92,7 +92,7 @@ function askedIn(
   const { fields, seat, needs: size } = call.shortage;
   const { kind } = fields;
   const senders = call.shortage.senders().map((other) => (other - seat + replica + replicas) % replicas);
-  const needs = typeof size === "number" ? size : (certificates.find(({ name }) => name === size)?.votes ?? 0);
+  const needs = typeof size === "number" ? size : (certificates.find(({ name }) => name === size)?.needs ?? 0);
   const has = stakeOf(plan, senders);
   if (typeof kind !== "string" || has >= needs) return null;
   const named = reader.viewIn(fields);

@@ -1,8 +1,7 @@
-import { getOrCreate, isObject, type Protocol, range, votesNeeded, without } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
-import { keyOf, MessageReader, RunRecording, type Saying } from "@bft/counterexamples";
+import { isObject, type Protocol, range } from "@bft/core";
+import { type Letter, MessageReader, RunIndex, RunRecording, type Saying } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Flight, lyingReplicas, type Plan, simulate } from "@bft/sim";
+import { type Plan, simulate } from "@bft/sim";
 import type { RequestNames } from "./request-names.js";
 
 /** Each lesson is about the first sequence number. */
@@ -11,24 +10,13 @@ const SEQ = 1;
 export const NEVER = Number.POSITIVE_INFINITY;
 
 /** A message of the protocol, and what has become of it. Moments are ticks, which count the steps of all replicas. */
-export interface SentMessage extends Saying {
-  readonly from: number;
-  readonly to: ReadonlySet<number>;
-  readonly tick: number;
-  /** The tick at which each replica has taken it. Its sender has it at once. */
-  readonly taken: ReadonlyMap<number, number>;
-  /** The replicas for which the network has lost a copy. */
-  readonly lostFor: ReadonlySet<number>;
-  /** The replicas that have dropped it as invalid. */
-  readonly refusedBy: ReadonlySet<number>;
-  readonly isAfterTimeout: boolean;
-}
+export type SentMessage = Letter & Saying;
 
 /** A correct replica executes a batch. `view` is that of the deciding message, or else the replica's own. */
 export type ReplayedExecution = Readonly<{ replica: number; digest: string; tick: number; view: number }>;
 
-/** Runs a plan, and answers the questions that the diagram of a lesson asks about the run. */
-export class Replay {
+/** Runs a plan, and selects from the run's index what concerns the first sequence number. */
+export class LessonRun {
   readonly plan: Plan;
   readonly protocol: Protocol;
   readonly violation: Violation | null;
@@ -37,6 +25,7 @@ export class Replay {
   readonly correct: readonly number[];
   readonly messages: readonly SentMessage[];
   readonly executions: readonly ReplayedExecution[];
+  readonly index: RunIndex;
   readonly names: RequestNames;
   readonly #recording = new RunRecording();
   readonly #reader: MessageReader;
@@ -45,35 +34,19 @@ export class Replay {
   constructor(plan: Plan, names: RequestNames) {
     this.plan = plan;
     this.names = names;
-    this.protocol = protocolNamed(plan.protocol);
+    this.violation = simulate(plan, this.#recording.observe, [], this.#recording).violation;
+    this.index = new RunIndex(plan, this.#recording);
+    this.protocol = this.index.protocol;
     this.replicas = range(plan.replicas);
-    this.liars = lyingReplicas(plan);
-    this.correct = without(this.replicas, ...this.liars);
+    this.liars = this.index.liars;
+    this.correct = this.index.correct;
     this.#reader = new MessageReader(this.protocol, plan.replicas);
-
-    const recording = this.#recording;
-    const losses = new Map<string, Set<number>>();
-    function onFlight(flight: Flight): void {
-      recording.onFlight(flight);
-      const isLost = typeof flight.fate === "string" && flight.to.role === "replica";
-      if (isLost) getOrCreate(losses, keyOf(flight.signed), () => new Set()).add(flight.to.id);
-    }
-    const { onWorld, onStep, observe } = recording;
-    this.violation = simulate(plan, observe, [], { onWorld, onStep, onFlight }).violation;
-    this.messages = recording.letters.flatMap((letter) => this.#read(letter, losses.get(keyOf(letter.signed))));
+    this.messages = this.index.sent.flatMap((letter) => {
+      const saying = letter.signed.kind === "own" ? this.#reader.read(letter.signed, SEQ) : null;
+      return saying === null ? [] : { ...letter, ...saying };
+    });
     this.executions = this.#executions();
     names.learn(this.#reader.batches);
-  }
-
-  #read({ from, to, tick, signed, taken, dropped, reaction }: Letter, lostFor = new Set<number>()): readonly SentMessage[] {
-    // The machine of a liar also talks to itself.
-    const isUnsent = this.liars.includes(from) && without([...to], from).length === 0;
-    const saying = signed.kind === "own" && !isUnsent ? this.#reader.read(signed, SEQ) : null;
-    if (saying === null) return [];
-    const isInvalid = (id: number) => this.protocol.explanations.reasons[dropped.get(id) ?? ""]?.kind === "fault";
-    const refusedBy = new Set(this.replicas.filter(isInvalid));
-    const isAfterTimeout = typeof reaction?.cause === "string";
-    return [{ ...saying, from, to, tick, taken: new Map([...taken, [from, tick]]), lostFor, refusedBy, isAfterTimeout }];
   }
 
   #executions(): readonly ReplayedExecution[] {
@@ -108,9 +81,8 @@ export class Replay {
     return this.messages.find((each) => each.from === replica && (each.view ?? 0) > view && each.tick > since)?.tick ?? NEVER;
   }
 
-  /** No lesson restarts a replica. */
-  isDown(replica: number, tick: number): boolean {
-    return this.events.some((each) => each.kind === "crashed" && each.replica === replica && each.tick <= tick);
+  arrival(message: SentMessage, replica: number): number {
+    return this.index.arrival(message, replica) ?? NEVER;
   }
 
   hasExecutedBefore(replica: number, view: number): boolean {
@@ -119,8 +91,7 @@ export class Replay {
 
   /** The digest of the batch in a field of the replica's memory, after the step `tick`. */
   remembered(replica: number, field: string, tick: number): string | null {
-    const latest = this.#recording.reactions.findLast((each) => each.replica === replica && each.tick <= tick);
-    return digestIn(latest?.remembered?.[field]);
+    return digestIn(this.index.memoryAt(replica, tick)?.[field]);
   }
 
   viewIn(fields: Saying["details"]): number | null {
@@ -130,17 +101,7 @@ export class Replay {
   get quorum(): number {
     return this.protocol.quorums(this.plan.replicas, this.plan.faults).quorum;
   }
-
-  /** The kind of the votes in a certificate, and their number. For the name of a message, that is a quorum. */
-  certificate(name: string): Readonly<{ kind: string; needed: number }> {
-    const rule = this.protocol.plain?.certificates[name];
-    if (rule === undefined) return { kind: name, needed: this.quorum };
-    const { replicas, faults } = this.plan;
-    return { kind: rule.of, needed: votesNeeded(rule, { replicas, faults, quorum: this.quorum }) };
-  }
 }
-
-type Letter = RunRecording["letters"][number];
 
 /** Finds the digest in a digest, a batch, a certificate, or a record or list that has one of these. */
 export function digestIn(value: unknown): string | null {
