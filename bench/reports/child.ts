@@ -1,13 +1,13 @@
 // Explains one case with the code of one checkout, in the current folder. Each case has a new process, as for a user.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Counterexample, Quote } from "@bft/counterexamples";
+import type { Counterexample, Quote, Technique } from "@bft/counterexamples";
 import { stopwatch } from "@bft/testing/runner/clock";
 import { lineText } from "../../packages/cli/src/terminal/line.js";
 import { REPORT_CASES, type ReportCase, writeCase } from "./cases.js";
 
 /** Each entry of `without` asks for one report, with these techniques switched off. */
-export type ReportTrial = Readonly<{ name: string; checkout: string; without: readonly (readonly string[])[] }>;
+export type ReportTrial = Readonly<{ name: string; checkout: string; without: readonly (readonly Technique[])[] }>;
 
 /** `lines` is the report as `bft test` prints it, and `ms` the CPU time of explaining. */
 export type ReportScore = Readonly<{ isQuoted: boolean; isTop: boolean; ms: number; lines: readonly string[] }>;
@@ -36,7 +36,7 @@ function isFaulty(quote: Quote): boolean {
 /** The main line of each suspect has rank 0. Release 0.10.0 has no suspects, so its three best lines count. */
 function scoreOf(report: Counterexample, ms: number): ReportScore {
   const lines = storyLines(report, COLUMNS).map(lineText);
-  const isPrinted = ({ line }: Quote) => lines.some((text) => new RegExp(`^ +(\\S+:)?${line}  `).test(text));
+  const isPrinted = ({ line }: Quote) => lines.some((text) => new RegExp(`^[ >]+(\\S+:)?${line}  `).test(text));
   const quotes = report.scenes.flatMap(({ beats }) => beats.flatMap(({ quote }) => quote ?? []));
   const best = quotes.toSorted((a, b) => a.rank - b.rank).slice(0, 3);
   return { isQuoted: quotes.filter(isPrinted).some(isFaulty), isTop: best.filter(isPrinted).some(isFaulty), ms, lines };
@@ -50,9 +50,9 @@ const { plan } = parsed.transcript;
 const recording = new reports.RunRecording();
 const { violation } = sim.simulate(plan, recording.observe, [], recording);
 if (violation === null) throw new RangeError(`the transcript of ${name} shows no violation`);
-const scores = without.map((_off) => {
+const scores = without.map((off) => {
   const usedMs = stopwatch("cpu");
-  const report = reports.explainRecording(plan, recording, violation, code.tracerFor(protocol));
+  const report = reports.explainRecording(plan, recording, violation, code.tracerFor(protocol), off);
   return scoreOf(report, usedMs());
 });
 process.stdout.write(JSON.stringify(scores));

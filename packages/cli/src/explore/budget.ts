@@ -5,7 +5,7 @@ import { clockBudget, type SearchBudget } from "@bft/testing/runner/clock";
 import { numberFlag } from "../command-line/flags.js";
 
 export const workFlag = numberFlag(
-  "instead of --budget: search for so many units of work, each roughly a second of one core; with one job, a --seed then gives the same findings on every host",
+  "instead of --budget: search for so many units of work, each a second of one core, or several if the rules are slow; with one job, a --seed then gives the same findings on every host",
   1,
   1_000_000,
   { helpValue: "<units>", exclusive: ["replay-only"] },

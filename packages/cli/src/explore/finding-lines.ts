@@ -1,4 +1,5 @@
 import { classicNamed } from "@bft/core/protocols";
+import type { Suspect } from "@bft/counterexamples";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
 import { isProgram } from "@bft/testing/user-code/custom-code";
@@ -9,12 +10,16 @@ import type { Line } from "../terminal/line.js";
 import { attackLines } from "./classic-lines.js";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
-export function violationLines(found: Finding, showsAll = false): readonly Line[] {
+export function describeFinding(
+  found: Finding,
+  showsAll = false,
+): Readonly<{ counterexample: readonly Line[]; suspects?: readonly Suspect[] | undefined }> {
   const classic = classicNamed(found.plan.protocol);
-  if (classic !== null) return attackLines(classic, found, outputWidth(120));
+  if (classic !== null) return { counterexample: attackLines(classic, found, outputWidth(120)) };
   const story = storyFor(changeablePlan(found.plan, found.violation));
-  return [
+  const counterexample = [
     ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
     ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),
   ];
+  return { counterexample, suspects: story?.suspects };
 }

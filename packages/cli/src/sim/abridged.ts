@@ -1,25 +1,31 @@
-import { distinct } from "@bft/core";
+import { distinct, groupBy } from "@bft/core";
 import type { Beat, Counterexample } from "@bft/counterexamples";
 
 /** The lines of code up to this rank matter more than the picture. */
-const NEAR_RANK = 4;
+const NEAR_RANK = 5;
 /** Those up to this rank also matter more than the lists of messages. */
-const NEAREST_RANK = 0;
+const NEAREST_RANK = 3;
 
 /**
- * The part of a story that `fits`. It always has the sentences about the cause, and the turn of a loop. Then come the
- * nearest lines of code, the lists of messages, the picture of the views that the cause refers to, and the rest.
+ * The part of a story that `fits`. It always has the first suspect, the sentences about the cause, and the turn of a
+ * loop. Then come the other suspects, the lists of messages, the picture of the key views, and the rest.
  */
 export function abridged(story: Counterexample, fits: (part: Counterexample) => boolean): Counterexample {
   const { grid, scenes, keyViews, recap } = story;
   const quoted = scenes.flatMap(({ beats }) => beats.filter(({ quote }) => quote !== undefined));
   const rankOf = ({ quote }: Beat) => quote?.rank ?? 0;
   const lines = quoted.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const keyRows = keyViews.flatMap((view) => grid.rows.filter((row) => row.view === view));
+  // The picture of a fork needs both decisions.
+  const deciding = grid.rows.filter(({ cells, tone }) => cells !== null && tone === "decision");
+  const decisions = [
+    ...groupBy(deciding, ({ cells }) => cells?.flat().findLast(({ tone }) => tone === "decision")?.text).values(),
+  ];
+  const drawnViews = distinct([...keyViews, ...decisions.flatMap(([{ view }]) => view ?? [])]);
+  const keyRows = drawnViews.flatMap((view) => grid.rows.filter((row) => row.view === view));
   const views = scenes.filter(({ kind }) => kind === "views");
   const keyScenes = keyRows.flatMap((row) => views.filter(({ label }) => label === row.label));
   const turn = grid.rows.filter((_, index) => story.loopRows.includes(index));
-  const kept = new Set<object>(turn);
+  const kept = new Set<object>([...turn, ...lines.slice(0, 1)]);
   const keptRows = () => grid.rows.filter((row) => kept.has(row));
   const part = (): Counterexample => ({
     ...story,
@@ -42,12 +48,19 @@ export function abridged(story: Counterexample, fits: (part: Counterexample) => 
     for (const item of fresh) kept.delete(item);
     return false;
   };
-  for (const line of lines) if (rankOf(line) <= NEAREST_RANK) add([line]);
+  /** A line of context comes only with its suspect's own line. */
+  const addLine = (line: Beat) => {
+    const own = story.suspects
+      .find((each) => each.lines.some((quote) => quote === line.quote))
+      ?.lines.find(({ rank }) => rank === 0);
+    add([line, ...lines.filter(({ quote }) => quote === own)]);
+  };
+  for (const line of lines) if (rankOf(line) <= NEAREST_RANK) addLine(line);
   for (const sentence of recap) if (sentence.isVital) add([sentence]);
-  for (const line of lines) if (rankOf(line) <= NEAR_RANK) add([line]);
+  for (const line of lines) if (rankOf(line) <= NEAR_RANK) addLine(line);
   const isDrawn = add(grid.rows) || (keyRows.length > 0 && add(keyRows));
   for (const sentence of recap) add([sentence]);
-  for (const line of lines) add([line]);
+  for (const line of lines) addLine(line);
   const lacksViews = recap.length === 0 && (!isDrawn || grid.rows.length === 0);
   if (lacksViews && !add(views)) distinct(keyScenes).every((scene) => add([scene]));
   add(scenes[0]?.beats ?? []);

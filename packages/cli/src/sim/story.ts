@@ -6,6 +6,7 @@ import {
   REPORT_SIZE,
   type Recap,
   type ReportSection,
+  type ReportVerdict,
   rowsOf,
   type Words,
   withDefinitions,
@@ -38,7 +39,7 @@ export function whatBeside(story: Counterexample | null, { what }: Violation): s
 }
 
 /** The checker's name, and what the headline leaves out. */
-export function storyVerdictLine(story: Counterexample): Line {
+export function storyVerdictLine(story: ReportVerdict): Line {
   const { checker, at } = story.violation;
   const time = checker === "liveness" ? "" : ` at ${at < 10_000 ? `${Math.round(at)} ms` : timeSpan(at)}`;
   const what = story.needsVerdict ? `: ${printable(story.verdict.split("\n", 1)[0] ?? "")}` : "";
@@ -96,14 +97,11 @@ export function bodyLines(story: Counterexample, width: number, tellsViews: bool
   const undrawn = recap.toSorted((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
   const parts = [
     sentenceLines(opening?.beats ?? [], width),
+    ...others.filter(({ kind }) => kind === "lines").map(({ beats }) => quoteLines(beats, width)),
     grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(grid, width)],
     viewLines(views, width),
     undrawn.flatMap((each) => sentenceLines([each], width)),
-    ...others
-      .filter(({ kind }) => kind !== "views")
-      .map(({ kind, beats }) =>
-        kind === "lines" ? quoteLines(beats, width) : beats.flatMap((beat) => sentenceLines([beat], width)),
-      ),
+    ...others.filter(({ kind }) => kind === "cause").map(({ beats }) => beats.flatMap((beat) => sentenceLines([beat], width))),
   ];
   return parts.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : [[], ...lines]));
 }
@@ -158,7 +156,8 @@ function quoteLines(beats: readonly Beat[], width: number): readonly Line[] {
   const files = [...new Set(beats.flatMap(({ quote }) => quote?.file ?? []))];
   const lines = beats.flatMap(({ text, quote }): readonly Line[] => {
     if (quote === undefined) return paragraph(text, width, "strong");
-    const place = span(`${files.length > 1 ? `  ${quote.file}:${quote.line}` : String(quote.line).padStart(5)}  `, "dim");
+    const number = files.length > 1 ? ` ${quote.file}:${quote.line}` : String(quote.line).padStart(4);
+    const place = span(`${quote.rank === 0 ? ">" : " "}${number}  `, "dim");
     const code = paragraph(quote.code, width - 2, "primary", place).map(([first, ...rest], row) => [
       span(`${first?.text}${row > 0 ? "  " : ""}`, "dim"),
       ...rest,
@@ -168,6 +167,6 @@ function quoteLines(beats: readonly Beat[], width: number): readonly Line[] {
     if (lineWidth(last) + widthOf(value) + 2 <= width) return [...code.slice(0, -1), [...last, span(`  ${printable(value)}`)]];
     return [...code, ...paragraph(value, width, "plain", span(" ".repeat(widthOf(place.text) + 2)))];
   });
-  const limit = `Lines of ${files.join(" and ")}; the flaw can also be elsewhere, or a missing rule.`;
+  const limit = "A suspect is no verdict: the flaw can also be elsewhere, or a missing rule.";
   return [...lines, ...paragraph(limit, width, "dim")];
 }

@@ -10,7 +10,7 @@ import { SingleShotSubject } from "@bft/testing/subjects/single-shot";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { classicOrderOf } from "../explore/classic-order.js";
-import { violationLines } from "../explore/finding-lines.js";
+import { describeFinding } from "../explore/finding-lines.js";
 import { type ClusterFlags, testedCluster } from "../explore/flags.js";
 import { running } from "../running/running.js";
 import { startTemporary } from "../running/temporary-cluster.js";
@@ -33,15 +33,15 @@ export async function simulatedSubject(
   const singleShot = await classicOrderOf(flags);
   if (singleShot !== null) {
     if (willSearch) output.warn(sizeWarning(singleShot.classic, singleShot, "search"));
-    return new SingleShotSubject(singleShot, violationLines);
+    return new SingleShotSubject(singleShot, describeFinding);
   }
 
   compileLess();
   const cluster = await testedCluster(flags);
   const program = programNamed(protocol);
-  if (program === null) return new ProtocolSubject(protocol, cluster, violationLines);
+  if (program === null) return new ProtocolSubject(protocol, cluster, describeFinding);
 
-  const engine = new EngineSubject(protocol, program, cluster, violationLines);
+  const engine = new EngineSubject(protocol, program, cluster, describeFinding);
   if (program.core.toleratesLies) output.lines(phaseLines(program));
   return engine;
 }

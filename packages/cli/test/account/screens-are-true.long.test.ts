@@ -239,9 +239,10 @@ function problemsIn(run: RandomRun): readonly string[] {
       }
       found.push(...falseSummary(account, truth));
       const counted = countedIn(account);
-      found.push(
-        ...(shown.get(account.seq) ?? []).filter((vote) => !counted.includes(vote)).map((vote) => `${vote} has disappeared`),
-      );
+      // Only a restart of its receiver since the first look takes a vote away.
+      const restarted = events.slice(middle).flatMap((event) => (event.kind === "started" ? `>${event.replica} ` : []));
+      const lasting = (shown.get(account.seq) ?? []).filter((vote) => !restarted.some((receiver) => vote.includes(receiver)));
+      found.push(...lasting.filter((vote) => !counted.includes(vote)).map((vote) => `${vote} has disappeared`));
       shown.set(account.seq, counted);
       if (events === run.events && (account.liars.size > 0 || truth.all("link-fault").length > 0))
         found.push(...falseChart(run, truth, { ...rules, truth, view: null, place: 1 }));

@@ -6,7 +6,7 @@ import { keptTranscript } from "@bft/sim";
 import { identified } from "@bft/testing/simulated/finding";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { violationLines } from "../../src/explore/finding-lines.js";
+import { describeFinding } from "../../src/explore/finding-lines.js";
 import { lineText } from "../../src/terminal/line.js";
 
 describe("the search of bft test", () => {
@@ -23,7 +23,7 @@ describe("the search of bft test", () => {
     const { id, needs } = identified(found);
     expect(needs).to.include("restarts");
     expect(identified({ plan: keptTranscript("", plan, violation).plan, violation }).id).to.equal(id);
-    expect(violationLines(found).map(lineText).join(" ")).to.match(/Replica \d restarts/);
+    expect(describeFinding(found).counterexample.map(lineText).join(" ")).to.match(/Replica \d restarts/);
     expect(signatureOf(plan, violation).needs, "this seed must give such a lie").to.deep.equal(["lies"]);
   });
 });

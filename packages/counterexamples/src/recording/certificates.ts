@@ -46,7 +46,7 @@ export function certificatesIn(value: unknown, depth = 0): readonly CertificateV
 /** What all votes of a certificate say. Its view is counted within the epoch. */
 export function sayingIn({ reader }: TraceSlice, { kind, fields }: CertificateVotes): Saying {
   const digest = typeof fields["digest"] === "string" ? fields["digest"] : null;
-  return { kind, phase: null, view: reader.viewIn(fields), seq: reader.seqIn(fields), digest, details: {} };
+  return { kind, phase: null, view: reader.viewIn(fields), seq: reader.seqIn(fields), digest, details: fields };
 }
 
 /** Whether a certificate consists of votes like this one. */

@@ -17,6 +17,8 @@ export interface Counterexample {
   readonly harm: Harm | null;
   /** What went wrong, in a user's words. */
   readonly headline: string;
+  /** Up to three lines of a user's file, the likeliest first. The scene `lines` has them as sentences. */
+  readonly suspects: readonly Suspect[];
   /** True if `verdict` says more than the headline and the grid. */
   readonly needsVerdict: boolean;
   readonly grid: Grid;
@@ -34,6 +36,8 @@ export interface Counterexample {
   /** `violation.what` with the report's names in place of digests. */
   readonly verdict: string;
 }
+
+export type ReportVerdict = Pick<Counterexample, "violation" | "needsVerdict" | "verdict">;
 
 /** A sentence that lists messages. `view` is null for those that belong to no view of the grid. */
 export interface Recap extends Words {
@@ -93,6 +97,16 @@ export interface Quote {
   readonly code: string;
   /** What its condition or its expression gave, in the report's words. Null if people can't read that. */
   readonly value: string | null;
-  /** 0 for the line that is nearest to its step. A short report leaves out the highest ranks. */
+  /** 0 for a suspect's own line. A short report leaves out the highest ranks. */
   readonly rank: number;
+}
+
+/** A line that might hold the mistake. This is a guess, and no verdict. */
+export interface Suspect {
+  /** The path from the current folder, or else from the root. */
+  readonly file: string;
+  readonly line: number;
+  readonly why: string;
+  /** The line itself, and others behind the same step, in the order of the file. */
+  readonly lines: readonly Quote[];
 }

@@ -7,7 +7,7 @@ import type { Grid } from "./counterexample.js";
 import { disputeIn, namesOf, supportText } from "./dispute.js";
 import { type BeatDraft, draft, type LastSection, type ViolationCause, WEIGHTS } from "./drafts.js";
 import { ids, type ReportNames } from "./names.js";
-import { whySent } from "./quotes.js";
+import { whySent } from "./questions.js";
 import { isRepeatOf, restartBehind } from "./restarts.js";
 
 // A DAG has no view that fails, and no lock. So its report is the picture of a few rounds, and the leader about which

@@ -13,7 +13,7 @@ import { NIL } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
 import { ids, type ReportNames, sendersOf } from "./names.js";
-import { whyAccepted, whyExecuted } from "./quotes.js";
+import { whyAccepted, whyExecuted } from "./questions.js";
 import { groundsOf, hasOtherProof } from "./views.js";
 
 // The two decisions of a fork, and the votes behind them.
@@ -46,8 +46,8 @@ export function chainsOf(slice: TraceSlice, names: ReportNames, rivals: readonly
   const threshold = thresholdOf(slice, later);
   const needsLiars = (vote: SliceMessage) => stakeOf(slice.plan, sendersOf(slice.alike(vote))) < threshold.stake;
   const blockText = (vote: SliceMessage) => {
-    const { digest, seq, view } = vote;
-    return `${names.sign({ digest: digest ?? NIL, seq, view })} in ${names.view(view)}${needsLiars(vote) ? "*" : ""}`;
+    const { digest, view } = vote;
+    return `${names.sign({ ...vote, digest: digest ?? NIL })} in ${names.view(view)}${needsLiars(vote) ? "*" : ""}`;
   };
   const chains = rivals.map((rival) => {
     const blocks = distinct(votes.filter((each) => names.root(each) === rival).map(blockText));

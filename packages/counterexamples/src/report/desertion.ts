@@ -5,7 +5,7 @@ import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { needsSteps } from "./counterfactual.js";
 import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.js";
 import { ids, type ReportNames, sendersOf } from "./names.js";
-import { whySent } from "./quotes.js";
+import { whySent } from "./questions.js";
 
 /**
  * A correct replica has voted for a batch in the view that decides it, and then casts the same kind of vote for nil.

@@ -3,7 +3,7 @@ import type { DagPicture, LeaderVerdict } from "@bft/observe/account";
 import { contentOf } from "@bft/sim";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
-import { whyAccepted } from "./quotes.js";
+import { whyAccepted } from "./questions.js";
 
 // A leader of a DAG that replicas have decided differently, and the blocks on which each decision rests.
 

@@ -1,5 +1,6 @@
 import type { Saying } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import type { BlockMention } from "./blocks.js";
 import type { Arrow, Definitions, Quote, Tone, Words } from "./counterexample.js";
 import type { RuleAction, RuleCall } from "./evaluations.js";
 import type { Claim, ReportNames } from "./names.js";
@@ -36,10 +37,12 @@ export interface GridMark extends Words {
   readonly tick?: number | undefined;
   /** Only for messages: the index in the slice, which orders those of one tick. */
   readonly index?: number | undefined;
+  /** Only for messages: those for which the mark stands. */
+  readonly sent?: readonly SliceMessage[];
   /** Only for faults: whether the replica starts again. */
   readonly isStart?: boolean;
   /** The legend explains the rest: the batch of a vote or an execution, the claims, the phase of the verb, a term. */
-  readonly about?: Pick<Saying, "digest" | "view" | "seq">;
+  readonly about?: BlockMention;
   readonly claims?: readonly Claim[];
   readonly phase?: number | null;
   readonly term?: "hears" | "signed" | "leftOut" | "late" | "cause";
@@ -110,7 +113,7 @@ export interface SourceQuestion {
    * Empty for `execute`, and for a replica that waits.
    */
   readonly name: string;
-  /** Completes the heading "Why …". */
+  /** The step, such as `replica 2 sends vote in view 3`. */
   readonly why: string;
   readonly replica: number;
   readonly tick: number;
@@ -118,13 +121,7 @@ export interface SourceQuestion {
   readonly since?: number;
   /** The answer, if the rules have been traced already. */
   readonly calls?: readonly RuleCall[];
-  /** True if neither earlier steps matter, nor early returns that were not taken. That is always so for a `skip`. */
-  readonly isDirect?: boolean;
-  /** True if only the statements of the `calls` matter, and not what they have read. */
-  readonly isBrief?: boolean;
   readonly isAfterRestart?: boolean;
-  /** The lines that mention these fields matter most. */
-  readonly fields?: readonly string[];
   /** For `tell` and `execute`: which one is meant, if the replica does several. */
   readonly about?: Pick<Saying, "view" | "seq" | "digest">;
   /** For `accept`: the message. */

@@ -1,6 +1,8 @@
 import { capital, truthy } from "@bft/core";
 import { harmOf, invariantIn } from "@bft/observe";
 import { invariantsOf, simulate } from "@bft/sim";
+import { certificatesIn, sayingIn } from "../recording/certificates.js";
+import { chainKindOf } from "../recording/declaration.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
 import type { ReportNames } from "./names.js";
@@ -18,7 +20,14 @@ export function completed(slice: TraceSlice, names: ReportNames, ending: LastSec
     ...(invented?.drafts ?? []),
     ...(odd?.drafts ?? ending.questions.map((each) => contentDraft(slice, names, each))),
   ];
-  const drafts = truthy([...lies, brokenInvariantOf(slice, names), crashOf(slice, names), ...ending.drafts, ...last]);
+  const drafts = truthy([
+    ...lies,
+    strayParentOf(slice, names),
+    brokenInvariantOf(slice, names),
+    crashOf(slice, names),
+    ...ending.drafts,
+    ...last,
+  ]);
   return {
     ...ending,
     // The sentences about a stall describe a state, and not one event after another.
@@ -39,6 +48,24 @@ function brokenInvariantOf({ plan, violation }: TraceSlice, names: ReportNames):
   const first = simulate(strict, null, [], { onStep: () => void tick++ }).violation;
   if (first === null || invariantIn(first.checker) === null) return null;
   return draft(capital(names.withNames(first.what)), "fatal", WEIGHTS.vital, tick);
+}
+
+/** In a declared chain: a block that correct replicas have got, whose certificate is for a rival of its parent. */
+function strayParentOf(slice: TraceSlice, names: ReportNames): BeatDraft | null {
+  const blocks = slice.messages.filter(({ kind }) => kind === chainKindOf(slice.protocol));
+  const byId = new Map(blocks.map((block) => [block.details["id"], block]));
+  for (const block of blocks.filter(({ taken }) => slice.correct.some((id) => taken.has(id)))) {
+    const parent = byId.get(block.details["parent"]);
+    const certified = certificatesIn(block.details).map((votes) => sayingIn(slice, votes));
+    const rivals = certified.filter(({ seq, details }) => seq === parent?.seq && typeof details["id"] === "string");
+    const [rival] = rivals;
+    if (parent === undefined || rival === undefined || rivals.some(({ details }) => details["id"] === parent.details["id"]))
+      continue;
+    const subject = names.dated(block, `The ${block.kind} of ${names.replica(block.from, block.view)}`);
+    const text = `${subject} names the ${names.dated(parent)} as its parent, but carries a certificate of ${names.dated(rival)}.`;
+    return draft(text, "fatal", WEIGHTS.vital, block.tick - 0.25);
+  }
+  return null;
 }
 
 function crashOf(slice: TraceSlice, names: ReportNames): BeatDraft | null {

@@ -6,13 +6,19 @@ import type { Quote } from "./counterexample.js";
 /**
  * What a report can ask about. With `skip`, the rules leave something undone, and with `wait`, they restart a timer.
  */
-export type RuleAction = "tell" | "execute" | "write" | "accept" | "skip" | "commit" | "wait";
+export type RuleAction = "tell" | "execute" | "write" | "accept" | "refuse" | "skip" | "commit" | "wait";
 
-/** A line of a user's file. */
-export type QuotedSource = Omit<Quote, "value" | "rank">;
+/** A statement in a user's file, whose quote ends in `lastLine`. An editor in the current folder can open `path`. */
+export type QuotedSource = Omit<Quote, "value" | "rank"> & Readonly<{ path: string; lastLine: number }>;
+
+export function placeOf(source: Pick<Quote, "file" | "line"> | null | undefined): string {
+  return `${source?.file}:${source?.line}`;
+}
 
 /** A statement of a protocol, as it has run once. */
 export interface Evaluation {
+  /** The same for all evaluations of one statement. */
+  readonly index: number;
   /** Null if the statement is not in the user's files. */
   source(): QuotedSource | null;
   /**
@@ -20,8 +26,6 @@ export interface Evaluation {
    * the step, but not a restart.
    */
   readonly role: "condition" | "choice" | "plain" | "volatile";
-  /** How many statements read the variable that it sets. */
-  readonly readers: number;
   readonly value: unknown;
   /** The variable of its loop, or the first argument of its function. */
   readonly subject: unknown;
@@ -29,8 +33,24 @@ export interface Evaluation {
   readonly fields: ReadonlyMap<string, unknown>;
   /** The statements that have set the variables which it reads, and the returns of the functions that it calls. */
   readonly inputs: readonly Evaluation[];
-  /** The statements that have written the fields of the memory which it reads. */
-  readonly writers: readonly Evaluation[];
+  /** The statement that has last written each field of the memory which it reads. */
+  readonly writers: ReadonlyMap<string, Evaluation>;
+  /** For the fields that it reads, and that were last written in an earlier view: that view. */
+  readonly stale: ReadonlyMap<string, number>;
+  /** The same for the timers that it asks. */
+  readonly oldTimers: ReadonlyMap<string, number>;
+  /** The fields of the memory that it changes, with their new values. */
+  readonly written: ReadonlyMap<string, unknown>;
+  /** True if one of those changes clears a value, lowers a number, or drops the end of a list. */
+  readonly erases: boolean;
+  /** The kinds of messages that it looks for. */
+  readonly kinds: readonly string[];
+  /** The ways in which it, its operands and its writes have gone. No other statement has the same strings. */
+  readonly outcomes: ReadonlySet<string>;
+  /** True if it has compared two numbers or digests. */
+  readonly compares: boolean;
+  /** The statement that has called its function. */
+  readonly caller: Evaluation | undefined;
   /** The conditions under which it stands. */
   readonly conditions: readonly Evaluation[];
   /** The early returns before it that were not taken. */
@@ -48,12 +68,15 @@ export interface RuleCall {
   /**
    * With `pass`, a condition that can skip something has let the rules go on. With `run`, the rule `name` begins,
    * which is `advance` or `onMessage`. With `lack`, the rules have too few messages, and with `fetch`, they don't have
-   * the batch whose digest is `name`.
+   * the batch whose digest is `name`. Each statement that has run is an `evaluate`.
    */
-  readonly did: RuleAction | "pass" | "run" | "lack" | "fetch";
+  readonly did: RuleAction | "pass" | "run" | "lack" | "fetch" | "evaluate";
   /** For `lack`. */
   readonly shortage?: Shortage;
-  /** For `tell`, the message. For `execute`, its `seq`. For `wait`, the timer's `round`, and the one `before`. */
+  /**
+   * For `tell`, the message. For `execute`, its `seq`. For `wait`, the timer's `round`, and the one `before`.
+   * If the timer only goes on into a later view, `runsOn`. For `refuse`, the seat that the message is `from`.
+   */
   readonly about?: MessageFields | undefined;
   /** The statement, and those that have called its function. */
   readonly stack: readonly Evaluation[];

@@ -3,6 +3,7 @@ import {
   distinct,
   epochOf,
   getOrCreate,
+  groupBy,
   listed,
   range,
   runsOf,
@@ -13,13 +14,13 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
-import { ON_CUE, type Plan, simulate } from "@bft/sim";
+import { lyingReplicas, ON_CUE, type Plan, simulate } from "@bft/sim";
 import { pathsText, sizesText } from "../recording/certificates.js";
 import { forkedChainOf } from "../recording/forked-chain.js";
 import { RunRecording } from "../recording/recording.js";
 import { TraceSlice } from "../recording/trace-slice.js";
 import { ChainReport } from "./chain.js";
-import type { Beat, Card, Counterexample, ReportSection } from "./counterexample.js";
+import type { Beat, Card, Counterexample, ReportSection, ReportVerdict } from "./counterexample.js";
 import { dagScenesOf } from "./dag.js";
 import { definitionsText, withDefinitions } from "./definitions.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
@@ -31,12 +32,13 @@ import { headlineOf, needsVerdict } from "./headline.js";
 import { restartsOf } from "./incidents.js";
 import { Locks } from "./locks.js";
 import { ids, ReportNames } from "./names.js";
-import { quotesOf } from "./quotes.js";
 import { recapOf } from "./recap.js";
 import { rowsOf } from "./rows.js";
 import { lassoOf } from "./stalls/lasso.js";
 import { timesOf } from "./stalls/ruling.js";
 import { type StallEvidence, stuckOf } from "./stalls/stuck.js";
+import { suspectsOf } from "./suspects/suspects.js";
+import type { Technique } from "./suspects/techniques.js";
 import type { Tracer } from "./tracer.js";
 import { chaptersOf, summaryOf, type ViewChapter } from "./views.js";
 
@@ -52,14 +54,18 @@ export function explainPlan(plan: Plan, tracer?: Tracer): Counterexample | null 
   return violation && explainRecording(plan, recording, violation, tracer);
 }
 
-/** @param tracer with it, the plan runs once more, and the report quotes lines of the protocol */
-export function explainRecording(plan: Plan, recording: RunRecording, violation: Violation, tracer?: Tracer): Counterexample {
-  // The picture of a DAG has the rounds up to the last one.
-  const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
-  const slice = new TraceSlice(plan, recording, violation, lasso?.endsAt);
-  const forked = forkedChainOf(slice);
-  const chain = forked && new ChainReport(slice, forked, recording.reports);
-  const names = chain?.names ?? new ReportNames(slice);
+/**
+ * @param tracer with it, the plan runs once more, and the report names suspects
+ * @param without only for the benchmark
+ */
+export function explainRecording(
+  plan: Plan,
+  recording: RunRecording,
+  violation: Violation,
+  tracer?: Tracer,
+  without: readonly Technique[] = [],
+): Counterexample {
+  const { lasso, slice, chain, names } = subjectOf(plan, recording, violation);
   const { replicas, liars, protocol } = slice;
   const times = timesOf(slice, recording);
   const outline = () => {
@@ -67,7 +73,7 @@ export function explainRecording(plan: Plan, recording: RunRecording, violation:
     return protocol.hasLinks ? aboutDag(slice, names, times) : aboutViews(slice, names, times, { lasso, tracer });
   };
   const { ending, told, ...picture } = outline();
-  const quotes = tracer === undefined ? [] : quotesOf(slice, names, ending.questions, tracer);
+  const { suspects = [], drafts: quotes = [] } = tracer ? suspectsOf(slice, names, ending.questions, tracer, without) : {};
   const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
   const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : slice.viewAt(each.tick + 1, [each.from])));
   return withDefinitions({
@@ -78,6 +84,7 @@ export function explainRecording(plan: Plan, recording: RunRecording, violation:
     batches: [...names.batches.values()],
     harm: harmOf(violation.checker),
     headline: chain?.headline ?? headlineOf(slice, names, ending),
+    suspects,
     needsVerdict: needsVerdict(slice),
     ...picture,
     ...(chain && { isChain: true }),
@@ -87,6 +94,30 @@ export function explainRecording(plan: Plan, recording: RunRecording, violation:
     violation,
     verdict: names.withNames(violation.what),
   });
+}
+
+/** The part of a report that needs no further run, so that a command can print it at once. */
+export function verdictOf(plan: Plan, recording: RunRecording, violation: Violation): ReportVerdict {
+  const { slice, names } = subjectOf(plan, recording, violation);
+  return { violation, needsVerdict: needsVerdict(slice), verdict: names.withNames(violation.what) };
+}
+
+function subjectOf(plan: Plan, recording: RunRecording, violation: Violation) {
+  // The picture of a DAG has the rounds up to the last one.
+  const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
+  const slice = new TraceSlice(plan, recording, atEarlierFork(plan, recording, violation), lasso?.endsAt);
+  const forked = forkedChainOf(slice);
+  const chain = forked && new ChainReport(slice, forked, recording.reports);
+  return { lasso, slice, chain, names: chain?.names ?? new ReportNames(slice) };
+}
+
+/** Without the checker of agreement, a fork shows only later, as a wrong answer. Its report is about that fork. */
+function atEarlierFork(plan: Plan, { executions, reports }: RunRecording, violation: Violation): Violation {
+  if (harmOf(violation.checker) !== "wrong-answer" || !plan.without?.includes("agreement")) return violation;
+  const liars = lyingReplicas(plan);
+  const all = (reports.decisions.length > 0 ? reports.decisions : executions).filter(({ replica }) => !liars.includes(replica));
+  const fork = [...groupBy(all, ({ seq }) => seq).values()].find((some) => some.some(({ digest }) => digest !== some[0].digest));
+  return fork === undefined ? violation : { ...violation, seq: fork[0].seq };
 }
 
 type Drafted = Omit<ReportSection, "beats"> & { readonly drafts: readonly BeatDraft[] };

@@ -1,6 +1,7 @@
 import { capital, distinct, groupBy, listed, sameResults, stakeOf, truthy } from "@bft/core";
 import { answerText, operationsName } from "@bft/observe/account";
 import { type CertificateVotes, isMadeOf, thresholdOf } from "../recording/certificates.js";
+import { countsEach } from "../recording/declaration.js";
 import type { RecordedReaction } from "../recording/notes.js";
 import { NIL, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
@@ -20,8 +21,8 @@ import {
 import { keepsText } from "./kept.js";
 import type { Locks } from "./locks.js";
 import { ids, type ReportNames, sendersOf, votesBehind, votesWithin } from "./names.js";
+import { whyAccepted, whyExecuted, whySent } from "./questions.js";
 import { disjointQuorumsOf, shortQuorumOf } from "./quorums.js";
-import { whyAccepted, whyExecuted, whySent } from "./quotes.js";
 import { restartBehind } from "./restarts.js";
 import { groundsOf } from "./views.js";
 
@@ -63,8 +64,9 @@ type Turn = Readonly<{ message: SliceMessage; earlier: SliceMessage | undefined;
  * view that settled it, and then backs `other`.
  */
 function turnFrom(slice: TraceSlice, names: ReportNames, one: string, other: string): Turn | null {
-  const backing = (digest: string) =>
-    slice.messages.filter((each) => !slice.lies(each.from) && each.phase !== null && names.root(each) === digest);
+  const steps = slice.messages.filter((each) => !slice.lies(each.from) && each.phase !== null && !names.blocks.isEcho(each));
+  const byRoot = groupBy(steps, (each) => names.root(each));
+  const backing = (digest: string): readonly SliceMessage[] => byRoot.get(digest) ?? [];
   const execution = slice.executions.find(({ digest }) => digest === one);
   const [ground] = execution === undefined ? [] : groundsOf(slice, execution).filter(({ phase }) => phase !== null);
   const before = backing(one).filter(({ tick, phase }) => phase !== 0 && tick <= (execution?.tick ?? slice.end));
@@ -92,7 +94,9 @@ function forkOf(slice: TraceSlice, names: ReportNames, locks: Locks): LastSectio
   const firsts = [one, other].flatMap((rival) => slice.executions.find(({ digest }) => digest === rival) ?? []);
   const small = firsts.length > 1 ? disjointQuorumsOf(slice, names, firsts) : shortQuorumOf(slice, names);
   const step =
-    doubleVoteOf(slice, names, locks) ?? small ?? (turn ? causeOfTurn(slice, names, locks, turn) : shortQuorumOf(slice, names));
+    doubleVoteOf(slice, names, locks, [one, other]) ??
+    small ??
+    (turn ? causeOfTurn(slice, names, locks, turn) : shortQuorumOf(slice, names));
   if (step === null && firsts.length < 2) return null;
   const restart = restartBehind(slice, names, step?.causes?.find((each) => "kind" in each) ?? turn?.message);
   const desertion = turn && desertionOf(slice, names, turn.settled);
@@ -117,14 +121,17 @@ function forkOf(slice: TraceSlice, names: ReportNames, locks: Locks): LastSectio
   };
 }
 
-/** A correct replica has sent the same kind of message for two batches in one view. */
-function doubleVoteOf(slice: TraceSlice, names: ReportNames, locks: Locks): ViolationCause | null {
+/** A correct replica has sent the same kind of message for two batches in one view, the second one for a rival. */
+function doubleVoteOf(slice: TraceSlice, names: ReportNames, locks: Locks, rivals: readonly string[]): ViolationCause | null {
   const votes = slice.messages.filter(
     ({ from, phase, digest }) => !slice.lies(from) && phase !== null && digest !== null && digest !== UNKNOWN,
   );
   const ballots = [...groupBy(votes, ({ from, kind, view, seq }) => `${from} ${kind} ${view} ${seq}`).values()];
+  const mightBackRival = (each: SliceMessage) => [null, ...rivals].includes(names.root(each));
   const pairs = ballots.flatMap(([earlier, ...later]) => {
-    const message = later.find(({ digest }) => digest !== earlier.digest && digest !== NIL);
+    // A second proposal can split the votes only if the first one has got some, too.
+    if (countsEach(slice.protocol, earlier.kind) || (earlier.phase === 0 && !mightBackRival(earlier))) return [];
+    const message = later.filter(mightBackRival).find(({ digest }) => digest !== earlier.digest && digest !== NIL);
     return message === undefined ? [] : [{ message, earlier, settled: earlier }];
   });
   const [first] = pairs.sort((a, b) => a.message.tick - b.message.tick);
@@ -200,7 +207,8 @@ function leaderBehind(slice: TraceSlice, names: ReportNames, turn: Turn) {
   const proposal = slice.messages.find(
     ({ phase, view, from, digest }) => phase === 0 && view === message.view && digest === message.digest && !slice.lies(from),
   );
-  if (proposal === undefined || proposal === message || proposal.view === settled.view) return null;
+  if (proposal === undefined || proposal === message || names.blocks.isEcho(proposal) || proposal.view === settled.view)
+    return null;
   const { from, view, tick } = proposal;
   const hasKnown = evidenceOf(slice, names, proposal).some(
     (each) => names.haveOneRoot(each, settled) && (each.view ?? -1) >= settled.view,

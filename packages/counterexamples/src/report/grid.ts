@@ -56,10 +56,10 @@ export function pictureOf(
     marks,
   }));
   const again =
-    loop === undefined ? inOneView(names, turn) : aroundLoop(slice, names, locks, loop, turn, inTrueOrder(inLoop, slice.correct));
+    loop === undefined ? inOneView(names, turn) : aroundLoop(slice, names, locks, loop, turn, inTrueOrder(inLoop, slice));
   const steps: readonly Step[] = [
     ...wayIn,
-    ...inTrueOrder(shortened(slice, names, before, stepsIn, room), slice.correct),
+    ...inTrueOrder(shortened(slice, names, before, stepsIn, room), slice),
     ...end,
     ...again,
   ];
@@ -219,7 +219,8 @@ function aroundLoop(
 function columnsOf(slice: TraceSlice, steps: readonly Step[], { causes = [] }: LastSection) {
   const partOf = (id: number) => JSON.stringify([slice.lies(id), steps.map(({ marks }) => cellOf(marks ?? [], id))]);
   const groups = [...groupBy(range(slice.replicas), slice.replicas > COLUMNS_MAX ? partOf : String).values()];
-  const named = [causes[0]?.from, ...slice.violation.replicas.slice(0, 2), ...slice.liars.slice(0, 2)];
+  const deciders = [...groupBy(slice.executions, ({ digest }) => digest).values()].map(([{ replica }]) => replica);
+  const named = [causes[0]?.from, ...deciders.slice(0, 2), ...slice.violation.replicas.slice(0, 2), ...slice.liars.slice(0, 2)];
   const isNamed = (group: readonly number[]) => Number(group.some((id) => named.includes(id)));
   const kept = groups.toSorted((a, b) => isNamed(b) - isNamed(a)).slice(0, COLUMNS_MAX);
   const titleOf = (all: readonly number[]) =>
@@ -252,6 +253,7 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
     claims.some(({ view }) => view !== null) && `${letter}@2 = ${letter} of ${names.view(2)}`,
     later.some((each) => names.root(each) !== null) && `${letter}+1 = a block on top of ${letter}`,
     later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
+    mentions.some((each) => names.blocks.twinIndexOf(each)) && `${letter}' = another block with the batch of ${letter}`,
     ...kinds.map(({ verb, kind }, phase) => cells.some((each) => each.phase === phase) && `${verb} = sends ${kind}`),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
     uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 ${slice.isChainedProgram ? "at some time" : "in time"}`,

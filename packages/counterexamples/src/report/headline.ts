@@ -10,7 +10,7 @@ import { witnessText } from "./stalls/ruling.js";
 const HEADLINES: Readonly<Record<Harm, (slice: TraceSlice, names: ReportNames, ending: Pick<LastSection, "loop">) => string>> = {
   fork: forkText,
   stall: stallText,
-  "wrong-answer": wrongAnswerText,
+  "wrong-answer": (slice, names) => wrongAnswerText(slice) + earlierForkText(slice, names),
   crash: ({ violation: { replicas } }) => `A crash: the code of ${replicasText(replicas)} has failed.`,
 };
 
@@ -71,6 +71,11 @@ function wrongAnswerText({ events, violation: { request, checker } }: TraceSlice
   const told = `client ${asked.client} was told ${answerText(answer.results)} for ${operationsName(asked.operations, asked.operations.length)}`;
   const truth = checker === "linearizability" ? "any order of the clients' requests" : "what the correct replicas have executed";
   return `A wrong answer: ${told}, which doesn't fit ${truth}.`;
+}
+
+function earlierForkText(slice: TraceSlice, names: ReportNames): string {
+  const hasForked = distinct(slice.executions.map(({ digest }) => digest)).length > 1;
+  return hasForked ? ` ${forkText(slice, names).replace("A fork", "The run has a fork")}` : "";
 }
 
 function stallText(slice: TraceSlice, names: ReportNames, { loop }: Pick<LastSection, "loop">): string {

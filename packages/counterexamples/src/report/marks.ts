@@ -88,7 +88,7 @@ export function claimSigns(names: ReportNames, fields: MessageFields, between = 
 function saidBy({ slice, names, collector }: Talk, own: readonly SliceMessage[]): readonly Line[] {
   const linesOf = (message: SliceMessage) => {
     const { kind, phase, digest, details } = message;
-    const verb = VERBS[phase ?? -1] ?? kind;
+    const verb = names.blocks.isEcho(message) ? "passes on" : (VERBS[phase ?? -1] ?? kind);
     const flags = Object.keys(details).filter((name) => details[name] === true);
     return [digest === null ? verb : `${verb} ${names.sign({ ...message, digest })}`, ...flags];
   };
@@ -106,6 +106,7 @@ function saidBy({ slice, names, collector }: Talk, own: readonly SliceMessage[])
       index: slice.messages.indexOf(all[0]),
       phase,
       about: all[0],
+      sent: all,
     }));
   });
 }
@@ -131,6 +132,7 @@ function reportedBy(talk: Talk, own: readonly SliceMessage[]): readonly Line[] {
   const signed = counted !== undefined && slice.lies(counted.from) ? signersIn(slice, names, counted, more.length > 0) : [];
   const facts = {
     tick: counted?.tick,
+    sent: truthy([counted]),
     index: counted && slice.messages.indexOf(counted),
     claims: names.claimsIn(counted?.details ?? {}),
   };

@@ -19,6 +19,7 @@ import { type CertificateVotes, certificatesIn, votesIn } from "../recording/cer
 import type { MessageFields } from "../recording/notes.js";
 import { NIL, operationsOf, type Saying, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import { type BlockMention, ReportBlocks } from "./blocks.js";
 import type { Definitions } from "./counterexample.js";
 import { isLink } from "./odd/traits.js";
 
@@ -30,11 +31,7 @@ const TEXT_MAX = 24;
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** Something that names a batch: a message, a certificate, or a part of a replica's memory. */
-interface Mention {
-  readonly digest: string;
-  readonly view: number | null;
-  readonly seq: number | null;
-}
+type Mention = BlockMention & Readonly<{ digest: string }>;
 
 /** A field that names a batch of the report. */
 export type Claim = Mention & { readonly name: string };
@@ -104,10 +101,10 @@ export class ReportNames {
   readonly definitions: Definitions;
   /** The same batches in the grid, where each has one letter. */
   readonly letters: ReadonlyMap<string, string>;
+  readonly blocks: ReportBlocks;
   readonly #slice: TraceSlice;
   readonly #hasNil: boolean;
   readonly #claiming = new Map<string, readonly string[]>();
-  readonly #proposals: ReadonlyMap<string, readonly SliceMessage[]>;
 
   /** @param blocks if given, exactly these get letters */
   constructor(slice: TraceSlice, blocks?: readonly string[]) {
@@ -125,8 +122,7 @@ export class ReportNames {
     const meanings = blocks?.map((hash) => hash.slice(0, 8)) ?? full;
     this.definitions = Object.fromEntries(this.hasLetters ? meanings.map((meaning, i) => [letterAt(i), meaning]) : []);
     this.letters = this.hasLetters ? this.batches : lettersFor(slice, digests);
-    const proposals = slice.messages.filter(({ phase }) => phase === 0);
-    this.#proposals = groupBy(proposals, ({ seq, digest }) => `${seq} ${digest}`);
+    this.blocks = new ReportBlocks(slice, (details) => truthy(Object.values(details).map((each) => this.#mentionIn(each))));
   }
 
   content(digest: string): string {
@@ -182,17 +178,9 @@ export class ReportNames {
   }
 
   /** The digest at the report's number: of the batch itself, or of the block that it extends. Null if unknown. */
-  root({ digest, view, seq }: Pick<Saying, "digest" | "view" | "seq">): string | null {
-    if (digest === NIL || (seq ?? Number.POSITIVE_INFINITY) < this.#slice.seq) return null;
-    if (seq === null || seq === this.#slice.seq) return digest !== null && this.batches.has(digest) ? digest : null;
-    // Certificates count their views within the epoch.
-    const isInView = (each: SliceMessage) => view !== null && viewInEpoch(each.view) === viewInEpoch(view);
-    const parents = (this.#proposals.get(`${seq} ${digest}`) ?? []).filter(isInView).flatMap(({ details }) => {
-      const mentions = truthy(Object.values(details).map((each) => this.#mentionIn(each)));
-      const roots = mentions.filter((each) => each.seq === seq - 1).map((each) => this.root(each));
-      return roots.length === 0 ? [null] : roots;
-    });
-    return distinct(parents).length === 1 ? (parents[0] ?? null) : null;
+  root(about: BlockMention): string | null {
+    const root = about.digest === NIL ? null : this.blocks.rootOf(about);
+    return root !== null && this.batches.has(root) ? root : null;
   }
 
   /** False if it is unknown what either of them extends. */
@@ -201,7 +189,12 @@ export class ReportNames {
   }
 
   /** A later block of a chain is named after the batch that it extends. */
-  batch(about: Pick<Saying, "view" | "seq"> & { readonly digest: string }): string {
+  batch(about: Mention): string {
+    const name = this.#batchName(about);
+    return this.blocks.twinIndexOf(about) === null ? name : `${name} (block ${this.sign(about)})`;
+  }
+
+  #batchName(about: Mention): string {
     const { digest, seq } = about;
     if (digest === NIL || digest === UNKNOWN) return digest;
     if (seq === null || seq === this.#slice.seq) return this.batches.get(digest) ?? this.content(digest);
@@ -211,11 +204,17 @@ export class ReportNames {
   }
 
   letter(digest: string): string {
-    return this.letters.get(digest) ?? "?";
+    const operations = this.#slice.reader.batches.get(digest);
+    const unlettered = operations?.length === 0 ? "empty" : this.content(digest);
+    return this.letters.get(digest) ?? (operations === undefined ? "?" : unlettered);
   }
 
   /** A batch in the grid. `a+2` is a block two numbers after `a` in the same chain, and `#7` any block at number 7. */
-  sign(about: Pick<Saying, "view" | "seq"> & { readonly digest: string }): string {
+  sign(about: Mention): string {
+    return this.#batchSign(about) + "'".repeat(this.blocks.twinIndexOf(about) ?? 0);
+  }
+
+  #batchSign(about: Mention): string {
     const { digest, seq } = about;
     if (digest === NIL) return digest;
     if (seq === null || seq === this.#slice.seq) return this.letter(digest);
@@ -239,8 +238,8 @@ export class ReportNames {
     return view === null ? what : `${what} in ${this.view(view)}`;
   }
 
-  forBatch({ digest, view, seq }: Saying): string {
-    return digest === null ? "" : ` for ${this.batch({ digest, view, seq })}`;
+  forBatch({ digest, view, seq, details }: Saying): string {
+    return digest === null ? "" : ` for ${this.batch({ digest, view, seq, details })}`;
   }
 
   /** The batches that a value names, itself or in its items. */
@@ -266,12 +265,12 @@ export class ReportNames {
     if (proven) return proven;
     // In a chain, an empty block has no digest. But neither has a vote for nil.
     const digest = named === null && seq !== null && !this.#hasNil ? this.#emptyAt(seq) : named;
-    return typeof digest === "string" ? { digest, view, seq } : null;
+    return typeof digest === "string" ? { digest, view, seq, details: value } : null;
   }
 
   #emptyAt(seq: number): string | undefined {
     return [...this.#slice.reader.batches].find(
-      ([digest, { length }]) => length === 0 && this.#proposals.has(`${seq} ${digest}`),
+      ([digest, { length }]) => length === 0 && this.blocks.isProposed(seq, digest),
     )?.[0];
   }
 
@@ -337,7 +336,7 @@ export class ReportNames {
       if (!isObject(value) || this.#mentionIn(value) !== null || "digest" in value) return false;
       const [votes, own] = [votesIn(value), this.#slice.reader.viewIn(value)];
       const isOther = own !== null && view !== null && own !== viewInEpoch(view);
-      return votes && `the signed ${votes.kind} of ${ids(votes.signers)}${isOther ? ` for ${this.view(own)}` : ""}`;
+      return votes && `${name} signed by ${ids(votes.signers)}${isOther ? ` for ${this.view(own)}` : ""}`;
     });
     return [...this.claims(fields), ...truthy(others)];
   }

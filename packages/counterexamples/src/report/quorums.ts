@@ -6,7 +6,7 @@ import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, draft, type Pointer, type SourceQuestion, type ViolationCause, WEIGHTS } from "./drafts.js";
 import { isReport } from "./marks.js";
 import { countText, ids, type ReportNames, sendersOf } from "./names.js";
-import { whyExecuted, whySent } from "./quotes.js";
+import { whyExecuted, whySent } from "./questions.js";
 import { groundsOf, hasOtherProof } from "./views.js";
 
 // Groups of voters that need not share a correct replica. A protocol can be safe with them, so a report only counts.

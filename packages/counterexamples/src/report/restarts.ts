@@ -7,7 +7,7 @@ import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.js";
 import { BETWEEN_STEPS } from "./incidents.js";
 import { isReport } from "./marks.js";
 import { type Claim, ids, type ReportNames } from "./names.js";
-import { whySent } from "./quotes.js";
+import { whySent } from "./questions.js";
 
 const RESTARTING: readonly string[] = ["crash", "power-cut", "restart", "wipe"];
 

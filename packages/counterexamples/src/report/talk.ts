@@ -228,6 +228,7 @@ function reachText(slice: TraceSlice, proposals: readonly SliceMessage[]): strin
     const sent = proposals.filter(({ to, from }) => to.has(id) && from !== id);
     return (
       sent.length > 0 &&
+      proposals.every(({ from }) => from !== id) &&
       !slice.index.isDown(id, sent[0]?.tick ?? 0) &&
       sent.every((each) => !slice.isInTime(each, id) && (each.taken.has(id) || !each.dropped.has(id)))
     );

@@ -8,16 +8,18 @@ import type { RuleCall } from "./evaluations.js";
  */
 export type Tracer = (run: (calls: () => readonly RuleCall[]) => void) => void;
 
-/** Runs the plan again up to the tick `last`, and gives `onStep` what the rules have done in each step. */
+/** A traced step is slow, and its notes take memory. So the report of a longer run quotes no lines. */
+export const TRACED_STEPS_MAX = 50_000;
+
+/** Runs the plan again, and gives `onStep` what the rules have done in each step. False if the run is too long. */
 export function trace(
-  { plan }: TraceSlice,
+  { plan, end: last }: TraceSlice,
   tracer: Tracer,
-  last: number,
   onStep: (replica: number, tick: number, calls: readonly RuleCall[]) => void,
-): void {
+): boolean {
   let tick = 0;
   let world: World | undefined;
-  if (last === 0) return;
+  if (last === 0 || last > TRACED_STEPS_MAX) return false;
   tracer((calls) => {
     simulate(plan, () => {}, [], {
       onWorld(started) {
@@ -30,4 +32,5 @@ export function trace(
       },
     });
   });
+  return true;
 }

@@ -106,7 +106,7 @@ function executionsOf(slice: TraceSlice, names: ReportNames): readonly PlacedDra
       replicas.map(
         (id): GridMark => ({
           replica: id,
-          tick: slice.executions.find((each) => each.replica === id)?.tick,
+          tick: slice.executions.find((each) => each.replica === id && each.digest === digest)?.tick,
           about: { digest, view: null, seq: null },
           text: `EXECUTES ${names.letter(digest)}`,
           tone: "decision",

@@ -3,6 +3,7 @@ import { wordsOf } from "@bft/core/protocols";
 import { lyingReplicas, type Plan } from "@bft/sim";
 import { operationsName } from "../../../observe/src/account/words.js";
 import type { Counterexample } from "../../src/index.js";
+import { type Decoded, orderClaimsIn, roundClaimsIn } from "./order-claims.js";
 
 // Reads the sentences of a report back, and holds them against the plain list of events. It shares no code with the
 // report, which is made from the replicas' steps and the bytes of their messages.
@@ -135,6 +136,7 @@ export function claimsIn(
   plan: Plan,
   events: readonly TraceEvent[],
   unnamed: readonly Named[] = [],
+  decoded: readonly Decoded[] = [],
 ): readonly (readonly [string, boolean])[] {
   const sent = sentIn(plan, events);
   const arrivals = groupBy(
@@ -252,5 +254,6 @@ export function claimsIn(
             ),
           );
       }
-  return claims;
+  const nameOf = (digest: unknown) => names.get(String(digest));
+  return [...claims, ...orderClaimsIn(report, plan, events, decoded), ...roundClaimsIn(report, plan, decoded, nameOf)];
 }

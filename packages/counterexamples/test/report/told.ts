@@ -1,6 +1,6 @@
-import type { TraceEvent } from "@bft/core";
+import { messageIdOf, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Plan, simulate } from "@bft/sim";
+import { contentOf, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { hash } from "../../../sim/src/world/script/content.js";
 import { type Counterexample, explainRecording, RunRecording, type Tracer } from "../../src/index.js";
@@ -19,7 +19,14 @@ export function told(plan: Plan, tracer?: Tracer) {
   const report = explainRecording(plan, recording, violation, tracer);
   const lies = recording.letters.filter(({ reaction }) => reaction === null);
   const batches = lies.flatMap(({ signed }) => protocolNamed(plan.protocol).batchesIn?.(signed, { hash }) ?? []);
-  return { report, claims: claimsIn(report, plan, events, batches) };
+  const own = recording.letters.filter(({ signed }) => signed.kind === "own");
+  const decoded = own.map(({ signed, from }) => ({
+    ...contentOf(protocolNamed(plan.protocol), signed),
+    from,
+    id: messageIdOf(signed),
+  }));
+  const check = (some: Counterexample) => claimsIn(some, plan, events, batches, decoded);
+  return { report, check, claims: check(report) };
 }
 
 /** The report of a run, all of whose claims must hold. */

@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, sum, without } from "@bft/core";
+import { distinct, getOrCreate, without } from "@bft/core";
 import {
   type AnyNode,
   type ForOfStatement,
@@ -10,6 +10,7 @@ import {
 } from "acorn";
 import { full, fullAncestor } from "acorn-walk";
 import MagicString from "magic-string";
+import { probeOperands } from "./operands.js";
 import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.js";
 import { probeThreshold } from "./thresholds.js";
 
@@ -27,8 +28,6 @@ export interface Statement extends SourceLine {
   readonly reads: readonly number[];
   /** The declaration of the variable that it assigns, or else the statement itself. */
   readonly sets: number;
-  /** How many statements read the variable that it declares. */
-  readonly readers: number;
   /** The conditions under which it stands. */
   readonly conditions: readonly number[];
   /** The early returns before it. */
@@ -45,6 +44,9 @@ export interface Probed {
 
 /** Calls of these methods select or count. */
 const CHOOSING = /^(sort|toSorted|slice|filter|find(Last)?|some|every|includes|reduce|max|min|heard|certificate|waited)$/;
+const GOVERNING: readonly string[] = ["IfStatement", "ForOfStatement", "WhileStatement"];
+/** Calls of these methods change a list, a map or a set. */
+const CHANGING = /^(push|unshift|set|add)$/;
 const MUTABLE: readonly string[] = ["NewExpression", "ObjectExpression", "ArrayExpression"];
 
 export function probed(built: string): Probed {
@@ -60,7 +62,11 @@ export function probed(built: string): Probed {
     return expression === undefined || source === null ? [] : { node, path, expression, source };
   });
   const text = new MagicString(code);
-  for (const node of paths.keys()) probeThreshold(node, text);
+  const expressions = new Set(found.map(({ expression }) => expression));
+  for (const [node, path] of paths) {
+    probeThreshold(node, text);
+    if (path.some((each) => expressions.has(each))) probeOperands(node, text);
+  }
   // The inner statements come first, so the added text nests correctly.
   for (const [index, { node, path, expression }] of found.entries()) {
     const opening = `bftWatch.slicer.end(bftWatch.slicer.begin(${index}, ${subjectOf(path)}), (`;
@@ -73,9 +79,10 @@ export function probed(built: string): Probed {
     distinct(nodes.flatMap((node) => indexes.get(node as AnyNode) ?? []));
   const all = found.map(({ node, path, expression, source }, index) => {
     const inFunction = path.slice(path.findLastIndex(isFunction) + 1);
-    const around = inFunction.filter((each) => each !== node && (each.type === "IfStatement" || each.type === "ForOfStatement"));
+    const around = inFunction.filter((each) => each !== node && GOVERNING.includes(each.type));
     const earlier = inFunction.flatMap((each, i) => before(each, inFunction[i + 1]));
-    const assigned = expression?.type === "AssignmentExpression" ? syntax.declarationOf(expression.left) : undefined;
+    const target = expression && targetOf(expression);
+    const assigned = target ? syntax.declarationOf(target) : undefined;
     return {
       ...source,
       role: roleOf(node, expression, path),
@@ -87,11 +94,18 @@ export function probed(built: string): Probed {
       skips: syntax.skipsOf(node, inFunction),
     };
   });
-  const readersOf = (index: number) => sum(all, ({ reads }) => Number(reads.includes(index)));
   return {
     built: withOrigin(text.toString(), { ...origin, maps: [] }),
-    statements: all.map((each, index) => ({ ...each, readers: readersOf(index) })),
+    statements: all,
   };
+}
+
+/** What an expression assigns or changes. */
+function targetOf(expression: AnyNode): AnyNode | null {
+  if (expression.type === "AssignmentExpression") return expression.left;
+  if (expression.type === "UpdateExpression") return expression.argument;
+  const callee = expression.type === "CallExpression" && CHANGING.test(methodOf(expression)) ? expression.callee : null;
+  return callee?.type === "MemberExpression" ? callee.object : null;
 }
 
 /** What a statement is about: the variable of the innermost loop around it, or its function's first parameter. */
@@ -114,6 +128,7 @@ function expressionOf(node: AnyNode, parent: AnyNode | undefined): AnyNode | nul
       // The loader looks for the bundler's `import_meta`.
       return node.init && !isFunction(node.init) && !namesIn(node.id)[0]?.startsWith("import_meta") ? node.init : undefined;
     case "IfStatement":
+    case "WhileStatement":
       return node.test;
     case "ForOfStatement":
       return node.right;

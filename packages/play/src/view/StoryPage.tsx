@@ -19,7 +19,7 @@ const CORNERS: readonly Point[] = [
 ];
 const PHONE = "(max-width: 620px)";
 
-const HEADINGS: Readonly<Record<string, string>> = { cause: "the cause", lines: "the lines behind it" };
+const HEADINGS: Readonly<Record<string, string>> = { cause: "the cause", lines: "suspects, not a verdict" };
 
 type Point = Readonly<Record<"x" | "y", number>>;
 
@@ -46,7 +46,8 @@ export function StoryPage({ story, lesson }: Readonly<{ story: Counterexample; l
     setPlaying(index === last || !isPlaying);
   };
   useEffect(() => {
-    document.title = `${story.title}: ${story.violation.checker} violated`;
+    const { checker } = story.violation;
+    document.title = `${story.title}: ${checker === "broke" ? "a crash" : `${checker} violated`}`;
     if (matchMedia("(min-width: 1000px)").matches) current.current?.scrollIntoView({ block: "nearest" });
     const timer =
       isPlaying && index < last ? setTimeout(() => setIndex(index + 1), BEAT_MS + CHARACTER_MS * beat.text.length) : undefined;

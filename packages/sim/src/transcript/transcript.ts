@@ -88,7 +88,8 @@ export function differenceFrom({ plan, violated, trace: expected }: Transcript, 
   const found = report.violation?.checker ?? null;
   if (found !== violated) {
     const why = report.violation === null ? "" : ` (${report.violation.what})`;
-    return `the verdict is "${verdictText(found)}"${why}, but the transcript expects "${verdictText(violated)}"`;
+    const named = (checker: string | null) => (checker === "broke" ? "a crash" : `"${verdictText(checker)}"`);
+    return `the verdict is ${named(found)}${why}, but the transcript expects ${named(violated)}`;
   }
   if (expected === null) return null;
   const difference = firstDifference(plan.protocol, trace, expected);

@@ -6,7 +6,7 @@ import { harmOf, riskOf } from "@bft/observe";
 import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.js";
 import { whyKnown } from "../folder/known.js";
 import { fileNameFor, readSaved } from "../folder/saved.js";
-import type { CounterexampleLines, ReplayResult, ReportedFinding } from "../report/report.js";
+import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
 import { hasRoomFor } from "../runner/unconfirmed.js";
 import type { FindingGroup, FindingSink, SavingContext, SubjectReplay, TestFinding, TestSubject } from "./subject.js";
 
@@ -24,7 +24,7 @@ interface Group<F> extends FindingGroup<F> {
   readonly isReplayed: boolean;
   /** The text of its file, as it was last read or serialized. */
   text: string;
-  counterexample?: CounterexampleLines | undefined;
+  description?: FindingDescription | undefined;
 }
 
 /**
@@ -137,9 +137,9 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   }
 
   /** Asks for the counterexample of each finding that known.txt doesn't mark. `left` counts that finding, too. */
-  describeNew(describe: (finding: F, left: number) => CounterexampleLines | undefined): void {
+  describeNew(describe: (finding: F, left: number) => FindingDescription | undefined): void {
     const fresh = this.#listed.filter(({ isKnown }) => !isKnown);
-    for (const [index, group] of fresh.entries()) group.counterexample = describe(group.finding, fresh.length - index);
+    for (const [index, group] of fresh.entries()) group.description = describe(group.finding, fresh.length - index);
   }
 
   has(id: string): boolean {
@@ -178,8 +178,8 @@ function reportedFinding(group: Group<TestFinding>): ReportedFinding {
   const { finding, file, runs, leads, formerIds, isReplayed, text } = group;
   const { id, symptom, title, needs, what, checker, details } = finding;
   const identity = { id, harm: harmOf(checker), symptom, title, needs, what, checker };
-  const counterexample = group.counterexample ?? details?.counterexample ?? [];
-  return { ...identity, file, runs, leads, formerIds, isReplayed, text, live: details?.live, counterexample };
+  const description = group.description ?? { counterexample: details?.counterexample ?? [] };
+  return { ...identity, file, runs, leads, formerIds, isReplayed, text, live: details?.live, ...description };
 }
 
 type Cause = Pick<ReportedFinding, "checker" | "leads" | "needs">;

@@ -2,7 +2,7 @@ import type { UnconfirmedFile } from "../folder/files.js";
 import type { FindingSignature } from "../folder/ids.js";
 import type { SavedFormat } from "../folder/saved.js";
 import type { TestCoverage } from "../report/coverage.js";
-import type { CounterexampleLines, ReplayResult, ReportedFinding } from "../report/report.js";
+import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
 import type { SearchBudget } from "../runner/clock.js";
 import type { Timetable } from "../runner/timetable.js";
 
@@ -48,7 +48,7 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
    * The counterexample of a finding that is not known. If `isHurried`, the process has only seconds left.
    * The timetable can cut this short.
    */
-  describe?(finding: F, isHurried: boolean): CounterexampleLines;
+  describe?(finding: F, isHurried: boolean): FindingDescription;
 
   /** What the subject has tried so far. A shard also asks in the middle of the test, which counts as interrupted. */
   coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;

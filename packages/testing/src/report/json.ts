@@ -33,8 +33,8 @@ export function verdictJson(verdict: TestVerdict) {
 }
 
 function findingJson(finding: TestVerdict["findings"][number]) {
-  const { isReplayed: _isReplayed, text: _text, formerIds: _formerIds, counterexample, ...shown } = finding;
-  return { ...shown, story: plainText(counterexample) };
+  const { isReplayed: _isReplayed, text: _text, formerIds: _formerIds, counterexample, suspects = [], ...shown } = finding;
+  return { ...shown, story: plainText(counterexample), suspects };
 }
 
 function plainText(lines: CounterexampleLines): readonly string[] {

@@ -1,3 +1,4 @@
+import type { Suspect } from "@bft/counterexamples";
 import type { Shard } from "../base/shard.js";
 import type { UnconfirmedFile } from "../folder/files.js";
 import type { FindingSignature } from "../folder/ids.js";
@@ -29,6 +30,8 @@ export interface ReportedFinding extends FindingSignature {
   readonly text: string | undefined;
   /** Empty if nobody has needed it, or if there was no time for it. */
   readonly counterexample: CounterexampleLines;
+  /** Missing in the reports of release 0.10.0 and before. */
+  readonly suspects?: readonly Suspect[] | undefined;
   /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
   readonly live?: Readonly<{ height: number | null; repeated: number; shownAgain: number }> | undefined;
 }
@@ -77,3 +80,6 @@ export interface TestReport {
   readonly unconfirmedRuns: readonly UnconfirmedFile[];
   readonly coverage: TestCoverage;
 }
+
+/** What a subject says about a finding. */
+export type FindingDescription = Pick<ReportedFinding, "counterexample" | "suspects">;

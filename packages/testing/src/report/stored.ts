@@ -13,6 +13,8 @@ const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item),
 const text = v.string();
 const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
 
+const QUOTE = v.object({ file: text, line: natural, code: text, value: v.nullable(text), rank: natural });
+
 const FINDING = v.object({
   id: v.pipe(text, v.regex(/^[\w-]{1,100}$/)),
   formerIds: v.optional(list(text)),
@@ -30,6 +32,7 @@ const FINDING = v.object({
   keptText: v.optional(text),
   live: v.optional(v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural })),
   story: list(list(v.object({ text, tone: text }))),
+  suspects: v.optional(list(v.object({ file: text, line: natural, why: text, lines: list(QUOTE) }))),
 });
 
 const REPLAY = v.object({

@@ -8,7 +8,7 @@ import { isAboutToStop } from "../base/signals.js";
 import type { FindingGroup, TestContext } from "../pipeline/subject.js";
 import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
-import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
+import type { FindingDescription, ReportedFinding } from "../report/report.js";
 import { usedText } from "../runner/budget-text.js";
 import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
 import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
@@ -144,8 +144,8 @@ export class ProtocolSubject extends SimulatedSubject {
   }
 
   /** A counterexample takes many runs, so it is left out in a hurry. */
-  override describe(finding: SimulatedFinding, isHurried: boolean): CounterexampleLines {
-    return isHurried ? [] : super.describe(finding, isHurried);
+  override describe(finding: SimulatedFinding, isHurried: boolean): FindingDescription {
+    return isHurried ? { counterexample: [] } : super.describe(finding, isHurried);
   }
 
   coverage(_findings: readonly ReportedFinding[], _isInterrupted: boolean): TestCoverage {

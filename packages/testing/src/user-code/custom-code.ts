@@ -52,7 +52,7 @@ export function latestCrashIn(name: string): Crash | null {
 /** Lets a counterexample quote the lines of a protocol. Undefined unless it is a user's, with certificates. */
 export function tracerFor(name: string): Tracer | undefined {
   const module = isCustomModule(name) && protocolNamed(name).plain !== undefined ? modules.get(name) : undefined;
-  return module && ((run) => module.whileSliced((slicer) => run(() => slicer.calls.splice(0))));
+  return module && ((run) => module.whileSliced((slicer) => run(() => slicer.endStep())));
 }
 
 /** What a table of messages would add to a user's protocol. Null if it has one, or if `name` is no such protocol. */

@@ -5,20 +5,35 @@ import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import type { Evaluation, RuleCall } from "@bft/counterexamples";
 import type { Statement } from "@bft/modules";
+import { classOf, isErasure, relationOf } from "./outcomes.js";
 import { Shortages } from "./shortages.js";
+import { TimerAges } from "./timer-ages.js";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
-type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tests" | "isTimed"> & {
-  readonly fields: Map<string, unknown>;
-  value: unknown;
-  inputs: Running[];
-  writers: Running[];
-  tests: Running[];
-  isTimed: boolean;
+/** An evaluation that is still being noted. */
+interface Running extends Evaluation {
   readonly statement: Statement;
-};
+  readonly fields: Map<string, unknown>;
+  readonly writers: Map<string, Evaluation>;
+  readonly stale: Map<string, number>;
+  readonly oldTimers: Map<string, number>;
+  readonly written: Map<string, unknown>;
+  readonly outcomes: Set<string>;
+  readonly kinds: string[];
+  readonly inputs: Running[];
+  readonly tests: Running[];
+  value: unknown;
+  isTimed: boolean;
+  compares: boolean;
+  erases: boolean;
+}
 
-const CODE_MAX = 200;
+/** The last change of a field. `view` is that of the replica after the step that has made the change. */
+type Write = { readonly by: Running; view: number };
+
+const CODE_MAX = 320;
+/** Shorter strings name kinds and phases, and longer ones are digests. */
+const WORD_MAX = 24;
 const LINES_MAX = 6;
 
 /**
@@ -38,6 +53,11 @@ export class Slicer {
   #returned: Running | undefined;
   /** The statements that have ended since a rule was last called. */
   #ended: Running[] = [];
+  /** The last writes of each replica, by slot and field. Like the memory, they outlast a restart. */
+  readonly #writes = new Map<number, Map<string, Write>>();
+  /** The writes whose view is not known yet. */
+  readonly #fresh: Write[] = [];
+  #stepping: Readonly<{ replica: Replica; timers: TimerAges }> | null = null;
   /** The left sides of the comparisons that have begun. */
   readonly #sides: unknown[] = [];
   readonly #shortages = new Shortages(
@@ -49,21 +69,39 @@ export class Slicer {
     this.#statements = statements;
   }
 
+  /** Call this after each step. Returns what the rules have done in it. */
+  endStep(): readonly RuleCall[] {
+    for (const write of this.#fresh.splice(0)) write.view = this.#stepping?.replica.view ?? write.view;
+    this.#stepping?.timers.onEventEnded();
+    this.#stepping = null;
+    return this.calls.splice(0);
+  }
+
   begin(index: number, subject: unknown): number {
     const statement = this.#statements[index] as Statement;
     const latest = (indexes: readonly number[]) => truthy(indexes.map((each) => this.#latest[each]));
-    const { role, readers, reads, conditions, guards } = statement;
-    const used = { inputs: [...latest(reads)], writers: [], conditions: latest(conditions), guards: latest(guards) };
+    const { role, reads, conditions, guards } = statement;
     return this.#stack.push({
+      index,
       statement,
       role,
-      readers,
       subject,
+      caller: this.#stack.at(-1),
+      inputs: [...latest(reads)],
+      conditions: latest(conditions),
+      guards: latest(guards),
       fields: new Map(),
-      value: undefined,
+      writers: new Map(),
+      stale: new Map(),
+      oldTimers: new Map(),
+      written: new Map(),
+      outcomes: new Set(),
+      kinds: [],
       tests: [],
+      value: undefined,
       isTimed: false,
-      ...used,
+      compares: false,
+      erases: false,
       source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
     });
   }
@@ -75,6 +113,8 @@ export class Slicer {
     const { sets, isReturn, skips } = running.statement;
     // The rules can add to a list later.
     running.value = Array.isArray(value) && value.length > 0 ? [...value] : value;
+    running.outcomes.add(`${running.index} gives ${classOf(value)}`);
+    this.calls.push({ did: "evaluate", name: "", stack: [running] });
     this.#ended.push(running);
     this.#latest[sets] = running;
     if (isReturn) this.#onReturn(running);
@@ -98,6 +138,20 @@ export class Slicer {
     return right;
   }
 
+  /** This and `related` see the decisions within a statement (modules/src/user-module/operands.ts). */
+  operand<T>(position: number, value: T): T {
+    this.#stack.at(-1)?.outcomes.add(`${position} follows ${classOf(value)}`);
+    return value;
+  }
+
+  related<T>(position: number, right: T): T {
+    const [left, running] = [this.#sides.pop(), this.#stack.at(-1)];
+    if (running === undefined) return right;
+    running.outcomes.add(`${position} is ${relationOf(left, right)}`);
+    running.compares ||= typeof right === "number" || (typeof right === "string" && right.length > WORD_MAX);
+    return right;
+  }
+
   #onReturn(running: Running): void {
     const inputs = this.#stack.at(-1)?.inputs;
     this.#returned = running;
@@ -109,7 +163,10 @@ export class Slicer {
 
   #sourceOf({ file, line }: Statement): ReturnType<Evaluation["source"]> {
     const lines = getOrCreate(this.#files, file, () => orNull(() => readFileSync(file, "utf8").split(/\r?\n/)));
-    return lines && { file: path.basename(file), line, code: codeAt(lines, line - 1) };
+    if (lines === null) return null;
+    const relative = path.relative(".", file);
+    const place = { file: path.basename(file), path: relative.startsWith("..") ? file : relative };
+    return { ...place, line, lastLine: line + statementAt(lines, line - 1).length - 1, code: codeAt(lines, line - 1) };
   }
 
   /** @param load evaluates a new copy of the module */
@@ -119,20 +176,33 @@ export class Slicer {
       this.#latest = own;
       this.#stack.length = 0;
       this.#ended = [];
+      this.#returned = undefined;
     };
     enter();
+    const earlier = this.calls.length;
     const copy = load();
     const askForDecisions = this.#shortages.overhear(replica, copy);
     let isInRule = false;
-    this.#overhear(replica, copy);
+    const writes = new Map(this.#writes.get(replica.id));
+    const timers = new TimerAges(replica);
+    this.#overhear(replica, copy, timers);
+    this.#watchMemory(replica, copy, writes);
     const rules = copy.start(replica);
+    // The simulator also starts machines only to check a disk. So a start counts only once its rules take a step.
+    const atStart = this.calls.splice(earlier);
+    const onRun = (name: string) => {
+      this.calls.push(...atStart.splice(0), { did: "run", name, stack: [] });
+      this.#writes.set(replica.id, writes);
+      this.#stepping = { replica, timers };
+      if (name === "advance") timers.onRoundBegun();
+    };
     for (const [name, rule] of Object.entries(rules ?? {})) {
       if (typeof rule !== "function") continue;
       const traced = (...args: readonly { readonly kind?: string }[]) => {
         // `heard` and `certificate` ask `justifies` in the middle of another rule's statement.
         if (isInRule) return rule(...args);
         enter();
-        if (name === "advance" || name === "onMessage") this.calls.push({ did: "run", name, stack: [] });
+        if (name === "advance" || name === "onMessage") onRun(name);
         isInRule = true;
         let result: unknown;
         try {
@@ -141,8 +211,11 @@ export class Slicer {
         } finally {
           isInRule = false;
         }
-        const isAccepted = (name === "accepts" || name === "justifies") && Boolean(result);
-        if (isAccepted) this.calls.push({ did: "accept", name: args[0]?.kind ?? "", stack: truthy([this.#returned]) });
+        if (name === "accepts" || name === "justifies") {
+          const verdict =
+            result === false ? ({ did: "refuse", about: { from: args[1] } } as const) : ({ did: "accept" } as const);
+          this.calls.push({ ...verdict, name: args[0]?.kind ?? "", stack: truthy([this.#returned]) });
+        }
         return result;
       };
       Object.assign(rules, { [name]: traced });
@@ -150,11 +223,15 @@ export class Slicer {
     return rules;
   }
 
-  #overhear(replica: Replica, copy: CustomProtocol): void {
+  #overhear(replica: Replica, copy: CustomProtocol, timers: TimerAges): void {
     const note = (did: RuleCall["did"], name: string, about?: RuleCall["about"]) =>
       void this.calls.push({ did, name, about, stack: this.#stack.toReversed() });
     const [tell, execute] = [replica.tell.bind(replica), replica.execute.bind(replica)];
-    const [certificate, remember] = [replica.certificate.bind(replica), replica.remember.bind(replica)];
+    const [certificate, heard] = [replica.certificate.bind(replica), replica.heard.bind(replica)];
+    replica.heard = (fields) => {
+      this.#stack.at(-1)?.kinds.push(String(fields["kind"]));
+      return heard(fields);
+    };
     replica.tell = (message, to) => {
       tell(message, to);
       note("tell", message.kind, message);
@@ -174,13 +251,17 @@ export class Slicer {
       // The runtime has asked the original module for the size. This makes that line an input of the statement.
       const votes = copy.certificates?.[name]?.votes;
       if (typeof votes === "function") votes(replica);
+      this.#stack.at(-1)?.kinds.push(copy.certificates?.[name]?.of ?? "");
       return certificate(name, ...rest);
     };
     const waited = replica.waited.bind(replica);
     const rounds = new Map<string, unknown>();
     replica.waited = (timer, ms, round) => {
       for (const running of this.#stack) running.isTimed = true;
-      if (rounds.get(timer) !== round) note("wait", timer, { round, before: rounds.get(timer) });
+      const since = timers.onAsked(timer, round);
+      if (since < replica.view) this.#stack.at(-1)?.oldTimers.set(timer, since);
+      if (!rounds.has(timer) || rounds.get(timer) !== round) note("wait", timer, { round, before: rounds.get(timer) });
+      else if (since < replica.view) note("wait", timer, { runsOn: true });
       rounds.set(timer, round);
       return waited(timer, ms, round);
     };
@@ -190,50 +271,66 @@ export class Slicer {
       if (batch === null) note("fetch", digest);
       return batch;
     };
-    const rememberEach = replica.rememberEach.bind(replica);
-    const place = ["view", "seq", ...Object.values(copy.words ?? {})];
-    const proxies = new Map<object, object>();
-    const watched = <M extends object>(memory: M) => getOrCreate(proxies, memory, () => this.#watched(memory, place, note)) as M;
-    replica.remember = (initial) => watched(remember(initial));
-    replica.rememberEach = (initial) => {
-      const slotAt = rememberEach(initial);
-      return (seq) => watched(slotAt(seq));
-    };
   }
 
   /** A statement that reads a field of the memory depends on the one that has written it, perhaps many steps before. */
-  #watched<M extends object>(memory: M, place: readonly string[], note: (did: "write", name: string) => void): M {
-    const writers = new Map<string | symbol, Running | undefined>();
-    return new Proxy(memory, {
-      get: (target, field) => {
-        const [value, writer, known] = [Reflect.get(target, field), writers.get(field), this.#stack.at(-1)?.writers];
-        // Views, heights and flags are read everywhere.
-        const isTelling = typeof value === "object" || (typeof value === "number" && !place.includes(String(field)));
-        if (writer !== undefined && isTelling && known?.includes(writer) === false) known.push(writer);
-        if (!place.includes(String(field))) this.#stack.at(-1)?.fields.set(String(field), value);
+  #watchMemory(replica: Replica, { words }: CustomProtocol, writes: Map<string, Write>): void {
+    const place = ["view", "seq", ...Object.values(words ?? {})];
+    const handlerFor = (slot: number | null): ProxyHandler<object> => ({
+      get: (target, key) => {
+        const [value, field, running] = [Reflect.get(target, key), String(key), this.#stack.at(-1)];
+        const write = writes.get(`${slot} ${field}`);
+        if (write !== undefined) running?.writers.set(field, write.by);
+        if (place.includes(field)) return value;
+        running?.fields.set(field, value);
+        if (write !== undefined && write.view < replica.view) running?.stale.set(field, write.view);
         return value;
       },
-      set: (target, field, value) => {
-        if (Reflect.get(target, field) !== value) {
-          note("write", String(field));
-          writers.set(field, this.#stack.at(-1));
-        }
-        return Reflect.set(target, field, value);
+      set: (target, key, value) => {
+        const write = this.#onWrite(String(key), Reflect.get(target, key), value);
+        if (write !== null) writes.set(`${slot} ${String(key)}`, write);
+        return Reflect.set(target, key, value);
       },
     });
+    const proxies = new Map<object, object>();
+    const watched = <M extends object>(memory: M, slot: number | null) =>
+      getOrCreate(proxies, memory, () => new Proxy(memory, handlerFor(slot))) as M;
+    const [remember, rememberEach] = [replica.remember.bind(replica), replica.rememberEach.bind(replica)];
+    replica.remember = (initial) => watched(remember(initial), null);
+    replica.rememberEach = (initial) => {
+      const slotAt = rememberEach(initial);
+      return (seq) => watched(slotAt(seq), seq);
+    };
+  }
+
+  #onWrite(field: string, before: unknown, value: unknown): Write | null {
+    const by = this.#stack.at(-1);
+    if (before === value || by === undefined) return null;
+    const erases = isErasure(before, value);
+    by.written.set(field, value);
+    by.erases ||= erases;
+    by.outcomes.add(`${by.index} ${erases ? "erases" : "sets"} ${field}`);
+    this.calls.push({ did: "write", name: field, stack: this.#stack.toReversed() });
+    const write = { by, view: Number.POSITIVE_INFINITY };
+    this.#fresh.push(write);
+    return write;
   }
 }
 
-/** The line at `index`, with the lines into which its expression goes on. What is sent is told elsewhere. */
-export function codeAt(lines: readonly string[], index: number): string {
+/** The line at `index`, with the lines into which its expression goes on. */
+function statementAt(lines: readonly string[], index: number): readonly string[] {
   const rest = lines.slice(index, index + LINES_MAX).map((line) => line.trim());
   const isLast = (line: string, i: number) => {
     const text = rest.slice(0, i + 1).join("");
     const isOpen = text.split(/[([]/).length > text.split(/[)\]]/).length && !line.endsWith("{");
     return !isOpen && !/(=|=>|&&|\|\||[?:]|^if \(.*\))$/.test(line) && !/^(&&|\|\||[.?:])/.test(rest[i + 1] ?? "");
   };
-  const code = rest
-    .slice(0, rest.findIndex(isLast) + 1 || 1)
+  return rest.slice(0, rest.findIndex(isLast) + 1 || 1);
+}
+
+/** The statement at `index` in one line. What is sent is told elsewhere. */
+export function codeAt(lines: readonly string[], index: number): string {
+  const code = statementAt(lines, index)
     .join(" ")
     .replace(/\.tell\(\{.*/, ".tell(…)")
     .replace(/\.execute\(.*/, ".execute(…)")

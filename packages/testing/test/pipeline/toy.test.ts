@@ -67,7 +67,7 @@ class Toy implements TestSubject<ToyFinding> {
   }
 
   describe({ input }: ToyFinding) {
-    return [[{ text: `try ${input}`, tone: "bad" }]];
+    return { counterexample: [[{ text: `try ${input}`, tone: "bad" }]] };
   }
 
   coverage() {

@@ -15,7 +15,7 @@ import { durationFlag, numberFlag } from "../../command-line/flags.js";
 import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
-import { violationLines } from "../../explore/finding-lines.js";
+import { describeFinding } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { cycleOf, foundText, harmFields, hasSearched, nextSteps, shortfallIn, subjectText } from "../../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
@@ -146,7 +146,7 @@ function summaryOf({ statistics, plan, neverRan, found, isComplete, isInterrupte
 function findingLines(result: SearchResult, file: string, hasStory: boolean, showsAll: boolean): readonly (Line | string)[] {
   const { found } = result;
   if (found === null) return [];
-  const story = () => result.timetable.within("reporting", () => violationLines(found, showsAll));
+  const story = () => result.timetable.within("reporting", () => describeFinding(found, showsAll).counterexample);
   const isShortest = found.by === "complete";
   return truthy([
     ...(hasStory ? (story() ?? [verdictLine(found.violation)]) : []),

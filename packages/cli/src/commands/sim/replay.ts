@@ -2,7 +2,7 @@ import { misuse } from "@bft/basics/cli-error";
 import { counted } from "@bft/cluster/base/text";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { classicNamed, tellsViews } from "@bft/core/protocols";
-import { explainRecording, RunRecording } from "@bft/counterexamples";
+import { explainRecording, RunRecording, verdictOf } from "@bft/counterexamples";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
@@ -28,7 +28,7 @@ import { span } from "../../terminal/line.js";
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
-    "The command reports a violation in 40 lines: what went wrong, what was odd, and the lines of code behind it. With --all, it adds the whole picture and what happened in each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
+    "The command prints its verdict, and then reports a violation in 40 lines: what went wrong, up to three suspect lines of your file, and the steps that led there. With --all, it adds the whole picture and what happened in each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
     "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and caused no violation; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A fix can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
@@ -74,13 +74,22 @@ export default command({
       events += 1;
       writer?.write(line);
     };
-    const { run, story, different } = explaining(name, () => replay(plan, output.json, write, trace));
+    const { run, recording, different } = explaining(name, () => replay(plan, output.json, write, trace));
     writer?.flush();
     // If a user's code doesn't always do the same, a violation in either run counts.
     const report = run.report.violation === null && first !== null ? first.report : run.report;
     const { violation, undecided, stats } = report;
     const stale = violation === null ? (first?.stale ?? null) : null;
     const { instance } = report;
+    const missing = violation === null ? neverHappened(pins, stats) : null;
+    const explained = instance ? null : run.report.violation;
+    // Beside the events, the verdict keeps their digests and times.
+    const isAlone = explained !== null && !flags.events && out === undefined;
+    const plain = doubtLine(report, stale) ?? verdictLine(violation, undecided, missing);
+    const verdict = isAlone ? storyVerdictLine(verdictOf(plan, recording, explained)) : plain;
+    // Explaining takes further runs, so the verdict comes first.
+    if (!(classic && instance && first)) output.lines([[span("verdict: ", "strong"), ...verdict], ...panicLines(violation)]);
+    const story = explained && explaining(name, () => explainRecording(plan, recording, explained, tracerFor(plan.protocol)));
     if (page !== undefined) {
       if (classic && instance) saveFile(page, "--page", roundsPage(classic, [instance]));
       else if (story !== null) writeFindingPage(page, plan, story);
@@ -90,7 +99,6 @@ export default command({
     }
     if (classic && instance && first) return reportInstance(classic, instance, { ...first, report, stale }, flags.strict, output);
     const program = programNamed(plan.protocol);
-    const missing = violation === null ? neverHappened(pins, stats) : null;
     const judged = {
       violated: violation?.checker ?? null,
       violation,
@@ -101,15 +109,9 @@ export default command({
       ...(first && outcomeFields({ ...first, report, stale })),
     };
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
-    // Beside the events, the verdict keeps their digests and times.
-    const isAlone = story !== null && !flags.events && out === undefined;
-    const plain = doubtLine(report, stale) ?? verdictLine(violation, undecided, missing);
-    const verdict = [span("verdict: ", "strong"), ...(isAlone ? storyVerdictLine(story) : plain)];
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
     if (story !== null) output.lines([...storyAbove(story, 0, flags.all || flags.events), []]);
     output.lines([
-      verdict,
-      ...panicLines(violation),
       ...unchecked,
       ...(violation === null && hasUnknownPaths(plan) ? [[span(`not checked: ${UNKNOWN_PATHS}`, "warn")]] : []),
       ...excusedWaitLines(report.hasExcusedWait === true),
@@ -152,12 +154,6 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   );
   listenToPrograms(null);
   events?.flush();
-  const { violation, instance } = run.report;
   // This compares with the latest run, so it must come before the runs of the story.
-  const different = whyDifferent(plan);
-  return {
-    run,
-    different,
-    story: violation && !instance ? explainRecording(plan, recording, violation, tracerFor(plan.protocol)) : null,
-  };
+  return { run, recording, different: whyDifferent(plan) };
 }

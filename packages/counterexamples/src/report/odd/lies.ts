@@ -6,7 +6,7 @@ import type { TraceSlice } from "../../recording/trace-slice.js";
 import { dependsOnChance, harmName, needsMessages } from "../counterfactual.js";
 import { type BeatDraft, draft, type SourceQuestion, type ViolationCause, WEIGHTS } from "../drafts.js";
 import { ids, type ReportNames } from "../names.js";
-import { whyAccepted } from "../quotes.js";
+import { whyAccepted } from "../questions.js";
 import { type BrokenHabit, differencesOf, isDoubtful, isFirm } from "./differences.js";
 import { traitsOf, votesInside } from "./traits.js";
 import { usualMessages } from "./usual.js";
@@ -22,7 +22,6 @@ type Oddity = Readonly<{
   key: string;
   doubt: number;
   texts: readonly string[];
-  fields: readonly string[];
   /** The guessed rule that it breaks. Without this field, it is certainly a lie. */
   guess?: BrokenHabit;
 }>;
@@ -57,7 +56,7 @@ export function oddLieOf(slice: TraceSlice, names: ReportNames): ViolationCause 
     ),
   );
   if (needed === undefined) return null;
-  const [{ letter, texts, fields, guess }] = needed;
+  const [{ letter, texts, guess }] = needed;
   const takers = takersOf(slice, letter);
   const [[replica, tick] = [0, 0]] = takers;
   const messages = needed.flatMap((each) => slice.messages.find(({ signed }) => signed === each.letter.signed) ?? []);
@@ -79,7 +78,7 @@ export function oddLieOf(slice: TraceSlice, names: ReportNames): ViolationCause 
     views: messages.slice(0, 1).map(({ view }) => view),
     // Without causes, the rule that accepts the lie is quoted after the other steps.
     causes: guess !== undefined && isDoubtful(guess) ? undefined : marked,
-    questions: [{ ...whyAccepted({ ...letter, kind }, replica, tick), fields }],
+    questions: [whyAccepted({ ...letter, kind }, replica, tick)],
   };
 }
 
@@ -136,15 +135,12 @@ function unlikeOthers(slice: TraceSlice, names: ReportNames, lies: readonly Lett
     );
     const [first] = all;
     if (first === undefined) return signed === letter.signed ? fromNoLeader(slice, names, letter) : [];
-    const fields = distinct(all.flatMap(({ trait }) => [...lie.empty, ...trait.split(/\W+/)]));
-    const known = Object.keys(contentOf(slice.protocol, signed).fields);
     return {
       letter,
       key: `${lie.kind} ${first.trait}`,
       doubt: first.doubt,
       guess: first,
       texts,
-      fields: fields.filter((each) => known.includes(each) && !lie.traits.has(each)),
     };
   });
 }
@@ -159,7 +155,7 @@ function fromNoLeader(slice: TraceSlice, names: ReportNames, letter: Letter): re
   );
   if (isUsual) return [];
   const text = `${capital(names.view(proposal.view))} has another ${slice.protocol.words.primary}: replica ${leader}.`;
-  return [{ letter, key: "no leader", doubt: 0, texts: [text], fields: ["from"] }];
+  return [{ letter, key: "no leader", doubt: 0, texts: [text] }];
 }
 
 /** A program's lie changes a message that the program wanted to send. The latest lie is the nearest to a crash. */
@@ -185,7 +181,6 @@ function unlikeTruth(slice: TraceSlice, names: ReportNames, lies: readonly Lette
       key: `${letter.program?.type} ${name}`,
       doubt,
       texts: [`It is the lie "${name}".`, ...fewest.slice(0, DIFFERENCES_MAX)],
-      fields: [],
     };
   });
 }

@@ -1,5 +1,5 @@
 import { groupBy, range, type Signed } from "@bft/core";
-import { ask, at, cut, HEAL_LINKS, kill, type Plan, quietPlan, World } from "@bft/sim";
+import { ask, at, cut, type Flight, HEAL_LINKS, kill, type Plan, quietPlan, type Step, World } from "@bft/sim";
 import { keyOf } from "../../recording/recording.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { type Traits, traitsOf } from "./traits.js";
@@ -14,13 +14,7 @@ const MESSAGES_MAX = 600;
 /** What correct replicas send, in the report's run and in a few without liars, by the kind of message. */
 export function usualMessages(slice: TraceSlice): ReadonlyMap<string, readonly Traits[]> {
   const here = slice.letters.map(({ signed }) => signed);
-  const calm = withoutLiars(slice.plan, 0);
-  const plans = [
-    ...LATE_SHARES.map((late) => withoutLiars(slice.plan, late)),
-    withLaggard(calm),
-    withOneDown(calm, slice.liars[0] ?? 0),
-  ];
-  const all = [...here.slice(-MESSAGES_MAX), ...plans.flatMap(samplesIn)];
+  const all = [...here.slice(-MESSAGES_MAX), ...ordinaryPlansOf(slice).flatMap(samplesIn)];
   const own = new Map(
     all.filter(({ kind, signer }) => kind === "own" && !slice.lies(signer.id)).map((signed) => [keyOf(signed), signed]),
   );
@@ -28,6 +22,12 @@ export function usualMessages(slice: TraceSlice): ReadonlyMap<string, readonly T
     [...own.values()].map((signed) => traitsOf(slice.protocol, slice.plan, signed)),
     ({ kind }) => kind,
   );
+}
+
+/** The same cluster without liars: with late messages, with a replica that is behind, and with one that is down. */
+export function ordinaryPlansOf({ plan, liars }: TraceSlice): readonly Plan[] {
+  const calm = withoutLiars(plan, 0);
+  return [...LATE_SHARES.map((late) => withoutLiars(plan, late)), withLaggard(calm), withOneDown(calm, liars[0] ?? 0)];
 }
 
 function withoutLiars(plan: Plan, late: number): Plan {
@@ -59,29 +59,26 @@ function withOneDown(plan: Plan, replica: number): Plan {
   return { ...plan, actions: [...at(0, kill(replica)), ...plan.actions] };
 }
 
-/** The finding has never run these plans. If the simulator refuses one, the report does without its samples. */
 function samplesIn(plan: Plan): readonly Signed[] {
-  try {
-    return sentIn(plan);
-  } catch (error) {
-    if (error instanceof RangeError) return [];
-    throw error;
-  }
+  const sent: Signed[] = [];
+  const onStep = ({ honest }: Step) => {
+    for (const effect of honest) if (effect.kind === "told-itself") sent.push(effect.own);
+  };
+  runBriefly(plan, onStep, ({ signed }) => sent.push(signed));
+  return sent;
 }
 
-function sentIn(plan: Plan): readonly Signed[] {
-  const sent: Signed[] = [];
-  const world = new World(
-    plan,
-    () => {},
-    false,
-    ({ signed }) => sent.push(signed),
-  );
-  let steps = 0;
-  world.onStep = ({ honest }) => {
-    for (const effect of honest) if (effect.kind === "told-itself") sent.push(effect.own);
-    if (++steps === STEPS_MAX) world.end();
-  };
-  world.run(() => world.end());
-  return sent;
+/** The finding has never run these plans. If the simulator refuses one, the report does without it. */
+export function runBriefly(plan: Plan, onStep: (step: Step) => void, onFlight?: (flight: Flight) => void): void {
+  try {
+    const world = new World(plan, () => {}, false, onFlight);
+    let steps = 0;
+    world.onStep = (step) => {
+      onStep(step);
+      if (++steps === STEPS_MAX) world.end();
+    };
+    world.run(() => world.end());
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+  }
 }

@@ -6,6 +6,7 @@ import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../d
 import { idsText } from "../marks.js";
 import { BARE, ids, type ReportNames, sendersOf } from "../names.js";
 import { isStep, lastStepOf } from "../recap.js";
+import { holdersOf } from "./holders.js";
 import { absenceOf } from "./turn.js";
 
 // A stall in which the replicas have fallen silent, told from their messages.
@@ -49,7 +50,7 @@ export function silent(slice: TraceSlice, names: ReportNames, core: readonly num
   const questions = byView.map((replica) => {
     return { why: `replica ${replica} does nothing more`, replica, tick: slice.end, did: "skip", name: "" } as const;
   });
-  const drafts = truthy([...waiting, absentOf(slice, core), silence]);
+  const drafts = truthy([...waiting, ...holdersOf(slice, names, core), absentOf(slice, core), silence]);
   return { ...viewsAtRest(slice, core), drafts, questions, end: { ...silence, marks } };
 }
 

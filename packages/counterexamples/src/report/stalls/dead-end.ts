@@ -2,12 +2,13 @@ import { groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type GridMark, type SourceQuestion, WEIGHTS } from "../drafts.js";
 import type { RuleCall } from "../evaluations.js";
+import { placeOf } from "../evaluations.js";
 import { unsharedOf } from "../kept.js";
 import { countText, ids, type ReportNames, sendersOf } from "../names.js";
 import { ReplicaObstacles } from "../obstacles.js";
-import { placeOf } from "../source-slice.js";
 import { type Tracer, trace } from "../tracer.js";
 import { absentOf, lastMarksOf, memoryText, positions, type StallSection, viewsAtRest, waitingText } from "./at-rest.js";
+import { holdersOf } from "./holders.js";
 import { absenceOf } from "./turn.js";
 import { fits, type ReadLetter, type ReplicaWait, type ShortBallot, saidIn, waitsOf } from "./waits.js";
 
@@ -30,7 +31,7 @@ export function deadEndOf(
 ): StallSection {
   const said = saidIn(slice);
   const all = range(slice.replicas).map(() => new ReplicaObstacles());
-  if (tracer !== undefined) trace(slice, tracer, slice.end, (replica, _, calls) => all[replica]?.note(calls));
+  const isTraced = tracer !== undefined && trace(slice, tracer, (replica, _, calls) => all[replica]?.note(calls));
   const waiters = all.map((obstacles, replica): Waiter => {
     const lacks = core.includes(replica) ? obstacles.lacks : [];
     const batch = lacks.find(({ did }) => did === "fetch")?.name ?? null;
@@ -53,11 +54,12 @@ export function deadEndOf(
     return arrowsOf(slice, names, messages).filter(({ to }) => some.includes(to));
   };
   const asksFor = (replica: number, name: string) =>
-    tracer === undefined || (all[replica]?.lacks ?? []).some(({ shortage }) => shortage?.needs === name);
+    !isTraced || (all[replica]?.lacks ?? []).some(({ shortage }) => shortage?.needs === name);
+  const unshared = unsharedOf(slice, names, core, asksFor);
   const asides = [furtherText, ({ replica, waits }: Waiter) => (waits.length === 0 ? "" : memoryText(slice, names, replica))];
   const drafts = truthy([
     ...positions(slice, core, about(textOf), arrows),
-    ...unsharedOf(slice, names, core, asksFor),
+    ...(unshared.length > 0 ? unshared : holdersOf(slice, names, core)),
     ...splitsOf(slice, names, said, core, firsts),
     absentOf(
       slice,
@@ -81,7 +83,7 @@ function subjectOf(names: ReportNames, { kind, view }: ReplicaWait, batch = ""):
 }
 
 function forText(names: ReportNames, ballot: ShortBallot): string {
-  return names.forBatch({ ...ballot, phase: null, details: {} });
+  return names.forBatch({ ...ballot, phase: null, details: ballot.fields });
 }
 
 /** Such as `vote for "set x a" in view 2: it has two of three, from 0 and 1; 2 has sent none`. */
@@ -179,9 +181,9 @@ function marksOf(
   if (batch !== null) return [mark("WAITS for a batch")];
   if (wait === undefined) return lastMarksOf(slice, replica, core).map(mark);
   const shares = (wait.isProposal ? [] : wait.ballots.slice(0, BALLOTS_MAX)).map(
-    ({ digest, view, seq, has, needs }): GridMark => {
-      const sign = digest === null ? "has" : `${names.sign({ digest, view, seq })}:`;
-      return { ...mark(`${sign} ${has} of ${needs}`), about: { digest, view, seq } };
+    ({ digest, view, seq, has, needs, fields: details }): GridMark => {
+      const sign = digest === null ? "has" : `${names.sign({ digest, view, seq, details })}:`;
+      return { ...mark(`${sign} ${has} of ${needs}`), about: { digest, view, seq, details } };
     },
   );
   return [mark(`WAITS for ${wait.kind}`), ...shares];
@@ -254,7 +256,7 @@ function withCounts(
     if (isProposal || calls.length === 0) return [];
     const subject = subjectOf(names, wait);
     const why = `replica ${replica} still waits for ${subject}`;
-    const question: SourceQuestion = { why, replica, tick: slice.end, did: "skip", name: "", calls, isBrief: true };
+    const question: SourceQuestion = { why, replica, tick: slice.end, did: "skip", name: "", calls };
     return { subject, question, isFull: full.length > 0 };
   });
   const fullFirst = counts.toSorted((a, b) => Number(b.isFull) - Number(a.isFull));

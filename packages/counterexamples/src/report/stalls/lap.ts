@@ -33,8 +33,7 @@ export function lapOf(slice: TraceSlice, names: ReportNames, locks: Locks, core:
     streakOf(slice),
     draft(count, "fatal", WEIGHTS.vital, slice.end),
   ]);
-  const asked = withDeparture(slice, names, departures, failuresIn(slice, names, loop));
-  const questions = asked.map((question) => ({ ...question, isDirect: true }));
+  const questions = withDeparture(slice, names, departures, failuresIn(slice, names, loop));
   const views = held.map(({ setIn }) => setIn);
   return { drafts, views, loop, turn: { wayIn, steps: moves, same }, questions };
 }

@@ -6,7 +6,7 @@ import { arrowsOf, type BeatDraft, draft, type LeaderLoop, type PlacedDraft, typ
 import type { Locks } from "../locks.js";
 import { isReport } from "../marks.js";
 import { countText, ids, idsDo, type ReportNames, sendersOf } from "../names.js";
-import { whySent } from "../quotes.js";
+import { whySent } from "../questions.js";
 import { basisText } from "../talk.js";
 
 // If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
@@ -44,7 +44,7 @@ function proposalIn(inView: readonly SliceMessage[], core: readonly number[]): S
 
 /** For each view of the turn, the steps of correct replicas at which it has failed. */
 export function failuresIn(slice: TraceSlice, names: ReportNames, { core, views }: LeaderLoop): readonly SourceQuestion[] {
-  const [proposing = "", voting = ""] = slice.protocol.words.phases.map(({ name }) => name);
+  const [proposing = "", voting = "", confirming] = slice.protocol.words.phases.map(({ name }) => name);
   return views.flatMap((view): readonly SourceQuestion[] => {
     const inView = slice.messages.filter((each) => each.view === view);
     const proposal = proposalIn(inView, core);
@@ -62,6 +62,9 @@ export function failuresIn(slice: TraceSlice, names: ReportNames, { core, views 
     const isMissing = (id: number) => (voteOf(id)?.digest ?? NIL) === NIL && !(slice.isProposalVote && id === proposal.from);
     const refuser = core.find((id) => isMissing(id) && slice.isInTime(proposal, id));
     if (refuser === undefined) {
+      const unconfirmed = core.flatMap((id) => unconfirmedAt(slice, inView, id) ?? [])[0];
+      if (confirming !== undefined && unconfirmed !== undefined)
+        return [skipped(unconfirmed.replica, confirming, unconfirmed.since, leaving(unconfirmed.replica))];
       const inVain = ({ phase, from, to }: SliceMessage) =>
         phase === 1 && core.includes(from) && [...to].every((id) => absenceOf(slice, id));
       return truthy([inView.find(inVain)]).map((vote) => whySent(names, vote));
@@ -74,6 +77,15 @@ export function failuresIn(slice: TraceSlice, names: ReportNames, { core, views 
       answer?.tick === arrival ? whySent(names, answer) : skipped(refuser, voting, arrival, answer?.tick ?? slice.end, what);
     return truthy([refusal, !slice.lies(proposal.from) && whySent(names, proposal)]);
   });
+}
+
+/** Null unless the replica gets enough first votes for a batch in time, and yet casts no second vote. */
+function unconfirmedAt(slice: TraceSlice, inView: readonly SliceMessage[], replica: number) {
+  const vote = inView.find(({ phase, from, digest }) => phase === 1 && from === replica && digest !== NIL);
+  if (vote === undefined || inView.some(({ phase, from }) => phase === 2 && from === replica)) return null;
+  const timely = slice.alike(vote).filter((each) => slice.isInTime(each, replica));
+  const since = Math.max(...timely.map((each) => slice.index.arrival(each, replica) ?? 0));
+  return slice.index.peak(timely, replica).stake >= thresholdOf(slice, vote).stake ? { replica, since } : null;
 }
 
 function idleText(slice: TraceSlice, names: ReportNames, view: number, inView: readonly SliceMessage[]): string | false {
@@ -128,5 +140,8 @@ export function streakOf(slice: TraceSlice): BeatDraft | null {
     if (all.some(hasQuorum)) streaks.set(view, (streaks.get(view - 1) ?? 0) + 1);
   const most = Math.max(0, ...streaks.values());
   const text = `At most ${countText(most)} ${slice.protocol.words.view}s in a row bring a quorum of votes to a correct replica.`;
-  return most > 1 ? draft(text, "fatal", WEIGHTS.vital, slice.end) : null;
+  // The report of a loop ends after its first turns, and the run can prolong a streak that lasts until then.
+  const lastView = slice.viewAt(slice.end + 1);
+  const hasEnded = [...streaks].some(([view, length]) => length === most && view < lastView - 1);
+  return most > 1 && hasEnded ? draft(text, "fatal", WEIGHTS.vital, slice.end) : null;
 }

@@ -1,0 +1,44 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseTranscript } from "@bft/sim";
+import { loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
+import { expect } from "chai";
+import { trueStory } from "../../packages/counterexamples/test/report/told.js";
+import { scaled } from "../../test/support/profile.js";
+import { changedLines, REPORT_CASES, writeCase } from "../reports/cases.js";
+import { CASES } from "../search/cases.js";
+
+/** The faulty line of each is a suspect. */
+const SAMPLE = ["paxos-takes-lowest-ballot", "jolteon-volatile-vote"];
+
+describe("the benchmark of reports", () => {
+  let folder: string;
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), "bft-reports-"));
+  });
+  after(() => rmSync(folder, { recursive: true }));
+
+  it("has no case from the search's held-out third", () => {
+    const heldOut = CASES.filter(({ isHeldOut }) => isHeldOut).map(({ name }) => name);
+    expect(REPORT_CASES.filter(({ name }) => heldOut.includes(name))).to.deep.equal([]);
+  });
+
+  it("takes the changed lines as the faulty place, or else the two beside a gap", () => {
+    expect(changedLines("a\nb\nc", "a\nB\nc")).to.deep.equal([2]);
+    expect(changedLines("a\nc", "a\nb\nc")).to.deep.equal([2]);
+    expect(changedLines("a\nb\n// note\nc\nd", "a\n// note\nc\nd")).to.deep.equal([1, 3]);
+  });
+
+  for (const subject of REPORT_CASES.filter(({ name }) => scaled(SAMPLE.includes(name), true)))
+    it(`has a true report for ${subject.name}, ${subject.isHeldOut ? "held out" : "for tuning"}`, () => {
+      const { protocol, transcript } = writeCase(subject, mkdtempSync(join(folder, "case-")));
+      loadOwnProtocol(protocol);
+      const parsed = parseTranscript(transcript);
+      if (!parsed.ok) expect.fail(parsed.error);
+      const { suspects } = trueStory(parsed.transcript.plan, tracerFor(protocol));
+      expect(suspects.length).to.be.within(1, 3);
+      expect(suspects.flatMap(({ lines }) => lines).length).to.be.at.most(15);
+      if (SAMPLE.includes(subject.name)) expect(suspects.map(({ line }) => line)).to.include.members(subject.faulty);
+    }).timeout(300_000);
+});

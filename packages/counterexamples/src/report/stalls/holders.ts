@@ -1,0 +1,33 @@
+import { groupBy, viewInEpoch, without } from "@bft/core";
+import { certificatesIn, hasCertificate, isMadeOf, thresholdOf } from "../../recording/certificates.js";
+import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
+import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
+import { ids, idsDo, type ReportNames } from "../names.js";
+
+/**
+ * A missing rule has no line. It often shows as votes of which one correct replica holds enough, while others in that
+ * view hold too few: no rule passes the certificate on, or no rule reads it. This tells the latest such votes.
+ */
+export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly number[]): readonly BeatDraft[] {
+  const { index, end } = slice;
+  const holds = (vote: SliceMessage, id: number) => {
+    const proofs = slice.executions.flatMap(({ replica, proof }) => (replica === id ? [proof] : []));
+    const kept = [index.memoryAt(id, end), ...proofs].flatMap((each) => certificatesIn(each));
+    const isEnough = index.count(slice.alike(vote), id, end).stake >= thresholdOf(slice, vote).stake;
+    return isEnough || kept.some((votes) => isMadeOf(slice, votes, vote));
+  };
+  const isCurrent = ({ view }: SliceMessage, id: number) => viewInEpoch(slice.standingOf(id)) === viewInEpoch(view);
+  const isCounted = ({ kind, isBroadcast }: SliceMessage) => isBroadcast && slice.certificates.some(({ of }) => of === kind);
+  const votes = slice.messages.filter((each) => isCounted(each) && core.some((id) => isCurrent(each, id)));
+  for (const [vote] of groupBy(votes.toReversed(), (each) => slice.ballotOf(each)).values()) {
+    const holders = slice.correct.filter((id) => !index.isDown(id, end) && holds(vote, id));
+    const lacking = without(core, ...holders).filter((id) => isCurrent(vote, id));
+    if (holders.length === 0 || lacking.length === 0) continue;
+    const informed = lacking.filter((id) => hasCertificate(slice, vote, id, end));
+    const gap = `${names.subject(lacking, "hold")} too few of ${names.dated(vote)}, but ${idsDo(holders, "hold")} enough.`;
+    const unused = `A message has brought that certificate to ${ids(informed)}; a rule that uses it might be missing.`;
+    const rule = informed.length > 0 ? unused : "A rule that passes that certificate on might be missing.";
+    return [draft(`${gap} ${rule}`, "fatal", WEIGHTS.vital, end)];
+  }
+  return [];
+}

@@ -1,0 +1,104 @@
+// Gives each statement in the slice of each question a score: the sum of the signs that speak for or against it. No sign
+// knows the correct version of the file, or the names in any protocol.
+import { sum } from "@bft/core";
+import { type Evaluation, placeOf, type QuotedSource } from "../evaluations.js";
+import type { ReportNames } from "../names.js";
+import { isLink } from "../odd/traits.js";
+import type { AnsweredQuestion, Inquiry } from "./inquiry.js";
+import { type Reached, sliceOf } from "./source-slice.js";
+import { valueText } from "./values.js";
+
+/** A line that has a part in the answer to a question. */
+export type Candidate = Reached &
+  Readonly<{ question: AnsweredQuestion; source: QuotedSource; score: number; isRare: boolean; isDisputed: boolean }>;
+
+/** What a sign is worth at its full strength. docs/results/reports.md says how these were chosen. */
+const POINTS = {
+  /** For each unit of the distance from the statement that acts. */
+  distance: -0.125,
+  /** The report's sentences blame the step, or the step is an obstacle to the missing execution. */
+  blamed: 1,
+  /** Of those steps, it is the one that the report takes for the cause. */
+  first: 0.5,
+  /** The line lets a replica vote in a view that it has asked to leave. The line that sends the vote gets this twice. */
+  lateVote: 2,
+  /** Few steps of ordinary runs have its rarest outcome. */
+  rare: 2,
+  /** It compares numbers or digests, which is more than a test for null. */
+  comparing: 0.5,
+  /** The more operands a line has, the more of them can be wrong. */
+  intricate: 0.5,
+  /** It only passes a value on. */
+  plain: -1,
+  /** The step reads a variable that a restart has reset, or a field that was erased as no ordinary run erases it. */
+  forgetting: 3,
+  /** Timers are the way out of a stall. One that has run on from an earlier view gets this twice. */
+  timed: 1,
+};
+
+/** A line with so many outcomes is fully `intricate`. */
+const OUTCOMES_MAX = 5;
+/** The conditions of a late vote, and those of its caller, are within this distance. */
+const LATE_VOTE_REACH = 5;
+
+/** The best candidate comes first. */
+export function candidatesOf(names: ReportNames, inquiry: Inquiry, followsWrites: boolean): readonly Candidate[] {
+  const all = inquiry.questions.flatMap((question) => {
+    const disputed = disputedIn(names, question, inquiry.questions);
+    const starts = [...question.calls.flatMap(({ stack }) => stack.slice(0, 1)), ...disputed];
+    return sliceOf(starts, question, followsWrites).flatMap((reached) => {
+      const { evaluation } = reached;
+      const source = evaluation.source();
+      if (source === null) return [];
+      const score = scoreOf(reached, question, inquiry);
+      const isRare = inquiry.habits.rarityOf(evaluation) === 1;
+      return { ...reached, question, source, score, isRare, isDisputed: disputed.includes(evaluation) };
+    });
+  });
+  return all.sort((a, b) => b.score - a.score);
+}
+
+function scoreOf(
+  { evaluation, distance, field }: Reached,
+  question: AnsweredQuestion,
+  { questions, habits, isStall }: Inquiry,
+): number {
+  const { origin, isAfterRestart = false } = question;
+  const { role, value, written, outcomes, erases, isTimed, oldTimers } = evaluation;
+  const rarity = habits.rarityOf(evaluation);
+  const allowsLateVote = origin === "late vote" && field === null && distance <= LATE_VOTE_REACH;
+  const isErased = erases && field !== null && rarity === 1;
+  const strengths: Record<keyof typeof POINTS, number | boolean> = {
+    distance,
+    blamed: origin === "report" || origin === "wait",
+    first: origin === "report" && question === questions[0],
+    lateVote: allowsLateVote && (distance === 0 ? 2 : 1),
+    rare: rarity,
+    comparing: evaluation.compares,
+    intricate: (Math.min(outcomes.size, OUTCOMES_MAX) - 1) / (OUTCOMES_MAX - 1),
+    plain: role === "plain" && typeof value !== "boolean" && written.size === 0,
+    forgetting: isErased || (isAfterRestart && role === "volatile"),
+    timed: isStall && isTimed && (oldTimers.size > 0 ? 2 : 1),
+  };
+  return sum(Object.entries(strengths), ([sign, strength]) => POINTS[sign as keyof typeof POINTS] * Number(strength));
+}
+
+/** The lines about a disputed leader that have given this replica something else than the other side. */
+function disputedIn(names: ReportNames, question: AnsweredQuestion, all: readonly AnsweredQuestion[]): readonly Evaluation[] {
+  if (question.disputed === undefined) return [];
+  const rival = all.find((each) => each.disputed !== undefined && each !== question);
+  const theirs = rival && aboutLeader(rival);
+  const differs = ([place, own]: readonly [string, Evaluation]) => {
+    const other = theirs?.get(place);
+    return other === undefined || valueText(names, other) !== valueText(names, own);
+  };
+  return [...aboutLeader(question)].filter(differs).map(([, each]) => each);
+}
+
+/** The last evaluation of each line that was about the disputed leader or its round. */
+function aboutLeader({ disputed, calls: [commit] }: AnsweredQuestion): ReadonlyMap<string, Evaluation> {
+  const isAbout = ({ subject }: Evaluation) =>
+    isLink(subject) ? subject.round === disputed?.round && subject.from === disputed.from : subject === disputed?.round;
+  const about = (commit?.before ?? []).filter((each) => isAbout(each) && each.role !== "plain");
+  return new Map(about.map((each) => [placeOf(each.source()), each]));
+}

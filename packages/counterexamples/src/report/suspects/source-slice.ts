@@ -1,0 +1,48 @@
+// The lines of a protocol that have led to a step. This is dynamic slicing (Korel and Laski, 1988): from the statement
+// that acts, follow what it has read and the conditions under which it ran. A field of the memory leads to the statement
+// that has last written it, however many steps before. The nearest statements are visited first, and only so many.
+import { getOrCreate } from "@bft/core";
+import type { SourceQuestion } from "../drafts.js";
+import type { Evaluation } from "../evaluations.js";
+
+/** The length of each link in a slice. These are whole numbers. */
+const LINKS = { input: 1, condition: 1, guard: 2, test: 2, caller: 3, writer: 2 };
+const DISTANCE_MAX = 12;
+const VISITS_MAX = 300;
+
+/** A statement of a slice. If the way to it leads through the memory, `field` is the last one on that way. */
+export type Reached = Readonly<{ evaluation: Evaluation; distance: number; field: string | null }>;
+
+export function sliceOf(starts: readonly Evaluation[], question: SourceQuestion, followsWrites: boolean): readonly Reached[] {
+  const reached = new Map<Evaluation, Reached>();
+  const queue = new Map<number, Reached[]>([[0, starts.map((evaluation) => ({ evaluation, distance: 0, field: null }))]]);
+  for (let distance = 0; distance <= DISTANCE_MAX; distance++)
+    for (const each of queue.get(distance) ?? []) {
+      if (reached.has(each.evaluation) || reached.size >= VISITS_MAX) continue;
+      reached.set(each.evaluation, each);
+      for (const next of neighboursOf(each, question, followsWrites)) getOrCreate(queue, next.distance, () => []).push(next);
+    }
+  return [...reached.values()];
+}
+
+function neighboursOf(
+  { evaluation, distance, field }: Reached,
+  { did }: SourceQuestion,
+  followsWrites: boolean,
+): readonly Reached[] {
+  const { inputs, conditions, guards, tests, caller, writers } = evaluation;
+  const by = (link: number, some: readonly Evaluation[]) =>
+    some.map((each) => ({ evaluation: each, distance: distance + link, field }));
+  // An early return that was not taken holds no replica back.
+  const isObstacle = did === "skip" && field === null;
+  const writes = [...writers].map(([name, writer]) => ({ evaluation: writer, distance: distance + LINKS.writer, field: name }));
+  return [
+    ...by(LINKS.input, inputs),
+    ...by(LINKS.condition, conditions),
+    ...by(LINKS.guard, isObstacle ? [] : guards),
+    // A function that returns nothing has only its conditions to explain that.
+    ...by(LINKS.test, isObstacle && evaluation.value === undefined && distance < LINKS.caller ? tests : []),
+    ...by(LINKS.caller, caller === undefined ? [] : [caller]),
+    ...(followsWrites ? writes : []),
+  ];
+}

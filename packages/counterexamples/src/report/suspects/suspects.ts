@@ -1,0 +1,117 @@
+// Chooses and words the suspects. They are the three best lines. The next best lines behind the same steps follow as
+// their context, above all the declarations that a suspect reads, and the conditions under which it stands.
+import { truthy } from "@bft/core";
+import type { TraceSlice } from "../../recording/trace-slice.js";
+import type { Quote, Suspect } from "../counterexample.js";
+import { type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "../drafts.js";
+import { placeOf } from "../evaluations.js";
+import type { ReportNames } from "../names.js";
+import type { Tracer } from "../tracer.js";
+import { inquire } from "./inquiry.js";
+import { type Candidate, candidatesOf } from "./ranking.js";
+import type { Technique } from "./techniques.js";
+import { restartText, resultText } from "./values.js";
+
+const SUSPECTS_MAX = 3;
+/** Of all suspects together. */
+const LINES_MAX = 10;
+/** What a line of context gains if a suspect reads it, or stands under it. */
+const BESIDE_SUSPECT = 1;
+/** A line with fewer points is not worth quoting. */
+const SCORE_MIN = 0.5;
+
+/** The suspects, and the same as the beats of a scene. */
+export type SuspectSection = Readonly<{ suspects: readonly Suspect[]; drafts: readonly BeatDraft[] }>;
+
+export function suspectsOf(
+  slice: TraceSlice,
+  names: ReportNames,
+  questions: readonly SourceQuestion[],
+  tracer: Tracer,
+  without: readonly Technique[],
+): SuspectSection {
+  const uses = (technique: Technique) => !without.includes(technique);
+  const inquiry = inquire(slice, names, questions, tracer, uses);
+  const all = candidatesOf(names, inquiry, uses("writes"));
+  const candidates = all.filter(({ score }) => score >= SCORE_MIN);
+  const mains = extended([], candidates, SUSPECTS_MAX);
+  const context = contextAmong(candidates, mains);
+  const parts = mains.map((main) => {
+    const { question, source } = main;
+    const own = context.filter((each) => ownerOf(each, mains) === main);
+    const quotes = [main, ...own].map((each) => quoteOf(names, each, context.indexOf(each) + 1));
+    const lines = quotes.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
+    const suspect = { file: source.path, line: source.line, why: reasonFor(main, mains), lines };
+    // The lines have read the memory before their step. What a replica fails to do, it still fails to do at the end.
+    return { suspect, drafts: draftsOf(suspect, slice.end, question.did === "skip" ? slice.end : question.tick - 1) };
+  });
+  return { suspects: parts.map(({ suspect }) => suspect), drafts: parts.flatMap(({ drafts }) => drafts) };
+}
+
+/** The quote of a statement goes on into its further lines. The two sides of a dispute can both quote a line. */
+function overlap(one: Candidate, other: Candidate): boolean {
+  const areSides = one.isDisputed && other.isDisputed && one.question !== other.question;
+  const [a, b] = [one.source, other.source];
+  return !areSides && a.path === b.path && a.line <= b.lastLine && b.line <= a.lastLine;
+}
+
+function extended(chosen: readonly Candidate[], candidates: readonly Candidate[], most: number): readonly Candidate[] {
+  const all = [...chosen];
+  for (const each of candidates) if (all.length < most && !all.some((other) => overlap(each, other))) all.push(each);
+  return all;
+}
+
+function isBeside({ question, source }: Candidate, main: Candidate): boolean {
+  const { inputs, conditions } = main.evaluation;
+  return question === main.question && [...inputs, ...conditions].some((each) => each.source() === source);
+}
+
+function ownerOf(line: Candidate, mains: readonly Candidate[]): Candidate | undefined {
+  return mains.find((main) => isBeside(line, main)) ?? mains.find(({ question }) => question === line.question);
+}
+
+function contextAmong(candidates: readonly Candidate[], mains: readonly Candidate[]): readonly Candidate[] {
+  const scoreOf = (line: Candidate) => line.score + (mains.some((main) => isBeside(line, main)) ? BESIDE_SUSPECT : 0);
+  // A line that only passes on an object, such as the memory itself, tells nothing.
+  const isTelling = ({ evaluation: { role, value, written } }: Candidate) =>
+    role !== "plain" || typeof value !== "object" || written.size > 0;
+  const owned = candidates.filter((line) => isTelling(line) && ownerOf(line, mains) !== undefined);
+  const ranked = owned.sort((a, b) => scoreOf(b) - scoreOf(a));
+  return extended(mains, ranked, LINES_MAX).slice(mains.length);
+}
+
+function quoteOf(names: ReportNames, { evaluation, source, question }: Candidate, rank: number): Quote {
+  const { file, line, code } = source;
+  const restart = question.calls.find(
+    ({ did, stack, about }) => did === "wait" && stack[0] === evaluation && about?.["before"] !== undefined,
+  );
+  // In `if (a) return b;`, the value after the arrow is that of the condition.
+  const condition = evaluation.conditions.find((each) => placeOf(each.source()) === placeOf(source));
+  return {
+    file,
+    line,
+    code,
+    value: restart === undefined ? resultText(names, condition ?? evaluation) : restartText(restart),
+    rank,
+  };
+}
+
+function reasonFor(main: Candidate, mains: readonly Candidate[]): string {
+  const { question, evaluation, field, isRare } = main;
+  const first = mains.find((each) => each.question === question) ?? main;
+  const step = first === main ? `that ${question.why}` : `the same as line ${first.source.line}`;
+  const write = field !== null && `${evaluation.written.has(field) ? "sets" : "leads to the value of"} ${field}, which`;
+  const rarity = isRare ? "; no sample run takes it this way" : "";
+  return `${truthy(["It", write, "helps decide", step]).join(" ")}${rarity}.`;
+}
+
+function draftsOf({ file, line, why, lines }: Suspect, tick: number, shownAt: number): readonly BeatDraft[] {
+  const quotes = lines.map((quote) => {
+    const text = `${placeOf(quote)}: ${quote.code}${quote.value === null ? "" : ` gives ${quote.value}`}`;
+    return { ...draft(text, "rule", WEIGHTS.vital, tick), quote };
+  });
+  return [draft(`Suspect ${file}:${line}: ${why}`, "plain", WEIGHTS.vital, tick), ...quotes].map((each) => ({
+    ...each,
+    shownAt,
+  }));
+}
