@@ -42,10 +42,11 @@ function fickle(counts: string | null, running: Map<number, Replica>): CustomPro
 }
 
 /** After each step of a correct replica, asks its interpreter who has voted for each thing. */
-function observed(plan: Plan, running: ReadonlyMap<number, Replica>) {
+function observed(plan: Plan, running: ReadonlyMap<number, Replica>, isResent: boolean) {
   const recording = new RunRecording();
   const ballots = new Map<string, Record<string, unknown>>();
-  const truths: { replica: number; tick: number; key: string; voters: readonly number[]; stake: number }[] = [];
+  const truths: { replica: number; tick: number; key: string; skipsOwn: boolean; voters: readonly number[]; stake: number }[] =
+    [];
   let [tick, read] = [0, 0];
   let world: World;
   simulate(plan, recording.observe, [], {
@@ -65,8 +66,11 @@ function observed(plan: Plan, running: ReadonlyMap<number, Replica>) {
       read = recording.letters.length;
       const replica = running.get(step.replica) as Replica;
       for (const [key, fields] of ballots) {
-        const voters = ascending(replica.heard(fields).keys());
-        truths.push({ replica: step.replica, tick, key, voters, stake: replica.stakeOf(voters) });
+        // Whether a restart brings back an own vote that is no longer resent depends on when the log was compacted.
+        const isPast = Number(fields["view"]) < replica.view || Number(fields["seq"]) <= replica.executed;
+        const skipsOwn = isPast && isResent && Number(recording.starts.get(step.replica)?.length) > 1;
+        const voters = ascending(replica.heard(fields).keys()).filter((id) => !skipsOwn || id !== step.replica);
+        truths.push({ replica: step.replica, tick, key, skipsOwn, voters, stake: replica.stakeOf(voters) });
       }
     },
   });
@@ -97,11 +101,11 @@ describe("the index of a run", () => {
         addProtocol(protocol, fickle(counts, running));
         const seen = { forgotten: false, doubleVote: false, ignored: false, decision: false };
         for (const seed of seeds(3, 100)) {
-          const { index, truths } = observed(planOf(protocol, seed, stakes), running);
+          const { index, truths } = observed(planOf(protocol, seed, stakes), running, counts === "each");
           const votes = index.sent.filter(({ signed }) => contentOf(index.protocol, signed).kind === "vote");
           const ballots = groupBy(votes, (vote) => index.ballotOf(vote, SAME).join());
-          for (const { replica, tick, key, ...truth } of truths) {
-            const alike = ballots.get(key) ?? [];
+          for (const { replica, tick, key, skipsOwn, ...truth } of truths) {
+            const alike = ballots.get(key)?.filter(({ from }) => !skipsOwn || from !== replica) ?? [];
             const { voters, stake, held } = index.count(alike, replica, tick);
             const counted = JSON.stringify({ voters: ascending(voters), stake });
             if (counted !== JSON.stringify(truth))

@@ -95,9 +95,9 @@ export function bodyLines(story: Counterexample, width: number, tellsViews: bool
   const views = others.filter(({ kind }) => kind === "views");
   const placeOf = ({ view }: Recap) => view ?? Number.MAX_SAFE_INTEGER;
   const undrawn = recap.toSorted((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
+  const suspects = others.flatMap(({ kind, beats }) => (kind === "lines" ? quoteLines(beats, width) : []));
   const parts = [
-    sentenceLines(opening?.beats ?? [], width),
-    ...others.filter(({ kind }) => kind === "lines").map(({ beats }) => quoteLines(beats, width)),
+    [...sentenceLines(opening?.beats ?? [], width), ...suspects],
     grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(grid, width)],
     viewLines(views, width),
     undrawn.flatMap((each) => sentenceLines([each], width)),

@@ -131,7 +131,7 @@ describe("a search of a user's own file", () => {
     expect(text).to.match(/^A fork at sequence number 1/);
     expect(text).to.match(/restarts.*\n +\^ the cause\n +votes b/);
     expect(text).to.match(/Replica \d restarts, and keeps no variable outside remember\(\)\. Then it sends vote for/);
-    expect(text).to.include("   10  const my = { voted: 0 };");
+    expect(text).to.include(">  10  const my = { voted: 0 };");
   });
 
   it("quotes the size of a certificate that is too small, which stands far from the line that acts", async () => {

@@ -6,6 +6,7 @@ import { type Plan, parseTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.js";
 import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyLines } from "../../src/sim/story.js";
@@ -104,6 +105,8 @@ describe("the story of a stall in a user's protocol", () => {
 
   const storyIn = (source: string, transcript: string) => trueStory(...runOf(source, transcript));
 
+  const suspectsIn = (story: Counterexample) => textsIn(story, "lines").map((line) => line.replace(/^Suspect \S*\//, "Suspect "));
+
   const lastRowOf = ({ grid }: Counterexample) => grid.rows.at(-1)?.cells?.map((cell) => cell.map(({ text }) => text).join(", "));
 
   it("says what each replica waits for, who could send it, and which line keeps that one from sending it", () => {
@@ -112,20 +115,12 @@ describe("the story of a stall in a user's protocol", () => {
       'Replica 1 waits for decide for "set x a" in view 0: it has one of three, its own; 2 and 3 have sent none.',
       'Replica 2 waits for vote for "set x a" in view 0: it has two of three, from 1 and 2; 3 has sent none.',
       "Replica 3 waits for propose in view 0 from lying leader 0.",
+      'Replicas 2 and 3 hold too few vote messages for "set x a" in view 0, but 1 holds enough. A rule that passes that certificate on might be missing.',
       "Leader 0 is silent.",
       'Replica 1 remembers vote = "set x a" of view 0 and isDeciding.',
       'Replica 2 remembers vote = "set x a" of view 0.',
     ]);
-    expect(textsIn(story, "lines")).to.deep.equal([
-      'Why replica 3 sends no vote for "set x a" in view 0:',
-      'mine.ts:22: const proposal = replica.heard({ kind: "propose", view: 0 }).get(0);',
-      "mine.ts:23: if (proposal && my.vote === null) … gives false",
-      'Why replica 2 sends no decide for "set x a" in view 0:',
-      'mine.ts:27: const votes = my.vote && replica.certificate("votes", my.vote); gives null',
-      "mine.ts:28: if (votes) … gives false",
-      "Why replica 1 still waits for decide in view 0:",
-      "mine.ts:17: const batch = decides.size >= replica.quorum && replica.fetch(my.vote.digest); gives false",
-    ]);
+    expectSnapshot("hidden-certificate", suspectsIn(story));
     expect(lastRowOf(story)).to.deep.equal([
       "is silent",
       "WAITS for decide, a: 1 of 3",
@@ -141,13 +136,7 @@ describe("the story of a stall in a user's protocol", () => {
       'Replica 3 waits for vote for "set x b" in view 0: it has one of three, its own; 1 and 2 have sent one for "set x a" instead.',
       "The votes are split: 1, 2 and 3 have all sent vote in view 0, and no certificate of them can form without a further one.",
     ]);
-    expect(textsIn(story, "lines")).to.deep.equal([
-      'Why replica 3 sends no vote for "set x a" in view 0:',
-      'mine.ts:22: const proposal = replica.heard({ kind: "propose", view: 0 }).get(0); gives "set x b" of view 0',
-      'mine.ts:23: if (proposal && my.vote === null) … gives false, with vote = "set x b" of view 0',
-      "Why replica 1 still waits for vote in view 0:",
-      'mine.ts:27: const votes = my.vote && replica.certificate("votes", my.vote); gives null',
-    ]);
+    expectSnapshot("split-votes", suspectsIn(story));
   });
 
   describe("that also counts all votes", () => {
@@ -171,8 +160,8 @@ describe("the story of a stall in a user's protocol", () => {
     });
 
     it("first quotes the threshold that all correct replicas together don't reach", () => {
-      expect(textsIn(storyIn(source, split), "lines").slice(0, 2)).to.deep.equal([
-        "Why replica 1 still waits for vote in view 0:",
+      expect(suspectsIn(storyIn(source, split)).slice(0, 2)).to.deep.equal([
+        "Suspect mine.ts:28: It helps decide that replica 1 still waits for vote in view 0; no sample run takes it this way.",
         `mine.ts:28: ${count} gives false`,
       ]);
     });
@@ -200,11 +189,10 @@ repeat:
     });
 
     it("quotes the line that ends a view, but not if a timer does", () => {
-      expect(textsIn(storyIn(EAGER, transcriptOf([], { moves: moves(1) })), "lines")).to.deep.equal([
-        "Why replica 1 leaves view 2 for view 3:",
-        "mine.ts:16: if (hint && hint.view > my.view) return enter(hint.view); gives true",
-      ]);
-      expect(textsIn(storyIn(EAGER, transcriptOf([])), "lines")).to.deep.equal([]);
+      expectSnapshot("eager", suspectsIn(storyIn(EAGER, transcriptOf([], { moves: moves(1) }))));
+      const timed = suspectsIn(storyIn(EAGER, transcriptOf([])));
+      expect(timed.filter((line) => line.includes(" leaves view "))).to.deep.equal([]);
+      expectSnapshot("timed", timed);
     });
   });
 
@@ -226,23 +214,20 @@ repeat:
     expect(textsIn(story, "cause")[0]).to.equal("Each of 1, 2 and 3 waits for the batch ffffffff, which nobody hands to it.");
   });
 
-  it("quotes no line that a replica has reached only in earlier steps, and no timer that keeps firing", () => {
+  it("follows the flag at which a replica stops to its last write, and quotes no timer that keeps firing", () => {
     const story = storyIn(BALLOT, transcriptOf(HIDDEN, { deadline: " within 60000 ms" }));
     expect(story.headline).to.equal(
       'A stall at sequence number 1: "set x a" has no answer, even 60 s of simulated time after the faults have ended.',
     );
-    expect(textsIn(story, "lines")).to.deep.equal([
-      "Why replica 1 does nothing more:",
-      "mine.ts:15: if (my.isDeciding) … gives true",
-    ]);
+    expectSnapshot("deciding", suspectsIn(story));
   });
 
   it("quotes the call that restarts a timer, with the argument that has changed", () => {
     const source = BALLOT.replace("5000, repeats", '5000, replica.heard({ kind: "hint" }).get(0)?.view');
     const moves = "repeat:\n  just before 1's timer repeat fires in view 0, liar 0 tells 1, 2, 3: hint {view: 1+k}";
     const story = storyIn(source, transcriptOf([], { moves }));
-    expect(textsIn(story, "lines").slice(0, 2)).to.deep.equal([
-      'Why replica 1 restarts its timer "repeat":',
+    expect(suspectsIn(story).slice(0, 2)).to.deep.equal([
+      'Suspect mine.ts:21: It helps decide that replica 1 restarts its timer "repeat".',
       'mine.ts:21: if (replica.waited("repeat", 5000, replica.heard({ kind: "hint" }).get(0)?.view)) repeats += 1; gives a new wait: the last argument of waited changes from 1 to 2',
     ]);
   });
@@ -270,7 +255,7 @@ repeat:
 
     it("says which vote is missing if a replica votes for nil, and quotes no timer that then fires", () => {
       const lines = textsIn(story, "lines").map((line) => line.replace(/^mine.ts:\d+: /, ""));
-      expect(lines[0]).to.match(/^Why proposer 1 sends no prevote for "set x b" in round \d+:$/);
+      expect(lines[0]).to.match(/^Suspect \S+ It helps decide that proposer 1 sends no prevote for "set x b" in round \d+;/);
       expect(lines).to.include('if (answer !== undefined) return vote("prevote", answer); gives false');
       expect(lines.join("\n")).not.to.include("isOver");
     });
@@ -282,7 +267,7 @@ repeat:
         const labels = story.loopRows.flatMap((index) => story.grid.rows[index]?.label || []);
         for (const label of labels) expect(text).to.match(new RegExp(`^${label} `, "m"));
         expect(new Set(labels).size).to.equal(5);
-        expect(text).to.match(/^The way in: .*^The loop, one turn:$.* begins like round .*^Why proposer 1 /ms);
+        expect(text).to.match(/^Suspect .*proposer\s1\s.*^> .*^The way in: .*^The loop, one turn:$.* begins like round /ms);
         expect(text).not.to.match(/^Round \d+: /m);
         expect(Math.max(...lines.map(lineWidth))).to.be.at.most(width);
       });

@@ -1,11 +1,13 @@
 // One reading of a run, for reports, boards and lessons: what was sent, what became of it at each replica, and which
 // votes a replica held. A caller selects the votes that it wants to talk about, and the index counts them.
 //
-// The index counts as the interpreter of one-file protocols does. A replica holds a vote from the step in which it takes
-// that vote until its next start. Of its own votes, it reads the latest ones back from its disk. A voter counts once for
-// each thing that it votes for, unless the file says that only its first message counts. The index doesn't model
-// what a replica discards to save memory: votes beyond a certificate, below its window, or many views old. A program
-// can save the votes of others, so the index lets a program forget nothing.
+// The index counts as the interpreter of one-file protocols does. A replica holds a vote from the step in which it
+// takes that vote until its next start. Of its own votes, it reads the latest and the resent ones back from its disk. A
+// voter counts once for each thing that it votes for, unless the file says that only its first message counts.
+//
+// The index doesn't model what a replica discards to save room: votes beyond a certificate, below its window or many
+// views old, and its own resent votes for a view or number that it has left. A program can save the votes of others,
+// so the index lets a program forget nothing.
 import { ascending, distinct, getOrCreate, groupBy, isFailureOfCode, type Protocol, range, stakeOf, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { contentOf, lyingReplicas, type Plan } from "@bft/sim";
@@ -129,7 +131,7 @@ export class RunIndex {
     if (first === undefined || first > tick) return undefined;
     const start = this.#startBefore(replica, tick);
     if (first >= start || letter.program !== undefined) return first;
-    if (letter.from === replica) return this.#isReplaced(letter, start) ? undefined : first;
+    if (letter.from === replica) return this.#isReplaced(letter, start) ? undefined : start;
     return letter.takings.get(replica)?.find((each) => each >= start && each <= tick);
   }
 

@@ -8,6 +8,7 @@ import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
 import type { ReportNames } from "./names.js";
 import { inventedLiesOf } from "./odd/invented.js";
 import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
+import { whyAccepted } from "./questions.js";
 
 /**
  * Adds what any report can have: an odd lie, a broken invariant, and the input at which a replica has crashed.
@@ -15,6 +16,7 @@ import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
  */
 export function completed(slice: TraceSlice, names: ReportNames, ending: LastSection, last: readonly BeatDraft[]): LastSection {
   const [invented, odd] = [inventedLiesOf(slice, names), oddLieOf(slice, names)];
+  const stray = strayParentOf(slice, names);
   const lie = odd ?? invented;
   const lies = [
     ...(invented?.drafts ?? []),
@@ -22,12 +24,13 @@ export function completed(slice: TraceSlice, names: ReportNames, ending: LastSec
   ];
   const drafts = truthy([
     ...lies,
-    strayParentOf(slice, names),
+    stray?.draft,
     brokenInvariantOf(slice, names),
     crashOf(slice, names),
     ...ending.drafts,
     ...last,
   ]);
+  const questions = ending.questions.toSpliced(lie?.causes === undefined ? 2 : 0, 0, ...(lie?.questions ?? []));
   return {
     ...ending,
     // The sentences about a stall describe a state, and not one event after another.
@@ -36,7 +39,7 @@ export function completed(slice: TraceSlice, names: ReportNames, ending: LastSec
     odd: lie?.views ?? [],
     // The votes that follow from a lie are no causes of their own.
     causes: lie?.causes?.length ? [...lie.causes, ...(ending.causes ?? []).filter((each) => !("kind" in each))] : ending.causes,
-    questions: ending.questions.toSpliced(lie?.causes === undefined ? 2 : 0, 0, ...(lie?.questions ?? [])),
+    questions: truthy([stray?.question, ...questions]),
   };
 }
 
@@ -51,7 +54,7 @@ function brokenInvariantOf({ plan, violation }: TraceSlice, names: ReportNames):
 }
 
 /** In a declared chain: a block that correct replicas have got, whose certificate is for a rival of its parent. */
-function strayParentOf(slice: TraceSlice, names: ReportNames): BeatDraft | null {
+function strayParentOf(slice: TraceSlice, names: ReportNames) {
   const blocks = slice.messages.filter(({ kind }) => kind === chainKindOf(slice.protocol));
   const byId = new Map(blocks.map((block) => [block.details["id"], block]));
   for (const block of blocks.filter(({ taken }) => slice.correct.some((id) => taken.has(id)))) {
@@ -63,7 +66,9 @@ function strayParentOf(slice: TraceSlice, names: ReportNames): BeatDraft | null 
       continue;
     const subject = names.dated(block, `The ${block.kind} of ${names.replica(block.from, block.view)}`);
     const text = `${subject} names the ${names.dated(parent)} as its parent, but carries a certificate of ${names.dated(rival)}.`;
-    return draft(text, "fatal", WEIGHTS.vital, block.tick - 0.25);
+    const taker = [...block.taken].find(([id]) => !slice.lies(id));
+    const question = taker && slice.lies(block.from) && whyAccepted(block, ...taker);
+    return { question, draft: draft(text, "fatal", WEIGHTS.vital, block.tick - 0.25) };
   }
   return null;
 }

@@ -46,15 +46,17 @@ interface Run {
   readonly plan: Plan;
   readonly events: readonly TraceEvent[];
   readonly sent: readonly Sent[];
+  readonly decoded: readonly Decoded[];
   hasGot(replica: number, message: Sent): boolean;
   isNamed(digest: string | null, name?: string): boolean;
 }
 
 /** The sentences about what replicas wait for, and who could send it. */
-function checkDeadEnd({ plan, sent, hasGot, isNamed }: Run, text: string, each: Each): void {
+function checkDeadEnd({ plan, sent, decoded, hasGot, isNamed }: Run, text: string, each: Each): void {
   const alike = (kind: string, view?: string) => sent.filter((one) => one.kind === kind && (view ?? one.view) === one.view);
   each(`^The votes are split: (${IDS}) have all sent (\\S+?)(?: in \\w+ (\\d+))?, and no certificate`, (ids, kind, view) => {
-    const sides = [...groupBy(alike(kind, view), ({ digest }) => digest).values()];
+    const blockOf = ({ id, digest }: Sent) => decoded.find((one) => one.id === id)?.fields["id"] ?? digest;
+    const sides = [...groupBy(alike(kind, view), blockOf).values()];
     const areFew = sides.every((side) => distinct(side.map(({ from }) => from)).length < plan.replicas - plan.faults);
     return sides.length > 1 && areFew && idsIn(ids).every((id) => alike(kind, view).some(({ from }) => from === id));
   });
@@ -151,7 +153,7 @@ export function claimsIn(
     ),
   );
   const isNamed = (digest: string | null, name?: string) => name === undefined || names.get(digest ?? "") === name;
-  const run = { plan, events, sent, hasGot, isNamed };
+  const run = { plan, events, sent, decoded, hasGot, isNamed };
   const proposal = wordsOf(plan.protocol).phases[0]?.name;
   const liars = lyingReplicas(plan);
   const seq = Number(/ (\d+): \d+ replicas/.exec(report.scenes[0]?.beats[0]?.text ?? "")?.[1]);

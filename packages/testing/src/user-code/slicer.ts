@@ -165,7 +165,7 @@ export class Slicer {
     const lines = getOrCreate(this.#files, file, () => orNull(() => readFileSync(file, "utf8").split(/\r?\n/)));
     if (lines === null) return null;
     const relative = path.relative(".", file);
-    const place = { file: path.basename(file), path: relative.startsWith("..") ? file : relative };
+    const place = { file: path.basename(file), path: relative.startsWith("..") ? path.resolve(file) : relative };
     return { ...place, line, lastLine: line + statementAt(lines, line - 1).length - 1, code: codeAt(lines, line - 1) };
   }
 

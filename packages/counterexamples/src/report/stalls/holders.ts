@@ -24,7 +24,7 @@ export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly 
     const lacking = without(core, ...holders).filter((id) => isCurrent(vote, id));
     if (holders.length === 0 || lacking.length === 0) continue;
     const informed = lacking.filter((id) => hasCertificate(slice, vote, id, end));
-    const gap = `${names.subject(lacking, "hold")} too few of ${names.dated(vote)}, but ${idsDo(holders, "hold")} enough.`;
+    const gap = `${names.subject(lacking, "hold")} too few ${names.dated(vote, `${vote.kind} messages${names.forBatch(vote)}`)}, but ${idsDo(holders, "hold")} enough.`;
     const unused = `A message has brought that certificate to ${ids(informed)}; a rule that uses it might be missing.`;
     const rule = informed.length > 0 ? unused : "A rule that passes that certificate on might be missing.";
     return [draft(`${gap} ${rule}`, "fatal", WEIGHTS.vital, end)];

@@ -10,7 +10,7 @@ import { valueText } from "./values.js";
 
 /** A line that has a part in the answer to a question. */
 export type Candidate = Reached &
-  Readonly<{ question: AnsweredQuestion; source: QuotedSource; score: number; isRare: boolean; isDisputed: boolean }>;
+  Readonly<{ question: AnsweredQuestion; source: QuotedSource; score: number; isRare: boolean; isParting: boolean }>;
 
 /** What a sign is worth at its full strength. docs/results/reports.md says how these were chosen. */
 const POINTS = {
@@ -22,6 +22,8 @@ const POINTS = {
   first: 0.5,
   /** The line lets a replica vote in a view that it has asked to leave. The line that sends the vote gets this twice. */
   lateVote: 2,
+  /** A check of a message is the only defence against what a liar writes into it. */
+  accepting: 0.5,
   /** Few steps of ordinary runs have its rarest outcome. */
   rare: 2,
   /** It compares numbers or digests, which is more than a test for null. */
@@ -30,6 +32,10 @@ const POINTS = {
   intricate: 0.5,
   /** It only passes a value on. */
   plain: -1,
+  /** In a DAG, it has given the two sides of a fork different values for the same leader. */
+  parting: 2,
+  /** Early checks of a function tend to sort out special cases, and the last one before its verdict is the rule. */
+  lastCheck: 0.75,
   /** The step reads a variable that a restart has reset, or a field that was erased as no ordinary run erases it. */
   forgetting: 3,
   /** Timers are the way out of a stall. One that has run on from an earlier view gets this twice. */
@@ -44,22 +50,35 @@ const LATE_VOTE_REACH = 5;
 /** The best candidate comes first. */
 export function candidatesOf(names: ReportNames, inquiry: Inquiry, followsWrites: boolean): readonly Candidate[] {
   const all = inquiry.questions.flatMap((question) => {
-    const disputed = disputedIn(names, question, inquiry.questions);
+    const { disputed, parting } = disputedIn(names, question, inquiry.questions);
     const starts = [...question.calls.flatMap(({ stack }) => stack.slice(0, 1)), ...disputed];
-    return sliceOf(starts, question, followsWrites).flatMap((reached) => {
+    const slice = sliceOf(starts, question, followsWrites);
+    const lastChecks = slice.flatMap(({ evaluation }) => (isBareVerdict(evaluation) ? evaluation.guards.slice(-1) : []));
+    return slice.flatMap((reached) => {
       const { evaluation } = reached;
       const source = evaluation.source();
       if (source === null) return [];
-      const score = scoreOf(reached, question, inquiry);
-      const isRare = inquiry.habits.rarityOf(evaluation) === 1;
-      return { ...reached, question, source, score, isRare, isDisputed: disputed.includes(evaluation) };
+      const isParting = parting.includes(evaluation);
+      const score = scoreOf({ ...reached, isParting, isLastCheck: lastChecks.includes(evaluation) }, question, inquiry);
+      return { ...reached, question, source, score, isParting, isRare: inquiry.habits.rarityOf(evaluation) === 1 };
     });
   });
-  return all.sort((a, b) => b.score - a.score);
+  // If a restart is the cause, and the step reads a variable that it has reset, nothing else matters.
+  const isForgetful = ({ role, inputs, erases }: Evaluation) =>
+    erases || [{ role }, ...inputs].some((each) => each.role === "volatile");
+  const forgetful = all.filter(({ question, evaluation }) => question.isAfterRestart === true && isForgetful(evaluation));
+  const hasForgotten = forgetful.some(({ evaluation }) => evaluation.role === "volatile");
+  return (hasForgotten ? forgetful : all).sort((a, b) => b.score - a.score);
+}
+
+/** Such as the `return true` at the end of a function. */
+function isBareVerdict({ role, value, inputs, conditions, fields, written }: Evaluation): boolean {
+  const isConstant = role === "plain" && inputs.length + fields.size + written.size === 0;
+  return isConstant && conditions.length === 0 && (value === null || typeof value === "boolean");
 }
 
 function scoreOf(
-  { evaluation, distance, field }: Reached,
+  { evaluation, distance, field, isParting, isLastCheck }: Reached & Readonly<{ isParting: boolean; isLastCheck: boolean }>,
   question: AnsweredQuestion,
   { questions, habits, isStall }: Inquiry,
 ): number {
@@ -73,26 +92,30 @@ function scoreOf(
     blamed: origin === "report" || origin === "wait",
     first: origin === "report" && question === questions[0],
     lateVote: allowsLateVote && (distance === 0 ? 2 : 1),
+    accepting: question.did === "accept",
     rare: rarity,
     comparing: evaluation.compares,
     intricate: (Math.min(outcomes.size, OUTCOMES_MAX) - 1) / (OUTCOMES_MAX - 1),
-    plain: role === "plain" && typeof value !== "boolean" && written.size === 0,
+    plain: isBareVerdict(evaluation) || (role === "plain" && typeof value !== "boolean" && written.size === 0),
+    parting: isParting,
+    lastCheck: isLastCheck && field === null && !isStall,
     forgetting: isErased || (isAfterRestart && role === "volatile"),
-    timed: isStall && isTimed && (oldTimers.size > 0 ? 2 : 1),
+    timed: isStall && isTimed && field === null && (oldTimers.size > 0 ? 2 : 1),
   };
   return sum(Object.entries(strengths), ([sign, strength]) => POINTS[sign as keyof typeof POINTS] * Number(strength));
 }
 
-/** The lines about a disputed leader that have given this replica something else than the other side. */
-function disputedIn(names: ReportNames, question: AnsweredQuestion, all: readonly AnsweredQuestion[]): readonly Evaluation[] {
-  if (question.disputed === undefined) return [];
-  const rival = all.find((each) => each.disputed !== undefined && each !== question);
+/** The lines about a disputed leader that the other side has not run, or that are `parting` the two sides. */
+function disputedIn(names: ReportNames, question: AnsweredQuestion, all: readonly AnsweredQuestion[]) {
+  const rival = question.disputed && all.find((each) => each.disputed !== undefined && each !== question);
   const theirs = rival && aboutLeader(rival);
-  const differs = ([place, own]: readonly [string, Evaluation]) => {
-    const other = theirs?.get(place);
-    return other === undefined || valueText(names, other) !== valueText(names, own);
+  const pairs = [...aboutLeader(question)].map(([place, own]) => ({ own, other: theirs?.get(place) }));
+  // A number, such as the last round that a replica has, differs without any dispute.
+  const unlike = pairs.filter(({ own, other }) => other === undefined || valueText(names, other) !== valueText(names, own));
+  return {
+    disputed: unlike.map(({ own }) => own),
+    parting: unlike.flatMap(({ own, other }) => (other === undefined || typeof own.value === "number" ? [] : own)),
   };
-  return [...aboutLeader(question)].filter(differs).map(([, each]) => each);
 }
 
 /** The last evaluation of each line that was about the disputed leader or its round. */

@@ -22,7 +22,10 @@ export function sliceOf(starts: readonly Evaluation[], question: SourceQuestion,
       reached.set(each.evaluation, each);
       for (const next of neighboursOf(each, question, followsWrites)) getOrCreate(queue, next.distance, () => []).push(next);
     }
-  return [...reached.values()];
+  // If a statement has run in the step itself, its value in an earlier one would mislead.
+  const all = [...reached.values()];
+  const direct = new Set(all.flatMap(({ evaluation, field }) => (field === null ? evaluation.index : [])));
+  return all.filter(({ evaluation, field }) => field === null || !direct.has(evaluation.index));
 }
 
 function neighboursOf(
@@ -39,7 +42,7 @@ function neighboursOf(
   return [
     ...by(LINKS.input, inputs),
     ...by(LINKS.condition, conditions),
-    ...by(LINKS.guard, isObstacle ? [] : guards),
+    ...by(LINKS.guard, did === "skip" ? [] : guards),
     // A function that returns nothing has only its conditions to explain that.
     ...by(LINKS.test, isObstacle && evaluation.value === undefined && distance < LINKS.caller ? tests : []),
     ...by(LINKS.caller, caller === undefined ? [] : [caller]),

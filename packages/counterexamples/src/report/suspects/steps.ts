@@ -20,7 +20,8 @@ export function otherStepsIn(
   const liarAt = new Map(lies.flatMap(({ from, taken }) => [...taken.values()].map((tick) => [tick, from] as const)));
 
   function deedOf({ replica, tick, call: { did, name, about } }: TracedCall): string | null {
-    if (did === "execute") return `executes ${names.seq(Number(about?.["seq"]))}`;
+    const seq = Number(about?.["seq"]);
+    if (did === "execute") return isStall || seq === slice.seq ? `executes ${names.seq(seq)}` : null;
     if (did === "accept") return liarAt.has(tick) ? `accepts the ${name} that liar ${liarAt.get(tick)} brings` : null;
     if (!isStall || !slice.violation.replicas.includes(replica)) return null;
     if (did === "wait") return `${about?.["runsOn"] === true ? "goes on with" : "starts"} its timer "${name}"`;

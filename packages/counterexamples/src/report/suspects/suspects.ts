@@ -1,6 +1,6 @@
 // Chooses and words the suspects. They are the three best lines. The next best lines behind the same steps follow as
 // their context, above all the declarations that a suspect reads, and the conditions under which it stands.
-import { truthy } from "@bft/core";
+import { range, truthy } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import type { Quote, Suspect } from "../counterexample.js";
 import { type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "../drafts.js";
@@ -15,7 +15,9 @@ import { restartText, resultText } from "./values.js";
 const SUSPECTS_MAX = 3;
 /** Of all suspects together. */
 const LINES_MAX = 10;
-/** What a line of context gains if a suspect reads it, or stands under it. */
+/** What a line loses for each suspect about the same sort of step, because the mistake can be in another one. */
+const SAME_STEP = 0.5;
+/** What a line of context gains if a suspect reads it or stands under it, or if the replica stops at it. */
 const BESIDE_SUSPECT = 1;
 /** A line with fewer points is not worth quoting. */
 const SCORE_MIN = 0.5;
@@ -33,13 +35,18 @@ export function suspectsOf(
   const uses = (technique: Technique) => !without.includes(technique);
   const inquiry = inquire(slice, names, questions, tracer, uses);
   const all = candidatesOf(names, inquiry, uses("writes"));
-  const candidates = all.filter(({ score }) => score >= SCORE_MIN);
-  const mains = extended([], candidates, SUSPECTS_MAX);
+  const candidates = all.filter((each) => each.score >= SCORE_MIN && !isMereName(each));
+  const mains = mainLinesAmong(candidates);
   const context = contextAmong(candidates, mains);
   const parts = mains.map((main) => {
     const { question, source } = main;
     const own = context.filter((each) => ownerOf(each, mains) === main);
-    const quotes = [main, ...own].map((each) => quoteOf(names, each, context.indexOf(each) + 1));
+    const quotes = [main, ...own].map((each) => {
+      const quote = quoteOf(names, each, context.indexOf(each) + 1);
+      const isEarlier = each.field !== null && main.field === null;
+      const where = truthy([each.question !== question && `at replica ${each.question.replica}`, isEarlier && "(earlier)"]);
+      return { ...quote, value: quote.value && [quote.value, ...where].join(" ") };
+    });
     const lines = quotes.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
     const suspect = { file: source.path, line: source.line, why: reasonFor(main, mains), lines };
     // The lines have read the memory before their step. What a replica fails to do, it still fails to do at the end.
@@ -50,9 +57,14 @@ export function suspectsOf(
 
 /** The quote of a statement goes on into its further lines. The two sides of a dispute can both quote a line. */
 function overlap(one: Candidate, other: Candidate): boolean {
-  const areSides = one.isDisputed && other.isDisputed && one.question !== other.question;
+  const areSides = one.isParting && other.isParting && one.question !== other.question;
   const [a, b] = [one.source, other.source];
   return !areSides && a.path === b.path && a.line <= b.lastLine && b.line <= a.lastLine;
+}
+
+/** A line that only names an object, such as the memory itself, tells nothing. */
+function isMereName({ evaluation: { role, value, written }, distance }: Candidate): boolean {
+  return role === "plain" && typeof value === "object" && written.size === 0 && distance > 0;
 }
 
 function extended(chosen: readonly Candidate[], candidates: readonly Candidate[], most: number): readonly Candidate[] {
@@ -61,9 +73,24 @@ function extended(chosen: readonly Candidate[], candidates: readonly Candidate[]
   return all;
 }
 
-function isBeside({ question, source }: Candidate, main: Candidate): boolean {
+function mainLinesAmong(candidates: readonly Candidate[]): readonly Candidate[] {
+  const topicOf = ({ question }: Candidate) => `${question.did} ${question.name}`;
+  let mains: readonly Candidate[] = [];
+  for (const count of range(SUSPECTS_MAX, 1)) {
+    const topics = mains.map(topicOf);
+    const scoreOf = (line: Candidate) => line.score - SAME_STEP * topics.filter((topic) => topic === topicOf(line)).length;
+    const ranked = candidates.toSorted((a, b) => scoreOf(b) - scoreOf(a));
+    const isNew = ({ source }: Candidate) => mains.every((main) => main.source !== source);
+    mains = extended(mains, ranked.filter(isNew), count);
+  }
+  return mains;
+}
+
+function isBeside({ question, source, isParting, distance }: Candidate, main: Candidate): boolean {
+  if (source === main.source) return isParting && main.isParting;
   const { inputs, conditions } = main.evaluation;
-  return question === main.question && [...inputs, ...conditions].some((each) => each.source() === source);
+  const isObstacle = question.did === "skip" && distance === 0;
+  return question === main.question && (isObstacle || [...inputs, ...conditions].some((each) => each.source() === source));
 }
 
 function ownerOf(line: Candidate, mains: readonly Candidate[]): Candidate | undefined {
@@ -72,9 +99,8 @@ function ownerOf(line: Candidate, mains: readonly Candidate[]): Candidate | unde
 
 function contextAmong(candidates: readonly Candidate[], mains: readonly Candidate[]): readonly Candidate[] {
   const scoreOf = (line: Candidate) => line.score + (mains.some((main) => isBeside(line, main)) ? BESIDE_SUSPECT : 0);
-  // A line that only passes on an object, such as the memory itself, tells nothing.
-  const isTelling = ({ evaluation: { role, value, written } }: Candidate) =>
-    role !== "plain" || typeof value !== "object" || written.size > 0;
+  // The timer that has caused an earlier step holds no replica back.
+  const isTelling = ({ evaluation, field }: Candidate) => field === null || !evaluation.isTimed;
   const owned = candidates.filter((line) => isTelling(line) && ownerOf(line, mains) !== undefined);
   const ranked = owned.sort((a, b) => scoreOf(b) - scoreOf(a));
   return extended(mains, ranked, LINES_MAX).slice(mains.length);
@@ -101,7 +127,7 @@ function reasonFor(main: Candidate, mains: readonly Candidate[]): string {
   const first = mains.find((each) => each.question === question) ?? main;
   const step = first === main ? `that ${question.why}` : `the same as line ${first.source.line}`;
   const write = field !== null && `${evaluation.written.has(field) ? "sets" : "leads to the value of"} ${field}, which`;
-  const rarity = isRare ? "; no sample run takes it this way" : "";
+  const rarity = isRare && (first === main || !first.isRare) ? "; no sample run takes it this way" : "";
   return `${truthy(["It", write, "helps decide", step]).join(" ")}${rarity}.`;
 }
 
