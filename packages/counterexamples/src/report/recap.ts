@@ -65,7 +65,8 @@ export function recapOf(
     const text = holdersText(slice, names, view);
     return text === null ? [] : [{ view, text, tone: "plain", isVital: index === 0 && label === "fatal" }];
   });
-  return [...messages, ...certificates];
+  const vital = certificates.filter(({ isVital }) => isVital);
+  return [...messages.slice(0, 1), ...vital, ...messages.slice(1), ...without(certificates, ...vital)];
 }
 
 function isTakenLie(slice: TraceSlice, { from, taken }: Letter): boolean {
