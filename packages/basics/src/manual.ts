@@ -93,6 +93,7 @@ export const PAGES = {
 
   engines: "results/engines.md",
   performance: "results/performance.md",
+  "report-results": "results/reports.md",
   "experiments-accuracy": "results/accuracy.md",
 } as const;
 

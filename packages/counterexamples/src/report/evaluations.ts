@@ -43,8 +43,6 @@ export interface Evaluation {
   readonly written: ReadonlyMap<string, unknown>;
   /** True if one of those changes clears a value, lowers a number, or drops the end of a list. */
   readonly erases: boolean;
-  /** The kinds of messages that it looks for. */
-  readonly kinds: readonly string[];
   /** The ways in which it, its operands and its writes have gone. No other statement has the same strings. */
   readonly outcomes: ReadonlySet<string>;
   /** True if it has compared two numbers or digests. */

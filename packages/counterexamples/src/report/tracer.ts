@@ -9,14 +9,19 @@ import type { RuleCall } from "./evaluations.js";
 export type Tracer = (run: (calls: () => readonly RuleCall[]) => void) => void;
 
 /** A traced step is slow, and its notes take memory. So the report of a longer run quotes no lines. */
-export const TRACED_STEPS_MAX = 50_000;
+const TRACED_STEPS_MAX = 50_000;
+/** Once stalled replicas get, send and remember nothing new, so many further steps show all that they still do. */
+const RESTING_STEPS = 1_500;
 
 /** Runs the plan again, and gives `onStep` what the rules have done in each step. False if the run is too long. */
 export function trace(
-  { plan, end: last }: TraceSlice,
+  { plan, end, reactions, letters, violation }: TraceSlice,
   tracer: Tracer,
   onStep: (replica: number, tick: number, calls: readonly RuleCall[]) => void,
 ): boolean {
+  const news = [reactions.at(-1)?.tick ?? 0, ...letters.flatMap(({ takings }) => [...takings.values()].flat())];
+  const restsAt = news.reduce((latest, each) => Math.max(latest, each));
+  const last = violation.checker === "liveness" ? Math.min(end, restsAt + RESTING_STEPS) : end;
   let tick = 0;
   let world: World | undefined;
   if (last === 0 || last > TRACED_STEPS_MAX) return false;

@@ -19,7 +19,6 @@ interface Running extends Evaluation {
   readonly oldTimers: Map<string, number>;
   readonly written: Map<string, unknown>;
   readonly outcomes: Set<string>;
-  readonly kinds: string[];
   readonly inputs: Running[];
   readonly tests: Running[];
   value: unknown;
@@ -96,7 +95,6 @@ export class Slicer {
       oldTimers: new Map(),
       written: new Map(),
       outcomes: new Set(),
-      kinds: [],
       tests: [],
       value: undefined,
       isTimed: false,
@@ -227,11 +225,7 @@ export class Slicer {
     const note = (did: RuleCall["did"], name: string, about?: RuleCall["about"]) =>
       void this.calls.push({ did, name, about, stack: this.#stack.toReversed() });
     const [tell, execute] = [replica.tell.bind(replica), replica.execute.bind(replica)];
-    const [certificate, heard] = [replica.certificate.bind(replica), replica.heard.bind(replica)];
-    replica.heard = (fields) => {
-      this.#stack.at(-1)?.kinds.push(String(fields["kind"]));
-      return heard(fields);
-    };
+    const certificate = replica.certificate.bind(replica);
     replica.tell = (message, to) => {
       tell(message, to);
       note("tell", message.kind, message);
@@ -251,7 +245,6 @@ export class Slicer {
       // The runtime has asked the original module for the size. This makes that line an input of the statement.
       const votes = copy.certificates?.[name]?.votes;
       if (typeof votes === "function") votes(replica);
-      this.#stack.at(-1)?.kinds.push(copy.certificates?.[name]?.of ?? "");
       return certificate(name, ...rest);
     };
     const waited = replica.waited.bind(replica);

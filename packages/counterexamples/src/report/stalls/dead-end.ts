@@ -56,11 +56,13 @@ export function deadEndOf(
   const asksFor = (replica: number, name: string) =>
     !isTraced || (all[replica]?.lacks ?? []).some(({ shortage }) => shortage?.needs === name);
   const unshared = unsharedOf(slice, names, core, asksFor);
+  const holders = unshared.length > 0 ? [] : holdersOf(slice, names, core);
   const asides = [furtherText, ({ replica, waits }: Waiter) => (waits.length === 0 ? "" : memoryText(slice, names, replica))];
   const drafts = truthy([
     ...positions(slice, core, about(textOf), arrows),
-    ...(unshared.length > 0 ? unshared : holdersOf(slice, names, core)),
-    ...splitsOf(slice, names, said, core, firsts),
+    ...unshared,
+    // With a vote that a liar has never sent, a certificate can exist although the sent votes are split.
+    ...(holders.length > 0 ? holders : splitsOf(slice, names, said, core, firsts)),
     absentOf(
       slice,
       core,

@@ -11,11 +11,9 @@ import { RuleHabits } from "./habits.js";
 import { RuleHistory } from "./history.js";
 import { lateVotesIn, otherStepsIn } from "./steps.js";
 import type { Technique } from "./techniques.js";
-import { KnownWays, waitsBehind } from "./waits.js";
 
 /** A question with its answer. Its `origin` is the report's sentences, or one of the techniques. */
-export type AnsweredQuestion = SourceQuestion &
-  Readonly<{ calls: readonly RuleCall[]; origin: "report" | "late vote" | "step" | "wait" }>;
+export type AnsweredQuestion = SourceQuestion & Readonly<{ calls: readonly RuleCall[]; origin: "report" | "late vote" | "step" }>;
 
 /** All that the traced runs tell about a violation. */
 export interface Inquiry {
@@ -32,25 +30,20 @@ export function inquire(
   tracer: Tracer,
   uses: (technique: Technique) => boolean,
 ): Inquiry {
-  const [history, habits, ways] = [new RuleHistory(), new RuleHabits(), new KnownWays()];
+  const [history, habits] = [new RuleHistory(), new RuleHabits()];
   const isStall = harmOf(slice.violation.checker) === "stall";
   const late = uses("questions") && !isStall && !slice.protocol.hasLinks ? lateVotesIn(slice, names) : [];
   const answers = [...asked, ...late].map((question) => new PendingAnswer(slice, question));
   const isTraced = trace(slice, tracer, (replica, tick, calls) => {
     if (slice.lies(replica)) return;
     history.note(replica, tick, calls);
-    ways.note(calls);
     for (const answer of answers) answer.note(replica, tick, calls);
   });
   if (!isTraced) return { questions: [], isStall, habits };
-  tracer((latest) => {
-    for (const plan of ordinaryPlansOf(slice))
-      runBriefly(plan, () => {
-        const calls = latest();
-        if (uses("rarity")) habits.note(calls);
-        ways.note(calls);
-      });
-  });
+  if (uses("rarity"))
+    tracer((calls) => {
+      for (const plan of ordinaryPlansOf(slice)) runBriefly(plan, () => habits.note(calls()));
+    });
   const from = (origin: AnsweredQuestion["origin"], some: readonly SourceQuestion[]) =>
     some.map((question) => ({ calls: [], ...question, origin }));
   const reported = answers.map(({ answered }) => answered);
@@ -58,7 +51,6 @@ export function inquire(
     ...from("report", reported.slice(0, asked.length)),
     ...from("late vote", reported.slice(asked.length)),
     ...from("step", uses("questions") ? otherStepsIn(slice, names, history, isStall) : []),
-    ...from("wait", uses("waits") && isStall ? waitsBehind(slice, history, ways) : []),
   ];
   return { questions: questions.filter(({ calls }) => calls.length > 0), isStall, habits };
 }

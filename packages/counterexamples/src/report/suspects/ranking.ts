@@ -16,10 +16,12 @@ export type Candidate = Reached &
 const POINTS = {
   /** For each unit of the distance from the statement that acts. */
   distance: -0.125,
-  /** The report's sentences blame the step, or the step is an obstacle to the missing execution. */
+  /** The report's sentences blame the step. */
   blamed: 1,
   /** Of those steps, it is the one that the report takes for the cause. */
   first: 0.5,
+  /** The line restarts the timer that a loop keeps from firing. */
+  restarting: 3,
   /** The line lets a replica vote in a view that it has asked to leave. The line that sends the vote gets this twice. */
   lateVote: 2,
   /** A check of a message is the only defence against what a liar writes into it. */
@@ -89,7 +91,8 @@ function scoreOf(
   const isErased = erases && field !== null && rarity === 1;
   const strengths: Record<keyof typeof POINTS, number | boolean> = {
     distance,
-    blamed: origin === "report" || origin === "wait",
+    blamed: origin === "report",
+    restarting: origin === "report" && question.did === "wait" && distance === 0,
     first: origin === "report" && question === questions[0],
     lateVote: allowsLateVote && (distance === 0 ? 2 : 1),
     accepting: question.did === "accept",
