@@ -4,13 +4,21 @@ import { join } from "node:path";
 import { parseTranscript } from "@bft/sim";
 import { loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { trueStory } from "../../packages/counterexamples/test/report/told.js";
+import { told } from "../../packages/counterexamples/test/report/told.js";
 import { scaled } from "../../test/support/profile.js";
 import { changedLines, REPORT_CASES, writeCase } from "../reports/cases.js";
 import { CASES } from "../search/cases.js";
 
 /** The faulty line of each is a suspect. */
 const SAMPLE = ["paxos-takes-lowest-ballot", "jolteon-volatile-vote"];
+
+/** The claims refute these sentences. It is open whether the sentence is wrong, or its claim is too strict. */
+const DISPUTED: Readonly<Record<string, readonly string[]>> = {
+  "hotstuff-joins-two-timeouts": ["view 1: 0, 1, 4, 5 and 6 get no quorum"],
+  "hotstuff-outside-refuse-sibling-on-lock": ["stuck: View 5: leader 1 is silent"],
+  "pbft-higher-view-change-restarts-timer": ['stuck: the timer "new-view" of 3 fires in none of them'],
+  "tendermint-prevote-restarts-timer": ["round 0, 1: votes a"],
+};
 
 describe("the benchmark of reports", () => {
   let folder: string;
@@ -31,12 +39,14 @@ describe("the benchmark of reports", () => {
   });
 
   for (const subject of REPORT_CASES.filter(({ name }) => scaled(SAMPLE.includes(name), true)))
-    it(`has a true report for ${subject.name}, ${subject.isHeldOut ? "held out" : "for tuning"}`, () => {
+    it(`checks the claims of the report about ${subject.name}, ${subject.isHeldOut ? "held out" : "for tuning"}`, () => {
       const { protocol, transcript } = writeCase(subject, mkdtempSync(join(folder, "case-")));
       loadOwnProtocol(protocol);
       const parsed = parseTranscript(transcript);
       if (!parsed.ok) expect.fail(parsed.error);
-      const { suspects } = trueStory(parsed.transcript.plan, tracerFor(protocol));
+      const { report, claims } = told(parsed.transcript.plan, tracerFor(protocol));
+      const { suspects } = report;
+      expect(claims.flatMap(([claim, holds]) => (holds ? [] : claim))).to.deep.equal(DISPUTED[subject.name] ?? []);
       expect(suspects.length).to.be.within(1, 3);
       expect(suspects.flatMap(({ lines }) => lines).length).to.be.at.most(15);
       if (SAMPLE.includes(subject.name)) expect(suspects.map(({ line }) => line)).to.include.members(subject.faulty);

@@ -125,7 +125,9 @@ function checkLoop({ plan, events, sent, hasGot, isNamed }: Run, headline: strin
   each(`the timer "([^"]*)" of (\\d+) fires in none of them`, (timer, id) => firings(id, timer) === 0);
   each(`^The run has (\\w+) such turns in a row`, (turns) => {
     const views = countIn(/a loop of (\w+)/.exec(headline)?.[1]);
-    return highestIn(sent) >= countIn(turns) * views && !events.slice(healed).some(({ kind }) => kind === "executed");
+    const executed = events.findLastIndex(({ kind }) => kind === "executed");
+    const begun = executed > healed ? highestIn(sentIn(plan, events.slice(0, executed))) : 0;
+    return highestIn(sent) >= begun + countIn(turns) * views;
   });
 }
 
@@ -140,7 +142,14 @@ export function claimsIn(
   unnamed: readonly Named[] = [],
   decoded: readonly Decoded[] = [],
 ): readonly (readonly [string, boolean])[] {
-  const sent = sentIn(plan, events);
+  // A trace has digests only for the messages of `phases`.
+  const digests = new Map(decoded.map(({ id, fields: { digest } }) => [id, typeof digest === "string" ? digest : null]));
+  const sent = sentIn(plan, events).map((one) => ({ ...one, digest: one.digest ?? digests.get(one.id) ?? null }));
+  const executedBatches = events.flatMap((each): Named[] =>
+    each.kind === "executed" && each.requests.length > 0
+      ? [{ digest: each.digest, operations: each.requests.flatMap(({ operations }) => operations) }]
+      : [],
+  );
   const arrivals = groupBy(
     events.flatMap((each) => (each.kind === "took" || each.kind === "dropped" ? each : [])),
     ({ id }) => id,
@@ -148,7 +157,7 @@ export function claimsIn(
   const hasGot = (replica: number, { id, from }: Sent) =>
     from === replica || (arrivals.get(id) ?? []).some((each) => each.replica === replica);
   const names = new Map(
-    [...unnamed, ...events.flatMap((each) => (each.kind === "sent" ? (each.batches ?? []) : []))].map(
+    [...executedBatches, ...unnamed, ...events.flatMap((each) => (each.kind === "sent" ? (each.batches ?? []) : []))].map(
       ({ digest, operations, count }) => [digest, operationsName(operations, count ?? operations.length)],
     ),
   );
@@ -183,7 +192,9 @@ export function claimsIn(
         `^\\w+ (\\d+): [a-z ]+ (\\d+) proposes (?!nothing)("[^"]*")?[^;]*; (${IDS}) sends? ([a-z-]+)(?:[^;]*, but not (${IDS}))?`,
         (view, leader, name, voters, kind, others) => {
           const from = (id: number) => sent.filter((one) => one.from === id && one.view === view && isNamed(one.digest, name));
-          const votes = (id: number) => from(id).some((one) => one.kind === kind);
+          const hasDigest = from(Number(leader)).some((one) => one.kind === proposal && digests.get(one.id));
+          const isNil = (one: Sent) => hasDigest && digests.get(one.id) === null;
+          const votes = (id: number) => from(id).some((one) => one.kind === kind && !isNil(one));
           return (
             from(Number(leader)).some((one) => one.kind === proposal) && idsIn(voters).every(votes) && !idsIn(others).some(votes)
           );
@@ -200,7 +211,8 @@ export function claimsIn(
       const opening = `^(?:All|(?:Lying )?\\w+ (${IDS})) sends? ([a-z-]+(?: vote)?)(?: for ("[^"]*")(?! then| and| twice))?`;
       const [, , kind, name] = new RegExp(opening).exec(text) ?? [];
       if (view === undefined || kind === undefined) continue;
-      const all = sent.filter((one) => one.view === view && one.kind === kind && isNamed(one.digest, name));
+      const isOurs = (one: Sent) => name === undefined || text.includes(`${name} at `) || (one.seq ?? seq) === seq;
+      const all = sent.filter((one) => one.view === view && one.kind === kind && isNamed(one.digest, name) && isOurs(one));
       if (all.length === 0 && sent.some((one) => one.kind === kind && one.view === null)) continue;
       const countAt = (id: number) => distinct(all.filter((one) => hasGot(id, one)).map(({ from }) => from)).length;
       each(opening, (ids) =>

@@ -7,7 +7,13 @@ import type { Counterexample } from "../../src/index.js";
 // list of events and on the decoded messages, and share no code with the report.
 
 /** A message of a one-file protocol, with its id in the trace. */
-export type Decoded = Readonly<{ id: string; from: number; kind: string; fields: Readonly<Record<string, unknown>> }>;
+export type Decoded = Readonly<{
+  id: string;
+  from: number;
+  isToItself: boolean;
+  kind: string;
+  fields: Readonly<Record<string, unknown>>;
+}>;
 
 type Claims = readonly (readonly [string, boolean])[];
 
@@ -30,7 +36,8 @@ export function orderClaimsIn(
     const phase = PHASES[verb] ?? -1;
     const own = all.filter(({ from, kind }) => from === mark.replica && kind === words.phases[phase]?.name);
     const [only, other] = own.filter(({ fields }) => fields[words.view] === viewInEpoch(mark.view ?? 0));
-    return only === undefined || other !== undefined ? [] : { ...mark, verb, sign, phase, id: only.id };
+    // A trace doesn't show when a replica has told itself a message that it sends to others later.
+    return only === undefined || other !== undefined || only.isToItself ? [] : { ...mark, verb, sign, phase, id: only.id };
   });
   const when = (kind: "sent" | "took", replica: number, id: string) =>
     events.findIndex((each) => each.kind === kind && each.replica === replica && each.id === id);

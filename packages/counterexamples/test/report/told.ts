@@ -1,4 +1,4 @@
-import { messageIdOf, type TraceEvent } from "@bft/core";
+import { messageIdOf, type ProtocolMessage, readBatch, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { contentOf, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
@@ -17,15 +17,23 @@ export function told(plan: Plan, tracer?: Tracer) {
   const { violation } = simulate(plan, observe, [], recording);
   if (violation === null) expect.fail("the run has no violation");
   const report = explainRecording(plan, recording, violation, tracer);
-  const lies = recording.letters.filter(({ reaction }) => reaction === null);
-  const batches = lies.flatMap(({ signed }) => protocolNamed(plan.protocol).batchesIn?.(signed, { hash }) ?? []);
+  const batches = recording.letters.flatMap(({ signed }) => protocolNamed(plan.protocol).batchesIn?.(signed, { hash }) ?? []);
+  // Only proposals have their batches in the trace.
+  const carried = recording.letters.flatMap(({ signed }) =>
+    signed.kind === "own" ? (signed.message as ProtocolMessage).batches : [],
+  );
+  const others = carried.map((bytes) => {
+    const commands = readBatch(bytes, hash(bytes))?.commands ?? [];
+    return { digest: hash(bytes), operations: commands.flatMap(({ operations }) => operations) };
+  });
   const own = recording.letters.filter(({ signed }) => signed.kind === "own");
-  const decoded = own.map(({ signed, from }) => ({
+  const decoded = own.map(({ signed, from, to }) => ({
     ...contentOf(protocolNamed(plan.protocol), signed),
     from,
+    isToItself: to.has(from),
     id: messageIdOf(signed),
   }));
-  const check = (some: Counterexample) => claimsIn(some, plan, events, batches, decoded);
+  const check = (some: Counterexample) => claimsIn(some, plan, events, [...others, ...batches], decoded);
   return { report, check, claims: check(report) };
 }
 
