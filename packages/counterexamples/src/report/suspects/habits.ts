@@ -1,7 +1,7 @@
 // What the same file does when nobody attacks it. A mistake that ordinary runs survive tends to lie where the failing
 // run goes another way than they do (spectrum-based fault localization; Renieris and Reiss, 2003). An outcome is the
-// result of a statement, of one of its operands or comparisons, or the way in which it changes a field. Correct code for
-// rare situations is just as unusual, so rarity only shifts the ranks.
+// result of a statement, of one of its operands or comparisons, or the way in which it changes a field. Correct code
+// for rare situations is just as unusual, so rarity only shifts the ranks.
 import type { Evaluation, RuleCall } from "../evaluations.js";
 
 /** An outcome is not rare at all if so many steps of the ordinary runs have it. */

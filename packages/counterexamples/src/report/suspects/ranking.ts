@@ -1,5 +1,5 @@
-// Gives each statement in the slice of each question a score: the sum of the signs that speak for or against it. No sign
-// knows the correct version of the file, or the names in any protocol.
+// Gives each statement in the slice of each question a score: the sum of the signs that speak for or against it. No
+// sign knows the correct version of the file, or the names in any protocol.
 import { sum } from "@bft/core";
 import { type Evaluation, placeOf, type QuotedSource } from "../evaluations.js";
 import type { ReportNames } from "../names.js";
@@ -22,7 +22,7 @@ const POINTS = {
   first: 0.5,
   /** The line restarts the timer that a loop keeps from firing. */
   restarting: 3,
-  /** The line lets a replica vote in a view that it has asked to leave. The line that sends the vote gets this twice. */
+  /** The line lets a replica vote in a view that it has asked to leave. The line that sends it gets this twice. */
   lateVote: 2,
   /** A check of a message is the only defence against what a liar writes into it. */
   accepting: 0.5,

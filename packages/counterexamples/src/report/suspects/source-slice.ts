@@ -1,5 +1,5 @@
 // The lines of a protocol that have led to a step. This is dynamic slicing (Korel and Laski, 1988): from the statement
-// that acts, follow what it has read and the conditions under which it ran. A field of the memory leads to the statement
+// that acts, follow what it has read and the conditions under which it ran. A field of the memory leads to the line
 // that has last written it, however many steps before. The nearest statements are visited first, and only so many.
 import { getOrCreate } from "@bft/core";
 import type { SourceQuestion } from "../drafts.js";

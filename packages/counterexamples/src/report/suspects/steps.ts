@@ -42,8 +42,8 @@ export function otherStepsIn(
 }
 
 /**
- * A view that decides must not also be given up as if it had failed. So this asks about a correct replica that votes for
- * a batch after it has asked to leave that view. It gives the first such vote of each kind.
+ * A view that decides must not also be given up as if it had failed. So this asks about a correct replica that votes
+ * for a batch after it has asked to leave that view. It gives the first such vote of each kind.
  */
 export function lateVotesIn(slice: TraceSlice, names: ReportNames): readonly SourceQuestion[] {
   const late = slice.correct.flatMap((replica) => {
