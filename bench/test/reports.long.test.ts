@@ -11,14 +11,8 @@ import { CASES } from "../search/cases.js";
 
 /** The faulty line of each is a suspect. */
 const SAMPLE = ["paxos-takes-lowest-ballot", "jolteon-volatile-vote"];
-
-/** The claims refute these sentences. It is open whether the sentence is wrong, or its claim is too strict. */
-const DISPUTED: Readonly<Record<string, readonly string[]>> = {
-  "hotstuff-joins-two-timeouts": ["view 1: 0, 1, 4, 5 and 6 get no quorum"],
-  "hotstuff-outside-refuse-sibling-on-lock": ["stuck: View 5: leader 1 is silent"],
-  "pbft-higher-view-change-restarts-timer": ['stuck: the timer "new-view" of 3 fires in none of them'],
-  "tendermint-prevote-restarts-timer": ["round 0, 1: votes a"],
-};
+/** A vote goes to the leader first, and later to all. Only then does its sender count it. */
+const REPEATS_VOTES = "hotstuff-joins-two-timeouts";
 
 describe("the benchmark of reports", () => {
   let folder: string;
@@ -38,7 +32,7 @@ describe("the benchmark of reports", () => {
     expect(changedLines("a\nb\n// note\nc\nd", "a\n// note\nc\nd")).to.deep.equal([1, 3]);
   });
 
-  for (const subject of REPORT_CASES.filter(({ name }) => scaled(SAMPLE.includes(name), true)))
+  for (const subject of REPORT_CASES.filter(({ name }) => scaled([...SAMPLE, REPEATS_VOTES].includes(name), true)))
     it(`checks the claims of the report about ${subject.name}, ${subject.isHeldOut ? "held out" : "for tuning"}`, () => {
       const { protocol, transcript } = writeCase(subject, mkdtempSync(join(folder, "case-")));
       loadOwnProtocol(protocol);
@@ -46,7 +40,7 @@ describe("the benchmark of reports", () => {
       if (!parsed.ok) expect.fail(parsed.error);
       const { report, claims } = told(parsed.transcript.plan, tracerFor(protocol));
       const { suspects } = report;
-      expect(claims.flatMap(([claim, holds]) => (holds ? [] : claim))).to.deep.equal(DISPUTED[subject.name] ?? []);
+      expect(claims.flatMap(([claim, holds]) => (holds ? [] : claim))).to.deep.equal([]);
       expect(suspects.length).to.be.within(1, 3);
       expect(suspects.flatMap(({ lines }) => lines).length).to.be.at.most(15);
       if (SAMPLE.includes(subject.name)) expect(suspects.map(({ line }) => line)).to.include.members(subject.faulty);

@@ -39,6 +39,8 @@ export interface Letter extends RecordedMoment {
   readonly program: ReportedMessage | undefined;
   /** True if the sender's machine has addressed it to all replicas. */
   readonly isBroadcast: boolean;
+  /** The tick at which its sender has first addressed it to all, if it went only to some at first. */
+  widenedAt?: number;
   /** The tick at which its sender has last sent it. */
   lastSent: number;
   readonly to: Set<number>;

@@ -124,6 +124,7 @@ export class RunRecording implements Watcher {
     if (letter?.from === from.id) {
       letter.to.add(to.id);
       letter.lastSent = this.#tick;
+      if (!letter.isBroadcast && this.#broadcast.has(signed)) letter.widenedAt ??= this.#tick;
     }
     if (typeof fate === "string") letter?.lost.set(to.id, fate);
     if (typeof fate === "number" && letter?.due.has(to.id) === false) letter.due.set(to.id, fate);

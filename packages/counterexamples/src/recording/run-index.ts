@@ -54,10 +54,10 @@ export class RunIndex {
   }
 
   /** The tick at which `replica` first got the message. A replica has its own at once, if it is among the receivers. */
-  arrival({ from, tick, to, taken, isBroadcast }: Letter, replica: number): number | undefined {
+  arrival({ from, tick, to, taken, isBroadcast, widenedAt }: Letter, replica: number): number | undefined {
     if (from !== replica) return taken.get(replica);
     const isToAll = this.protocol.usesRuntime === true && !this.liars.includes(from) ? isBroadcast : to.size > 1;
-    return isToAll || to.has(from) ? tick : undefined;
+    return isToAll || to.has(from) ? tick : widenedAt;
   }
 
   /** The reason, if the replica has dropped the message as invalid, and has never taken it. */

@@ -122,7 +122,13 @@ function checkLoop({ plan, events, sent, hasGot, isNamed }: Run, headline: strin
   each(`^The ([a-z-]+) .*from liar (\\d+) restarts the timer "[^"]*" of (${IDS})`, (kind, liar, ids) =>
     idsIn(ids).every((id) => after.some((one) => one.kind === kind && one.from === Number(liar) && hasGot(id, one))),
   );
-  each(`the timer "([^"]*)" of (\\d+) fires in none of them`, (timer, id) => firings(id, timer) === 0);
+  each(`(\\w+) such turns, and the timer "([^"]*)" of (\\d+) fires in none of them`, (turns, timer, id) => {
+    // It can fire on the way in. Each turn after that restarts it with a message.
+    const own = events.slice(healed).filter(({ replica }) => replica === Number(id));
+    const since = own.slice(own.findLastIndex((one) => one.kind === "timer-fired" && one.timer === timer) + 1);
+    const lies = new Set(after.filter(({ from }) => !plan.heal.core.includes(from)).map((one) => one.id));
+    return firings(id, timer) === 0 || since.filter((one) => one.kind === "took" && lies.has(one.id)).length >= countIn(turns);
+  });
   each(`^The run has (\\w+) such turns in a row`, (turns) => {
     const views = countIn(/a loop of (\w+)/.exec(headline)?.[1]);
     const executed = events.findLastIndex(({ kind }) => kind === "executed");
@@ -205,7 +211,7 @@ export function claimsIn(
         (view = label.split(" ")[1] ?? "") => sent.every((one) => one.kind !== proposal || one.view !== view),
       );
       each(`^\\w+ (\\d+): \\w+ (\\d+) is (?:silent|down)`, (view, id) =>
-        sent.every((one) => one.from !== Number(id) || one.view !== view),
+        sent.every((one) => one.from !== Number(id) || one.view !== view || one.to.length === 0),
       );
       const [, view] = /^\w+ ([\d:]+)$/.exec(label) ?? [];
       const opening = `^(?:All|(?:Lying )?\\w+ (${IDS})) sends? ([a-z-]+(?: vote)?)(?: for ("[^"]*")(?! then| and| twice))?`;
@@ -244,7 +250,8 @@ export function claimsIn(
   }
   const { columns, rows, legend } = report.grid;
   const phases = wordsOf(plan.protocol).phases.map(({ name }) => name);
-  const isLetter = (digest: string | null, letter = "") => legend.includes(`${letter} = ${names.get(digest ?? "")}`);
+  const isLetter = (digest: string | null, letter = "") =>
+    legend.includes(`${letter} = ${names.get(digest ?? "") ?? digest?.slice(0, 8)}`);
   for (const { label, view, cells } of rows)
     for (const [column, cell] of (cells ?? []).entries())
       for (const { text } of cell) {
