@@ -5,7 +5,7 @@ import { type Cluster, refuseIfStopped, runningReplicas } from "@bft/cluster/fol
 import { stakeNote } from "@bft/cluster/folder/stakes";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { verdictOf } from "@bft/cluster/model/verdict";
-import { amountText, type OperationResult, requestText, stakeOf, truthy, viewName, without } from "@bft/core";
+import { amountText, type OperationResult, requestText, sameResults, stakeOf, truthy, viewName, without } from "@bft/core";
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { LineDecoder, TextError } from "@bft/modules";
 import type { Finding } from "@bft/observe/account";
@@ -177,7 +177,7 @@ function agreedText(honest: readonly number[], liars: readonly number[]): string
 }
 
 function replyLines(
-  { agreed, disagreed, silent, seq: agreedSeq }: SubmitOutcome,
+  { agreed, disagreed, silent, results: accepted }: SubmitOutcome,
   protocol: string,
   { liars, down, paused = [], cutOff = [] }: Standing,
 ): readonly Line[] {
@@ -196,7 +196,7 @@ function replyLines(
     agreeingLiars.length > 0 &&
       row("liar", `${replicasThat(agreeingLiars, "is", "are")} set to lie, and sent this result`, "lying"),
     ...disagreed.map(({ replica, results, seq }) => {
-      const place = seq === agreedSeq ? "" : ` at ${wordsOf(protocol).seq} ${seq}`;
+      const place = sameResults(results, accepted) ? ` at ${wordsOf(protocol).seq} ${seq}` : "";
       const text = `replica ${replica} answered "${results.map(resultText).join("; ")}"${place}, which the client ignored`;
       return row("differs", text, liars.includes(replica) ? "lying" : "warn");
     }),
