@@ -120,6 +120,23 @@ describe("the search with invented lies", () => {
     expect(search.target.counts.program.lies).to.have.all.keys("twice");
   });
 
+  it("counts the lies about each field, and none for a field that the adapter can't forge", () => {
+    const program = pinger("stubborn", ({ type, fields }) => type === "forge" && fields.note !== "hello" && []);
+    const search = programSearchFor(program, { without: ["liveness"] }, { seed: 1, attack: "fields" });
+    while (search.target.runs < 10) search.next();
+    const rows = search.target.counts.fields.map(({ kind, field, changed, received }) => [
+      kind,
+      field,
+      changed > 0,
+      received > 0,
+    ]);
+    expect(rows).to.have.deep.members([
+      ["ping", "proof", true, true],
+      ["ping", "proof.votes", true, true],
+      ["ping", "note", false, false],
+    ]);
+  });
+
   it("skips the requests that no client has sent, if a false message has led to their decision", () => {
     let decisions = 0;
     const decision = { do: "decide", height: 1, value: "a", requests: ["c0.1 set y 7", ""] };
@@ -134,7 +151,7 @@ describe("the search with invented lies", () => {
 
 describe("the choice of invented lies", () => {
   const changes = [..."abcdefghijklmnopqrst"].map((field) => `drop(${field})`);
-  const order = { type: "vote", count: 1, draft: { changes: () => changes } } as never;
+  const order = { type: "vote", count: 1, draft: { changes: () => changes, knownFields: () => [] } } as never;
 
   function triesOf(inventor: Inventor) {
     const random = new Random(1);
@@ -144,6 +161,14 @@ describe("the choice of invented lies", () => {
 
   it("tries all changes about equally often", () => {
     for (const tries of triesOf(new Inventor())) expect(tries).to.be.within(15, 25);
+  });
+
+  it("prefers a field about which no correct replica has received a lie", () => {
+    const inventor = new Inventor();
+    inventor.fields.note("changed", { kind: "vote", field: "a" });
+    inventor.fields.note("received", { kind: "vote", field: "b" });
+    const [untried, ...others] = triesOf(inventor);
+    expect(untried).to.be.above(Math.max(...others));
   });
 
   it("prefers a change that has caused a new reaction, and avoids one that has led to a finding", () => {

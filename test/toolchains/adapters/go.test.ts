@@ -4,15 +4,8 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
+import { installedRelease, VERSIONS } from "./go-releases.js";
 import { placeOf, searchWith } from "./habits.js";
-
-/** One version of each release that build.sh supports. */
-const VERSIONS = { "1.26": "go1.26.8", "1.27": "go1.27.1" };
-
-function installedRelease(): string | null {
-  const version = String(spawnSync("go", ["version"]).stdout);
-  return Object.keys(VERSIONS).find((release) => version.includes(` go${release}`)) ?? null;
-}
 
 /** Writes a skeleton whose `start` comes from the file with this name. */
 async function skeletonWith(lab: Lab, name: string): Promise<void> {

@@ -6,6 +6,7 @@ import { type Finding, FREEDOMS, type Harmful, type Progress, type Survey } from
 import { invariantsOf, type Plan } from "@bft/sim";
 import type { Exploration } from "@bft/testing/explore/protocol";
 import { type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { flagOf } from "@bft/testing/runner/budget-text";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { effortOf } from "@bft/testing/simulated/searches";
@@ -154,7 +155,8 @@ function nextTexts(searched: Exploration, hasTried: boolean): readonly string[] 
       ...gapsIn(program, statistics.program),
       ...(searched.plan.without ?? []).map((name) => `what ${name} would find`),
     ];
-    const unused = notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]);
+    const faults = notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]);
+    const unused = truthy([...faults, untriedFieldsText(statistics.fields)]);
     return truthy([
       `a larger ${flagOf(searched.unit)} or another --seed samples more`,
       unused.length > 0 && `not tried here: ${unused.join(", ")}`,
@@ -189,5 +191,6 @@ function unseenTexts(searched: Exploration): readonly string[] {
     hasUnknownPaths(searched.plan) && UNKNOWN_PATHS,
     !isSampled && "later views",
     ...notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]),
+    isSampled && untriedFieldsText(searched.statistics.fields),
   ]);
 }

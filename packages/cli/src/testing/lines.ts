@@ -9,6 +9,7 @@ import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
 import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
+import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { type AbsentFinding, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
@@ -148,6 +149,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
       neverRan !== null && (verdict.singleShot === undefined || neverRan.lines.length > 0) && neverRanText(neverRan),
     ]),
     ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
+    ...rows("not tried", truthy([hasSearched && untriedFieldsText(verdict.fields ?? [])])),
     ...rows("not tested", notTested),
     ...rows("next", [fresh.length > 0 && mark + markAll, unfinishedText(verdict)]),
   ];

@@ -41,7 +41,9 @@ export interface Target<State> {
   readonly burst?: number;
   /** Set if the protocol has rounds instead of views. */
   readonly word?: "round";
-  readonly counts?: Pick<Survey, "program">;
+  readonly counts?: Partial<Pick<Survey, "program" | "fields">>;
+  /** Can give a try to another adversary than the schedule has chosen. */
+  adversaryFor?(from: State, scheduled: string | undefined): string | undefined;
   /** Plays a few views, and tells `attempt` what happens. Returns what `attempt` or the simulator has confirmed. */
   play(from: State, attempt: Try<State>): Finding | null;
 }

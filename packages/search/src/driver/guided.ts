@@ -92,7 +92,10 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   #choose(): Choice<State> {
-    if (this.#schedule !== undefined) return this.#schedule.choose();
+    if (this.#schedule !== undefined) {
+      const choice = this.#schedule.choose();
+      return { ...choice, adversary: this.target.adversaryFor?.(choice.from.state, choice.adversary) ?? choice.adversary };
+    }
     const random = this.#random;
     const pool = pickWeighted(random, this.#pools, ({ variant }) => variant.share());
     invariant(pool !== undefined, "a target has a variant");

@@ -1,5 +1,6 @@
 import { ascending, distinct, groupBy, objectOf, sum } from "@bft/core";
 import type { FieldGap } from "@bft/sim/program";
+import { type FieldCount, mergedFields } from "./field-counts.js";
 import type { Freedom, Freedoms } from "./freedoms.js";
 
 /** The search starts again for each number of views, and so do the counts of states. */
@@ -69,6 +70,8 @@ export interface Survey {
   crashRuns: number;
   /** What the adversary has done in some run. */
   used: readonly Freedom[];
+  /** The lies about each field. Empty without liars, or if the search knows no fields. */
+  fields: readonly FieldCount[];
   /** What the search view by view can draw at all. */
   freedoms: Freedoms | null;
 }
@@ -90,6 +93,7 @@ export function merged(all: readonly Partial<Survey>[]): Survey {
     excusedWaits: total("excusedWaits"),
     crashRuns: total("crashRuns"),
     used: distinct(each("used").flat()),
+    fields: mergedFields(each("fields").flat()),
     freedoms: each("freedoms")[0] ?? null,
   };
 }

@@ -29,10 +29,17 @@ export const IDEAS = {
     programs: { setting: { focus: [1] } },
   },
   endings: { ...NO_OTHERS, dag: { aims: { bivalence: 0 } } },
-  "small-steps": { ...NO_OTHERS, adversaries: { smallSteps: OFF } },
-  "shared-archive": { ...NO_OTHERS, adversaries: { smallSteps: FROM_START, swings: FROM_START, game: FROM_START } },
+  "small-steps": { ...NO_OTHERS, adversaries: { smallSteps: OFF, falseFields: { rare: 0 } } },
+  "shared-archive": {
+    ...NO_OTHERS,
+    adversaries: { smallSteps: FROM_START, swings: FROM_START, game: FROM_START, falseFields: { rare: 0 } },
+  },
   "time-follows-yield": { ...NO_OTHERS, yields: { afterRecord: 1, least: 1 } },
-  overturn: { ...NO_OTHERS, adversaries: { swings: OFF, overturn: OFF }, overturn: { rewoundViews: 0 } },
+  overturn: {
+    ...NO_OTHERS,
+    adversaries: { swings: OFF, overturn: OFF, falseFields: { decided: 0 } },
+    overturn: { rewoundViews: 0 },
+  },
   swings: { ...NO_OTHERS, adversaries: { swings: OFF } },
   "false-memory": { ...NO_OTHERS, overturn: { falseMemories: [0] }, liars: { falseMemory: 0 } },
   "link-faults": {
@@ -84,7 +91,10 @@ export const IDEAS = {
     dag: { liars: { copies: 0 } },
     programs: {},
   },
+  "false-fields": { ...NO_OTHERS, adversaries: { falseFields: OFF }, falseFields: { extraSweeps: 0 } },
   forgeries: {
+    adversaries: { falseFields: OFF },
+    falseFields: { extraSweeps: 0 },
     smallSteps: { forgery: 0, lies: 0 },
     overturn: { forgeries: [0], hideOnlyBatch: 0 },
     machines: { forgeryRates: [0] },

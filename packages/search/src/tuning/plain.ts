@@ -37,7 +37,25 @@ export const adversaries = {
   recovery: { unchecked: 3 },
   /** Many livelocks need no way in, above all those that need two liars. */
   game: { beginning: 2, dangerous: 0.5, rare: 1, stalled: 3 },
+  /** Rare states have the rare kinds of messages. A missing check needs few tries, so the shares are small. */
+  falseFields: { rare: 0.6, decided: 0.6 },
 } satisfies Record<string, Shares>;
+
+/** plain/false-fields: lies about one field. */
+export const falseFields = {
+  /** That a lie is made from the latest message of its kind. Replicas ignore most older ones. */
+  latest: 0.6,
+  /** That ids and signatures are made to fit the false value. Otherwise, the lie tests whether they are compared. */
+  refit: 0.75,
+  /** How many values are drawn until one differs from the truth. */
+  values: 3,
+  /** How many accepted lies of a sweep are told. Many cover more fields, but one lie can spoil the next. */
+  told: [1, 4, Number.POSITIVE_INFINITY],
+  /** While a field is untried, sweeps take over so many tries whose states have that field. */
+  extraSweeps: 6,
+  /** So many of the latest proposals are moved to a false branch. */
+  grafts: 2,
+};
 
 /** plain/target.ts: the clusters' shares of the time. Each has its own archive. */
 export const variants = {

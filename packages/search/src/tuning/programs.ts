@@ -197,6 +197,8 @@ const invention = {
   newReaction: 8,
   /** The weight is divided by this power of its tries. */
   fatigue: 2,
+  /** The factor while no correct replica has received a lie about the field. Fatigue ends it if none can be told. */
+  untriedField: 8,
   /** The factor for each finding that has needed the change. */
   afterFinding: 0.05,
   /** That a lie has two changes. Another block often needs a false proof too. */

@@ -6,7 +6,7 @@ import { forgeries, liars, network, restarts } from "./adversary.js";
 import { dag } from "./dag.js";
 import { archive, campaign, confirmations, portfolio, rarities, stale, stalls, yields } from "./driver.js";
 import { machines } from "./machines.js";
-import { adversaries, overturn, score, smallSteps, timely, tries, variants } from "./plain.js";
+import { adversaries, falseFields, overturn, score, smallSteps, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
 import { crashPoints, longOutages, walks } from "./samplers.js";
@@ -30,6 +30,7 @@ export const TABLE = {
   overturn,
   adversaries,
   smallSteps,
+  falseFields,
   timely,
   machines,
   dag,

@@ -49,6 +49,8 @@ export interface LieDraft {
   gaps(): readonly FieldGap[];
   /** The names of the small changes that fit this message. */
   changes(): readonly string[];
+  /** The fields of the latest message of each type that the liars know, even those that no change fits. */
+  knownFields(): readonly Readonly<{ kind: string; field: string }>[];
 }
 
 /** Makes a type or a field fit into the name of a lie, where punctuation has a meaning. */

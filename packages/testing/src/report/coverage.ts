@@ -1,5 +1,6 @@
 import { compact, counted } from "@bft/cluster/base/text";
 import { distinct, sum, truthy } from "@bft/core";
+import { type FieldCount, mergedFields } from "@bft/search/field-counts";
 import type { UnusedCode } from "../user-code/simulated-module.js";
 import type { SearchEffort } from "./effort.js";
 import { combinedLive, type LiveCoverage } from "./live-coverage.js";
@@ -22,6 +23,8 @@ export interface TestCoverage {
   readonly unexamined: number;
   /** The faults that no run has had. More time can change that. */
   readonly notTried: readonly string[];
+  /** The lies about each field of each kind of message. Missing if the search doesn't count them. */
+  readonly fields?: readonly FieldCount[] | undefined;
   /** What this search can't test, however long it runs. */
   readonly notTested: readonly string[];
   /** Of each thread. The files are relative to the protocol's folder. */
@@ -67,6 +70,7 @@ export function combinedCoverage(parts: readonly TestCoverage[]): TestCoverage {
     unconfirmed: sum(parts, ({ unconfirmed }) => unconfirmed),
     unexamined: sum(parts, ({ unexamined }) => unexamined),
     notTried: untried.filter((fault) => parts.every(({ notTried }) => notTried.includes(fault))),
+    fields: mergedFields(parts.flatMap(({ fields = [] }) => fields)),
     notTested: distinct(parts.flatMap(({ notTested }) => notTested)),
     unusedCode: parts.flatMap(({ unusedCode }) => unusedCode),
     obstacles: distinct(parts.flatMap(({ obstacles }) => obstacles)),

@@ -19,6 +19,7 @@ export function verdictJson(verdict: TestVerdict) {
     replays: verdict.replays,
     tried: storedCounts(verdict),
     notTried: verdict.notTried,
+    fields: verdict.fields,
     notTested: verdict.notTested,
     classic: verdict.singleShot,
     neverRan: verdict.neverRan,

@@ -161,6 +161,7 @@ export class ProtocolSubject extends SimulatedSubject {
       unexamined: counts.unexamined + this.#unexamined,
       effort: threads.length === 0 ? undefined : effortOf(statistics),
       notTried: truthy([...untried, lacksSlowLinks && "slow links"]),
+      fields: statistics.fields,
       notTested: truthy([
         ...(plan.without ?? []).map((name) => `what ${name} would find`),
         hasUnknownPaths(plan) && UNKNOWN_PATHS,

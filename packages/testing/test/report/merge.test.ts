@@ -79,6 +79,15 @@ describe("the folder of bft test", () => {
     expect(merge().findings.map(({ id, runs }) => [id, runs])).to.deep.equal([[ID, 4]]);
   });
 
+  it("adds up the shards' lies about each field, also beside a report without such counts", () => {
+    const row = (field: string, changed: number, received: number) => ({ kind: "vote", field, changed, received });
+    saveShard(1, { fields: [row("view", 2, 0), row("id", 0, 0)] });
+    saveShard(2, { fields: [row("view", 3, 1), row("lock", 1, 1)] });
+    saveShard(3);
+    expect(merge().shards?.missing).to.deep.equal([]);
+    expect(merge().fields).to.deep.equal([row("view", 5, 1), row("id", 0, 0), row("lock", 1, 1)]);
+  });
+
   for (const [why, report] of Object.entries({
     "not finished": { isInterrupted: true },
     "tested with another --budget": { test: { ...CLEAN.test, budgetMs: 10 } },

@@ -45,7 +45,7 @@ export default command({
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends at the first that violates a property (${manualPage("classics-search")}). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.`,
     "With --views or --timeouts, it does the exhaustive search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an invariant, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
-    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
+    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], fields: [{kind, field, changed, received}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
     "Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, if nothing was searched, if the exhaustive search has not finished, or with --fail-if-short if a run got no verdict; 130 if you interrupted it.",
   ],
   examples: [
@@ -132,6 +132,7 @@ function summaryOf({ statistics, plan, neverRan, found, isComplete, isInterrupte
     crashRuns,
     faultsUsed: used,
     notTried: notTriedIn({ statistics, plan }),
+    fields: statistics.fields,
     neverRan,
     viewByView: sampled && { views: sampled.views, deepest: sampled.deepest, sizes: sampled.sizes },
     elapsedMs,

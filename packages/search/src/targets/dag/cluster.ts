@@ -169,6 +169,7 @@ export class DagCluster {
     }
     for (const sent of messages) {
       const { from, message, block } = sent;
+      if (this.lies(from)) this.setting.fieldLies.noteReceived(message);
       if (block !== null) this.#arrive(node, block, from);
       else if (node.accepts(message, from)) {
         this.#note({ kind: "message", to: node.id, at: this.now, from, message });

@@ -50,6 +50,8 @@ function falsified(cluster: DagCluster, node: DagNode, truth: Message, random: R
   const forged = random.chance(rates.forges) ? forger.changed(truth) : null;
   if (forged !== null) cluster.used.add("reused-values");
   let lie = forged !== null && node.accepts(forged, node.id) ? forged : truth;
+  const { fieldLies } = cluster.setting;
+  if (forged !== null && lie === truth) fieldLies.noteRefused(truth, forged);
   const further: Message[] = [];
   for (const [name, declared] of cluster.setting.table.get(truth.kind)?.fields ?? []) {
     const type = withoutNull(declared);
@@ -67,10 +69,14 @@ function falsified(cluster: DagCluster, node: DagNode, truth: Message, random: R
       lie = { ...(needsExcuse ? excuse : lie), [name]: links };
     }
     if (type !== LINK || !random.chance(rates.oddLinks)) continue;
-    const others = knownUpTo(node, truth["round"]).filter((link) => link.id !== truth[name]?.id && isAccepted(link));
+    const candidates = knownUpTo(node, truth["round"]).filter((link) => link.id !== truth[name]?.id);
+    const others = candidates.filter(isAccepted);
     if (others.length > 0) further.push({ ...lie, [name]: random.pick(others) });
+    else if (candidates.length > 0) fieldLies.noteRefused(lie, { ...lie, [name]: candidates[0] });
   }
-  return [lie, ...further];
+  const lies = [lie, ...further];
+  for (const each of lies) fieldLies.noteChanged(truth, each);
+  return lies;
 }
 
 function knownUpTo({ dag }: DagNode, round: number): readonly Link[] {

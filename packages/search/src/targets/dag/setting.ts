@@ -6,6 +6,7 @@ import { begun, processesOf } from "../../replicas/processes.js";
 import { TUNING, type Tuning } from "../../tuning/table.js";
 import type { Message } from "../plain/envelopes.js";
 import { Setting } from "../plain/setting.js";
+import { FieldLies } from "./field-lies.js";
 
 /** Enough for two twins in each round. */
 const REQUESTS = 2 * TUNING.dag.tries.roundsMax + 4;
@@ -15,6 +16,7 @@ export type Work = Readonly<{ signed: Signed; batch: Batch }>;
 
 /** What all runs of one cluster share. Each replica has a client of its own, so that all blocks differ. */
 export class DagSetting extends Setting {
+  readonly fieldLies = new FieldLies(this.table);
   /** The kinds with links, in the order of the table. */
   readonly linked = [...linkedKindsOf(this.table)];
   readonly #ports = processesOf(this.plan).partsOf(0).ports;

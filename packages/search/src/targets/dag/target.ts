@@ -2,16 +2,19 @@ import type { Random } from "@bft/basics/random";
 import { ascending, stakeOf, without } from "@bft/core";
 import { type Pins, sampleLiars, sampleWithin } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
+import { mergedFields } from "../../driver/field-counts.js";
 import { type Confirmation, type Finding, failing, findingIn } from "../../driver/finding.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { breaking, favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
 import { judged } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
+import type { Survey } from "../../driver/survey.js";
 import { RESTARTING } from "../../tuning/styles.js";
 import type { Tuning } from "../../tuning/table.js";
 import { beginningOf, DagCluster, type Snapshot } from "./cluster.js";
 import { canBeBivalent, Endings, unheardInEndings } from "./endings.js";
+import type { FieldLies } from "./field-lies.js";
 import { isolating, mixtureIn, type Obstacles, outcastIn } from "./network.js";
 import { Round } from "./round.js";
 import { fingerprintOf, forkScoreOf } from "./score.js";
@@ -52,6 +55,7 @@ export class DagTarget implements Target<Reached> {
   readonly pauseViews: number;
   readonly word = "round";
   readonly #allowed: Allowed;
+  readonly #fieldLies: ReadonlySet<FieldLies>;
   readonly #invariants = new InvariantFindings();
   /** Whether the protocol seems to keep something outside of `remember()`. */
   #hasHiddenState = false;
@@ -79,6 +83,11 @@ export class DagTarget implements Target<Reached> {
     ];
     this.pauseViews = tries.pauseRounds;
     this.#allowed = allowed;
+    this.#fieldLies = new Set(clusters.flatMap(({ setting, liars }) => (liars > 0 ? setting.fieldLies : [])));
+  }
+
+  get counts(): Pick<Survey, "fields"> {
+    return { fields: mergedFields([...this.#fieldLies].flatMap(({ counts }) => counts.rows)) };
   }
 
   play(from: Reached, attempt: Try<Reached>): Finding | null {

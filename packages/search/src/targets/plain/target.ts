@@ -1,14 +1,20 @@
 import type { Random } from "@bft/basics/random";
+import { without } from "@bft/core";
 import type { Pins } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
+import { FieldCounts } from "../../driver/field-counts.js";
 import type { Finding } from "../../driver/finding.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import type { Allowed } from "../../driver/options.js";
+import type { Survey } from "../../driver/survey.js";
 import type { Shares } from "../../tuning/driver.js";
 import type { Tuning } from "../../tuning/table.js";
 import { countOf } from "./ballots.js";
 import { beginningOf, Cluster, type Snapshot } from "./cluster.js";
 import { hasHiddenState, inspect } from "./confirm.js";
+import { declaredFields } from "./false-fields/paths.js";
+import { afterSweep, falseProposals } from "./false-fields/sweep.js";
+import { UntriedFields } from "./false-fields/untried.js";
 import { countViews, Judge } from "./judge.js";
 import { offer } from "./offer.js";
 import { ForkTries } from "./overturn/tries.js";
@@ -45,6 +51,8 @@ export class PlainTarget implements Target<Snapshot> {
   readonly pauseViews: number;
   readonly burst: number;
   readonly #judge = new Judge();
+  readonly #fields = new FieldCounts();
+  readonly #untried: UntriedFields;
   readonly #stalls: StallTries;
   readonly #forks: ForkTries;
   /** The sets of liars with stakes whose silence is still to be tried. Chance would take long to draw each. */
@@ -55,15 +63,19 @@ export class PlainTarget implements Target<Snapshot> {
   #hasShownDoubleVote = false;
 
   /** @throws RangeError if the protocol is not of one file */
-  constructor(pins: Pins, allowed: Allowed, { tries, variants, adversaries }: Tuning) {
+  constructor(pins: Pins, allowed: Allowed, { tries, variants, adversaries, falseFields: { extraSweeps } }: Tuning) {
     this.pauseViews = tries.pauseViews;
     this.burst = tries.burst;
     this.#stalls = new StallTries(allowed, this.#judge);
     this.#forks = new ForkTries(this.#judge);
     this.#nextInspection = tries.inspect.after;
-    const { smallSteps, swings, overturn } = adversaries;
-    this.adversaries = allowed.checksLiveness ? adversaries : { smallSteps, swings, overturn };
     const clusters = variantsOf(pins, allowed);
+    const setting = [...clusters.values()].flat().find(canFalsifyFields)?.setting;
+    const fields = setting === undefined ? [] : declaredFields(setting.table, setting.forgeable);
+    this.#fields.declare(fields);
+    this.#untried = new UntriedFields(fields, this.#fields, extraSweeps);
+    const { recovery, game, falseFields, ...forForks } = adversaries;
+    this.adversaries = { ...forForks, ...(allowed.checksLiveness && { recovery, game }), ...(setting && { falseFields }) };
     this.#unsilenced = [...(clusters.get("unevenStakes") ?? [])];
     const sizeOf = ([roles]: readonly Roles[]) => roles?.setting.plan.replicas ?? 0;
     const fewest = sizeOf([...clusters.values()].flat());
@@ -80,11 +92,21 @@ export class PlainTarget implements Target<Snapshot> {
       });
   }
 
+  get counts(): Pick<Survey, "fields"> {
+    return { fields: this.#fields.rows };
+  }
+
+  /** A sweep goes on with small steps, so those lose little if it takes their try. */
+  adversaryFor(from: Snapshot, scheduled: string | undefined): string | undefined {
+    const canSweep = scheduled === "smallSteps" && from.isRewound !== true && canFalsifyFields(from.roles);
+    return canSweep && this.#untried.claim(from) ? "falseFields" : scheduled;
+  }
+
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
     this.#views = Math.max(this.#views, attempt.views);
     from.roles.setting.hasHiddenState = this.#judge.hasHiddenState || from.roles.restarts === true;
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
-    if (from.isRewound === true) return this.#forks.overturn(attempt, from);
+    if (from.isRewound === true) return this.#overturn(attempt, from);
     if (from.history !== null && attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + attempt.tuning().tries.inspect.every;
       return attempt.inspect(inspect(from));
@@ -104,18 +126,36 @@ export class PlainTarget implements Target<Snapshot> {
   /** @param isNew whether nothing has happened yet at the height that the variant is about */
   #playAdversary(attempt: Try<Snapshot>, from: Snapshot, isNew: boolean): Finding | null {
     const names = Object.keys(this.adversaries);
-    const name = names.find((each) => each === attempt.adversary) ?? attempt.random.pick(names);
+    // A route that names no adversary is older than `falseFields`, and must draw what it drew then.
+    const name = names.find((each) => each === attempt.adversary) ?? attempt.random.pick(without(names, "falseFields"));
     switch (name as keyof Tuning["adversaries"]) {
       case "smallSteps":
         return this.#takeSmallSteps(attempt, from);
       case "swings":
       case "overturn":
         return this.#forks.begin(attempt, from, isNew);
+      case "falseFields":
+        return this.#sweep(attempt, from);
       case "recovery":
         return this.#checkRecovery(attempt, from);
       case "game":
         return from.history === null ? this.#stalls.spoilFromStart(attempt, from) : this.#stalls.spoil(attempt, from);
     }
+  }
+
+  #overturn(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+    if (attempt.adversary !== "falseFields" || !canFalsifyFields(from.roles)) return this.#forks.overturn(attempt, from);
+    return this.#forks.overturn(attempt, from, falseProposals(attempt.random, attempt.tuning(), this.#fields));
+  }
+
+  /** Small steps show what follows from the lie. */
+  #sweep(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+    const cluster = canFalsifyFields(from.roles) ? afterSweep(from, attempt.random, attempt.tuning(), this.#fields) : null;
+    if (cluster === null) return this.#takeSmallSteps(attempt, from);
+    const deceived = cluster.snapshot();
+    if (cluster.ending === null) return this.#takeSmallSteps(attempt, deceived);
+    countViews(attempt, deceived, cluster.used);
+    return this.#judge.ending(attempt, cluster.ending, deceived);
   }
 
   #checkRecovery(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
@@ -148,6 +188,11 @@ export class PlainTarget implements Target<Snapshot> {
     }
     return this.#judge.invariants(attempt, end);
   }
+}
+
+/** An inferred table grows during the search, so it can't say which fields exist. */
+function canFalsifyFields({ liars, setting }: Roles): boolean {
+  return liars.length > 0 && setting.observed === null;
 }
 
 function drawRoles(allRoles: readonly Roles[], random: Random, liarFirst: number): Roles {

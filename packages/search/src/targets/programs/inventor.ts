@@ -2,12 +2,12 @@
 // The engine's code is hidden, so the only feedback is what a correct replica does when it reads a lie. A change
 // loses weight with each try, so that untried ones come first. It gains weight if a replica has reacted to it, and
 // more if no message of that type had caused such a reaction. A lie that a replica only stores looks like a refused
-// one, so no weight falls to zero.
-
+// one, so no weight falls to zero. A field about which no correct replica has received a lie comes before the others.
 import { distinct, getOrCreate, groupBy, range } from "@bft/core";
 import type { Step } from "@bft/sim";
-import { type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
+import { fieldsChangedBy, type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
 import { pickWeighted } from "../../driver/archive.js";
+import { FieldCounts, type MessageField } from "../../driver/field-counts.js";
 import type { Strategy } from "../../driver/strategy.js";
 import type { TypeGap } from "../../driver/survey.js";
 
@@ -34,7 +34,14 @@ export function lieOf(steps: readonly string[]): string {
   return steps.find((step) => step === TWICE || step.startsWith("echo(")) ?? steps.join("+");
 }
 
+function fieldsIn(kind: string, lie: string): readonly MessageField[] {
+  return fieldsChangedBy(lie).map((field) => ({ kind, field }));
+}
+
 export class Inventor {
+  readonly fields = new FieldCounts();
+  /** The entries of journals for the invented messages that a correct replica has read. */
+  readonly #received = new WeakSet<object>();
   readonly #experience = new Map<string, Experience>();
   readonly #reactions = new Set<string>();
   readonly gaps: TypeGap[] = [];
@@ -52,13 +59,20 @@ export class Inventor {
     const tuning = strategy.tuning.programs.invention;
     const random = strategy.choice(`changes of ${type}`);
     const kinds = [...groupBy(draft.changes(), (change) => this.#experienceOf(type, change))];
+    this.fields.declare(draft.knownFields());
+    const isUntried = (change: string) => fieldsIn(type, change).some((field) => this.fields.isUntried(field));
+    const untried = new Set(kinds.flatMap(([experience, [change]]) => (isUntried(change) ? experience : [])));
     const accepted = kinds.filter(([{ hasCausedReaction }]) => hasCausedReaction);
     const weightOf = ({ tries, hasCausedReaction, newReactions, findings }: Experience) => {
       const promise = 1 + tuning.reaction * Number(hasCausedReaction) + tuning.newReaction * newReactions;
       return (promise * tuning.afterFinding ** findings) / (1 + tries) ** tuning.fatigue;
     };
     const draw = (among: typeof kinds) => {
-      const kind = pickWeighted(random, among, ([experience]) => weightOf(experience));
+      const kind = pickWeighted(
+        random,
+        among,
+        ([experience]) => weightOf(experience) * (untried.has(experience) ? tuning.untriedField : 1),
+      );
       if (kind === undefined) return [];
       const [experience, changes] = kind;
       experience.tries += 1;
@@ -76,6 +90,8 @@ export class Inventor {
   /** Call this for the steps of correct replicas. */
   noteStep({ input, honest }: Step, journal: Journal): void {
     if (input.kind !== "message" || input.signed.kind !== "message") return;
+    const invention = journal.inventionIn(input.signed);
+    if (invention !== undefined) this.#received.add(invention);
     const deeds = honest.flatMap((effect) => {
       if (effect.kind === "send" || effect.kind === "broadcast") return journal.topicOf(effect.signed).type;
       return ["decided", "locked", "round-entered"].includes(effect.kind) ? effect.kind : [];
@@ -84,12 +100,20 @@ export class Inventor {
     const reaction = `${journal.topicOf(input.signed).type}: ${distinct(deeds)}`;
     const isNew = !this.#reactions.has(reaction);
     this.#reactions.add(reaction);
-    const invention = journal.inventionIn(input.signed);
     if (invention === undefined) return;
     for (const experience of this.#stepsOf(invention.topic.type, invention.lie)) {
       experience.hasCausedReaction = true;
       experience.newReactions += Number(isNew);
     }
+  }
+
+  /** Counts the lies of a run that is over. */
+  noteRun({ inventions }: Journal): void {
+    for (const invention of inventions.values())
+      for (const field of fieldsIn(invention.topic.type, invention.lie)) {
+        this.fields.note("changed", field);
+        if (this.#received.has(invention)) this.fields.note("received", field);
+      }
   }
 
   /** A search that goes on should look for other findings than this lie's. */

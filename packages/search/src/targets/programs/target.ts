@@ -8,7 +8,7 @@ import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
-import type { ProgramSurvey } from "../../driver/survey.js";
+import type { Survey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
 import { Inventor } from "./inventor.js";
 import { isLiarsCrash, plainer, withoutRecovery } from "./plainer.js";
@@ -93,8 +93,9 @@ export class ProgramTarget implements Target<Situation> {
     ];
   }
 
-  get counts(): { readonly program: ProgramSurvey } {
+  get counts(): Required<Pick<Survey, "program" | "fields">> {
     return {
+      fields: this.#inventor.fields.rows,
       program: {
         runs: this.runs,
         heights: this.#heights,
@@ -139,6 +140,7 @@ export class ProgramTarget implements Target<Situation> {
   #count(run: Run, attempt: Try<Situation>): void {
     const { twins, plan, tuning } = run.setting;
     this.#latest = run;
+    this.#inventor.noteRun(run.journal);
     this.#heights += run.sight.decisions;
     const lies = distinct(
       Object.entries(run.journal.effects.counts).flatMap(([name, times]) => (times > 0 ? familyOf(name) : [])),

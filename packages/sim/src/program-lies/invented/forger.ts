@@ -8,6 +8,7 @@ import { changedAt } from "../../program/json.js";
 import { canonical, type Json } from "../../program/lines.js";
 import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
 import { FIELD_CHANGES } from "./changes.js";
+import { withoutPlaces } from "./field-names.js";
 import { gapsIn } from "./self-check.js";
 import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField } from "./tree.js";
 
@@ -81,6 +82,13 @@ export class Forger implements LieDraft {
     const appended = fields.flatMap(falseAdditionsTo);
     const all = [...whole, ...fields.flatMap(changesOf), ...appended, ...fields.flatMap(copiesInto), ...swapsAmong(fields)];
     return all.filter(({ length }) => length <= STEP_LENGTH_MAX);
+  }
+
+  knownFields() {
+    const latest = new Map([...this.#memory.messages.values()].map(({ type, body }) => [type, body]));
+    return [...latest].flatMap(([kind, body]) =>
+      fieldsOf(this.#adapter.show(body)).map(({ name }) => ({ kind, field: withoutPlaces(name) })),
+    );
   }
 
   /** The bodies to send. There are none if a step doesn't fit the message, or changes nothing. */

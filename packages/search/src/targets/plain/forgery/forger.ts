@@ -23,11 +23,11 @@ type CertificateField = Readonly<{ kind: string; field: string; fields: Readonly
  */
 export class Forger {
   readonly certificates: Certificates;
+  readonly inventor: Inventor;
   readonly #cluster: Cluster;
   readonly #setting: Setting;
   readonly #random: Random;
   readonly #tuning: Tuning["forgeries"];
-  readonly #inventor: Inventor;
   readonly #editor: Editor;
 
   constructor(cluster: Cluster, random: Random, { forgeries }: Tuning) {
@@ -50,9 +50,9 @@ export class Forger {
     this.#setting = setting;
     this.#random = random;
     this.#tuning = forgeries;
-    this.#inventor = new Inventor(setting.table, stock, random);
+    this.inventor = new Inventor(setting.table, stock, random);
     this.certificates = certificates;
-    this.#editor = new Editor(setting, random, forgeries, { inventor: this.#inventor, certificates });
+    this.#editor = new Editor(setting, random, forgeries, { inventor: this.inventor, certificates });
   }
 
   /** Something else that the signer of `truth` could say in its place. */
@@ -154,7 +154,7 @@ export class Forger {
       const about = view + this.#random.pick(this.#tuning.viewsAhead);
       const earlier = this.#earlier(kind, about);
       if (earlier !== null) return this.#random.chance(this.#tuning.onlyMove) ? earlier : this.#editor.changed(earlier);
-      const invented = this.#inventor.message(kind);
+      const invented = this.inventor.message(kind);
       const keepsPlace = invented !== null && this.#random.chance(this.#tuning.keepPlace);
       return keepsPlace ? this.#moved(this.#renumbered(invented), about) : invented;
     });
@@ -187,7 +187,7 @@ export class Forger {
     const random = this.#random;
     const { viewField, batches } = this.#setting;
     return this.#accepted(liar, view, () => {
-      const model = this.#cluster.overheard.ofKind(place.kind).at(-1)?.message ?? this.#inventor.message(place.kind);
+      const model = this.#cluster.overheard.ofKind(place.kind).at(-1)?.message ?? this.inventor.message(place.kind);
       if (model === null) return null;
       const lie = mapFields(model, (value, field) => {
         const type = place.fields.get(field);

@@ -18,6 +18,9 @@ const EVENTS_MAX = 1_500;
 /** The most views in one try. Four replicas have three turns each as the leader. */
 const VIEWS_MAX = 12;
 
+/** Offers lies beside those that the tempter draws. The messages of each inner list are told together. */
+export type FurtherLies = (cluster: Cluster, stances: Stances) => readonly (readonly Envelope[])[];
+
 /** How an attempt to overturn a decision has ended. */
 export type Overturned = Readonly<{
   next: Snapshot;
@@ -55,6 +58,7 @@ export class Overturn {
   readonly #censor: Censor;
   readonly #accomplices: Accomplices;
   readonly #tempter: Tempter;
+  readonly #furtherLies: FurtherLies | undefined;
   /** Of the replicas that take part: the correct ones that lack the decision, and all of them. */
   readonly #undecided: readonly number[];
   readonly #everybody: readonly number[];
@@ -72,7 +76,7 @@ export class Overturn {
   #hasNews = true;
   #hasWon = false;
 
-  constructor(from: Snapshot, strategy: Strategy, goal: Goal) {
+  constructor(from: Snapshot, strategy: Strategy, goal: Goal, furtherLies?: FurtherLies) {
     const { setting, correct, liars } = from.roles;
     const { stances, present, hidesOnlyBatch } = goal;
     const cluster = new Cluster(from, false);
@@ -89,6 +93,7 @@ export class Overturn {
     this.#censor = new Censor(strategy, goal, setting.phases);
     this.#accomplices = new Accomplices(cluster, strategy, stances, forger);
     this.#tempter = new Tempter(cluster, strategy, stances, forger);
+    this.#furtherLies = furtherLies;
     this.#undecided = present.filter((id) => cluster.node(id).executed < stances.seq);
     this.#everybody = [...liars, ...present];
     this.#viewsMax = hidesOnlyBatch ? 2 : 1 + this.#random.pick(strategy.tuning.overturn.turns) * setting.plan.replicas;
@@ -172,7 +177,7 @@ export class Overturn {
       if (isBehind) this.#accomplices.imitate(liar, foremost);
       if (isBehind || (liar === foremost.leader && this.#temptations === 1)) this.#apply({ kind: "start", to: liar, at: 0 });
     }
-    for (const envelope of this.#tempter.liesFor(nodes)) {
+    for (const envelope of this.#tempter.liesFor(nodes, this.#furtherLies?.(this.#cluster, this.#stances))) {
       this.#noteLie(envelope);
       this.#cluster.log.push({ envelope, to: null, author: envelope.from });
       for (const to of this.#undecided) this.#deliver({ envelope, to });

@@ -30,12 +30,17 @@ export class Tempter {
     this.#count = this.#random.pick(strategy.tuning.overturn.forgeries);
   }
 
-  /** The best lie, from each liar that may tell it. */
-  liesFor(nodes: readonly PlainNode[]): readonly Envelope[] {
+  /** The best lie, from each liar that may tell it. @param offered lies that compete with the drawn ones */
+  liesFor(nodes: readonly PlainNode[], offered: readonly (readonly Envelope[])[] = []): readonly Envelope[] {
     const random = this.#random;
     const tried: Envelope[] = [];
     let best: readonly Envelope[] = [];
     let most = EFFECTS.indexOf(random.chance(this.#strategy.tuning.overturn.anyway) ? "none" : "answered");
+    const weigh = (lies: readonly Envelope[], node: PlainNode) => {
+      const effect = EFFECTS.indexOf(this.#effectOf(lies, node));
+      if (effect > most) [best, most] = [lies, effect];
+    };
+    for (const lies of offered) weigh(lies, random.pick(nodes));
     const leads = nodes.some(({ leader }) => this.#cluster.roles.liars.includes(leader as number));
     for (let count = this.#count * (leads ? this.#strategy.tuning.overturn.ofLeader : 1); count > 0; count--) {
       const node = random.pick(nodes);
@@ -43,9 +48,7 @@ export class Tempter {
       if (lie === null || tried.some(({ content }) => content === lie.content)) continue;
       tried.push(lie);
       if (this.#stances.of(lie) === "for") continue;
-      const lies = this.#forger.fromAll(lie);
-      const effect = EFFECTS.indexOf(this.#effectOf(lies, node));
-      if (effect > most) [best, most] = [lies, effect];
+      weigh(this.#forger.fromAll(lie), node);
     }
     return best;
   }

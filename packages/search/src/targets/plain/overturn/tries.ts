@@ -8,7 +8,7 @@ import { executedIn, type Snapshot } from "../cluster.js";
 import { countViews, type Judge } from "../judge.js";
 import { offer } from "../offer.js";
 import { againstBallot, againstDecision, againstFavourite, type Goal } from "./goal.js";
-import { Overturn } from "./overturn.js";
+import { type FurtherLies, Overturn } from "./overturn.js";
 import { rewound, rewoundToVotes } from "./rewind.js";
 import { weaknessOf } from "./weakness.js";
 
@@ -27,9 +27,9 @@ export class ForkTries {
     return decided;
   }
 
-  overturn(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+  overturn(attempt: Try<Snapshot>, from: Snapshot, furtherLies?: FurtherLies): Finding | null {
     const goal = againstDecision(from, attempt.random, attempt.tuning().overturn);
-    return this.#playAgainst(attempt, from, goal, () => null);
+    return this.#playAgainst(attempt, from, goal, () => null, furtherLies);
   }
 
   /** Begins the swings, in a new run or in a state from the archive. */
@@ -83,10 +83,16 @@ export class ForkTries {
     return first && this.#playAgainst(attempt, from, first, (next) => this.#swing(attempt, next, 1));
   }
 
-  #playAgainst(attempt: Try<Snapshot>, from: Snapshot, goal: Goal, afterWin: (next: Snapshot) => Finding | null): Finding | null {
+  #playAgainst(
+    attempt: Try<Snapshot>,
+    from: Snapshot,
+    goal: Goal,
+    afterWin: (next: Snapshot) => Finding | null,
+    furtherLies?: FurtherLies,
+  ): Finding | null {
     const strategy = new Strategy(attempt.random, undefined, attempt.tuning());
     const onState = from.isRewound === true ? undefined : (state: Snapshot) => offer(attempt, state, false);
-    const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal).play(onState);
+    const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal, furtherLies).play(onState);
     countViews(attempt, next, used, views);
     if (ending !== null) return this.#judge.ending(attempt, ending, next);
     offer(attempt, next, true);
