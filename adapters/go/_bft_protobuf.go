@@ -16,8 +16,13 @@ func init() {
 	bftProtobufCodec = func(pointer any) *bftCodec {
 		message, ok := pointer.(proto.Message)
 		value := reflect.ValueOf(pointer).Elem()
-		if !ok || value.NumField() == 0 || value.Type().Field(0).Anonymous {
+		if !ok {
 			return nil
+		}
+		for index := range value.NumField() {
+			if value.Type().Field(index).Anonymous { // a struct that only embeds a message
+				return nil
+			}
 		}
 		show := func(int) any { return bftTreeOfMessage(message.ProtoReflect()) }
 		fill := func(tree any, isShared bool) {

@@ -165,7 +165,7 @@ func bftCodecOf(value reflect.Value, hasFields bool) *bftCodec {
 	pointer := value.Addr()
 	for index := range value.NumField() {
 		// The methods might be those of the embedded field, and know nothing of the others.
-		if value.Type().Field(index).Anonymous && value.NumField() > 1 && hasFields {
+		if value.NumField() > 1 && hasFields && bftLendsMethods(value.Type().Field(index)) {
 			return nil
 		}
 	}
@@ -194,6 +194,11 @@ func bftCodecOf(value reflect.Value, hasFields bool) *bftCodec {
 		}
 	}
 	return nil
+}
+
+func bftLendsMethods(field reflect.StructField) bool {
+	text := reflect.TypeFor[bftText]()
+	return field.Anonymous && (field.Type.Implements(text) || reflect.PointerTo(field.Type).Implements(text))
 }
 
 func bftEncoding(value reflect.Value, marshal func() ([]byte, error), unmarshal func([]byte) error,

@@ -188,7 +188,7 @@ repeat:
       ]);
     });
 
-    it("quotes the line that ends a view, but not if a timer does", () => {
+    it("blames a line for ending a view, but not if a timer ends it", () => {
       expectSnapshot("eager", suspectsIn(storyIn(EAGER, transcriptOf([], { moves: moves(1) }))));
       const timed = suspectsIn(storyIn(EAGER, transcriptOf([])));
       expect(timed.filter((line) => line.includes(" leaves view "))).to.deep.equal([]);

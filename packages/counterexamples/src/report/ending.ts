@@ -56,8 +56,10 @@ function brokenInvariantOf({ plan, violation }: TraceSlice, names: ReportNames):
 /** In a declared chain: a block that correct replicas have got, whose certificate is for a rival of its parent. */
 function strayParentOf(slice: TraceSlice, names: ReportNames) {
   const blocks = slice.messages.filter(({ kind }) => kind === chainKindOf(slice.protocol));
-  const byId = new Map(blocks.map((block) => [block.details["id"], block]));
-  for (const block of blocks.filter(({ taken }) => slice.correct.some((id) => taken.has(id)))) {
+  const taken = blocks.filter((block) => slice.correct.some((id) => block.taken.has(id)));
+  const real = [...taken, ...blocks.filter(({ from }) => !slice.lies(from))];
+  const byId = new Map(real.map((block) => [block.details["id"], block]));
+  for (const block of taken) {
     const parent = byId.get(block.details["parent"]);
     const certified = certificatesIn(block.details).map((votes) => sayingIn(slice, votes));
     const rivals = certified.filter(({ seq, details }) => seq === parent?.seq && typeof details["id"] === "string");
@@ -65,7 +67,7 @@ function strayParentOf(slice: TraceSlice, names: ReportNames) {
     if (parent === undefined || rival === undefined || rivals.some(({ details }) => details["id"] === parent.details["id"]))
       continue;
     const subject = names.dated(block, `The ${block.kind} of ${names.replica(block.from, block.view)}`);
-    const text = `${subject} names the ${names.dated(parent)} as its parent, but carries a certificate of ${names.dated(rival)}.`;
+    const text = `${subject} names the ${names.dated(parent)} as its parent, but carries a certificate of ${names.dated(rival)}${rival.view === parent.view ? " for another block" : ""}.`;
     const taker = [...block.taken].find(([id]) => !slice.lies(id));
     const question = taker && slice.lies(block.from) && whyAccepted(block, ...taker);
     return { question, draft: draft(text, "fatal", WEIGHTS.vital, block.tick - 0.25) };

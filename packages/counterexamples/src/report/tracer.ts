@@ -9,7 +9,7 @@ import type { RuleCall } from "./evaluations.js";
 export type Tracer = (run: (calls: () => readonly RuleCall[]) => void) => void;
 
 /** A traced step is slow, and its notes take memory. So the report of a longer run quotes no lines. */
-const TRACED_STEPS_MAX = 50_000;
+export const TRACED_STEPS_MAX = 50_000;
 /** Once stalled replicas get, send and remember nothing new, so many further steps show all that they still do. */
 const RESTING_STEPS = 1_500;
 

@@ -36,7 +36,7 @@ const NAMES_MAX = 6;
 /** Each says what the adapter can't do with these types of messages, and what the user can do about it. */
 const GAP_TEXTS: Readonly<Record<FieldGap["kind"], (types: string, fields: string) => string>> = {
   "no-fields": (types) =>
-    `lies about ${types}: the adapter shows no fields; decode such a message into a struct with public fields`,
+    `lies about ${types}: the adapter shows no fields; if such a message has any, decode it into a struct with public fields`,
   "not-rebuilt": (types) =>
     `lies about ${types}: the adapter can't rebuild such a message from its unchanged fields; show a struct with plainer types`,
   damaged: (types, fields) =>

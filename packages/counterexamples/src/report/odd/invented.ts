@@ -86,7 +86,18 @@ function draftsOf(slice: TraceSlice, names: ReportNames, tellings: InventedLie, 
   const again = places.length > 1 ? ` and in ${countText(places.length - 1)} more` : "";
   const where = `its ${topic.type} (${places[0]})${isLasting ? ` and in every later ${topic.type}` : again}`;
   const takers = slice.correct.filter((id) => tellings.some((each) => each.letter.taken.has(id)));
-  const result = isCause ? `; without it, the run has no ${harmName(slice)}` : "";
+  const truths = slice.letters.filter(
+    ({ from, isHonest, program }) =>
+      from === letter.from &&
+      isHonest &&
+      program?.type === topic.type &&
+      program.height === topic.height &&
+      program.round === topic.round,
+  );
+  // The run without the lie still loses the true message, so that run doesn't show that the false field matters.
+  const isInstead = harmName(slice) === "fork" && takers.some((id) => !truths.some(({ taken }) => taken.has(id)));
+  const doubt = isInstead ? ` (not tried: the true ${topic.type} in its place)` : "";
+  const result = isCause ? `; without it, the run has no ${harmName(slice)}${doubt}` : "";
   const sentences = [
     `Replica ${letter.from} lies in ${where}: it ${listed(phrasesOfLie(lie))}.`,
     `${names.subject(takers, "get")} this lie${result}.`,

@@ -148,7 +148,8 @@ function fateText(slice: TraceSlice, message: ReadLetter, replica: number): stri
     if (!lacksEvidence) return "which doesn't count";
     return evidence.dropped.has(replica) ? "whose evidence is dropped" : "whose evidence was lost";
   }
-  if (message.dropped.has(replica)) return "which is dropped";
+  if (message.dropped.has(replica))
+    return `which is ${slice.index.refusal(message, replica) === null ? "ignored" : "refused"} on arrival`;
   return message.to.has(replica) ? "which was lost" : `but only to ${ids(message.to)}`;
 }
 

@@ -6,7 +6,7 @@ import type { ReportNames } from "../names.js";
 import { ReplicaObstacles } from "../obstacles.js";
 import { ordinaryPlansOf, runBriefly } from "../odd/usual.js";
 import { isAnswer } from "../questions.js";
-import { type Tracer, trace } from "../tracer.js";
+import { TRACED_STEPS_MAX, type Tracer, trace } from "../tracer.js";
 import { RuleHabits } from "./habits.js";
 import { RuleHistory } from "./history.js";
 import { lateVotesIn, otherStepsIn } from "./steps.js";
@@ -32,7 +32,8 @@ export function inquire(
 ): Inquiry {
   const [history, habits] = [new RuleHistory(), new RuleHabits()];
   const isStall = harmOf(slice.violation.checker) === "stall";
-  const late = uses("questions") && !isStall && !slice.protocol.hasLinks ? lateVotesIn(slice, names) : [];
+  const hasLateVotes = !isStall && !slice.protocol.hasLinks && slice.end <= TRACED_STEPS_MAX;
+  const late = uses("questions") && hasLateVotes ? lateVotesIn(slice, names) : [];
   const answers = [...asked, ...late].map((question) => new PendingAnswer(slice, question));
   const isTraced = trace(slice, tracer, (replica, tick, calls) => {
     if (slice.lies(replica)) return;

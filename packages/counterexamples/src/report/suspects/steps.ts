@@ -17,6 +17,7 @@ export function otherStepsIn(
   isStall: boolean,
 ): readonly SourceQuestion[] {
   const lies = slice.letters.filter(({ from }) => slice.lies(from));
+  const dropped = slice.messages.filter((each) => !slice.lies(each.from) && each.dropped.size > 0);
   const liarAt = new Map(lies.flatMap(({ from, taken }) => [...taken.values()].map((tick) => [tick, from] as const)));
 
   function deedOf({ replica, tick, call: { did, name, about } }: TracedCall): string | null {
@@ -25,7 +26,9 @@ export function otherStepsIn(
     if (did === "accept") return liarAt.has(tick) ? `accepts the ${name} that liar ${liarAt.get(tick)} brings` : null;
     if (!isStall || !slice.violation.replicas.includes(replica)) return null;
     if (did === "wait") return `${about?.["runsOn"] === true ? "goes on with" : "starts"} its timer "${name}"`;
-    return slice.lies(Number(about?.["from"])) ? null : `refuses a ${name} of replica ${about?.["from"]}`;
+    // The runtime also asks the rules about messages that nobody has sent.
+    const isReal = dropped.some((each) => each.kind === name && each.from === about?.["from"] && each.dropped.has(replica));
+    return isReal ? `refuses the ${name} of replica ${about?.["from"]}` : null;
   }
 
   return history.calls.flatMap((traced): readonly SourceQuestion[] => {

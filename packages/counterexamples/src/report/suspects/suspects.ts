@@ -125,7 +125,9 @@ function quoteOf(names: ReportNames, { evaluation, source, question }: Candidate
 function reasonFor(main: Candidate, mains: readonly Candidate[]): string {
   const { question, evaluation, field, isRare } = main;
   const first = mains.find((each) => each.question === question) ?? main;
-  const step = first === main ? `that ${question.why}` : `the same as line ${first.source.line}`;
+  // A short report is sure to show only the first suspect.
+  const canRefer = first !== main && first === mains[0] && first.source.path === main.source.path;
+  const step = canRefer ? `the same as line ${first.source.line}` : `that ${question.why}`;
   const write = field !== null && `${evaluation.written.has(field) ? "sets" : "leads to the value of"} ${field}, which`;
   const rarity = isRare && (first === main || !first.isRare) ? "; no sample run takes it this way" : "";
   return `${truthy(["It", write, "helps decide", step]).join(" ")}${rarity}.`;

@@ -14,6 +14,9 @@ import type { TypeGap } from "../../driver/survey.js";
 /** The keys of a map can make each message look new. */
 const SHAPES_MAX = 16;
 
+/** One step of a lie, or the two with which it appends a false element. */
+const CHANGE = /append-first\(([^)]*)\)\+[\w-]+\(\1\.\d[^+]*|[^+]+/g;
+
 interface Experience {
   tries: number;
   hasCausedReaction: boolean;
@@ -130,7 +133,7 @@ export class Inventor {
   }
 
   #stepsOf(type: string, lie: string): readonly Experience[] {
-    return lie.split("+").map((change) => this.#experienceOf(type, change));
+    return (lie.match(CHANGE) ?? []).map((change) => this.#experienceOf(type, change));
   }
 
   /**

@@ -79,7 +79,7 @@ export class Forger implements LieDraft {
       return [...versions.values()].slice(0, COPIES_PER_FIELD).map(([part]) => `copy(${name},${part.donor},${part.name})`);
     };
     const whole = [TWICE, "shift(1)", "shift(-1)", ...others.map(([donor]) => `echo(${donor})`)];
-    const appended = fields.flatMap(falseAdditionsTo);
+    const appended = fields.flatMap((field) => falseAdditionsTo(field, fields));
     const all = [...whole, ...fields.flatMap(changesOf), ...appended, ...fields.flatMap(copiesInto), ...swapsAmong(fields)];
     return all.filter(({ length }) => length <= STEP_LENGTH_MAX);
   }
@@ -213,10 +213,13 @@ function changesOf({ name, value }: TreeField): readonly string[] {
 }
 
 /** A proof that is complete, and then has a false vote: an engine might check only as many votes as it needs. */
-function falseAdditionsTo({ name, value }: TreeField): readonly string[] {
+function falseAdditionsTo({ name, value }: TreeField, fields: readonly TreeField[]): readonly string[] {
   if (!Array.isArray(value) || value.length === 0) return [];
-  const parts = fieldsOf({ [value.length]: value[0] });
-  const changes = parts.flatMap((part) => changesOf({ ...part, name: `${name}.${part.name}` }));
+  const first = `${name}.0`;
+  const parts = fields.filter((part) => `${part.name}.`.startsWith(`${first}.`));
+  const changes = parts.flatMap((part) =>
+    changesOf({ ...part, name: `${name}.${value.length}${part.name.slice(first.length)}` }),
+  );
   return changes.map((change) => `append-first(${name})+${change}`);
 }
 

@@ -1,10 +1,11 @@
 // Checks an adapter's kit on a true message: the unchanged tree must give that message again. If it doesn't, each lie
 // also damages something else, the engine refuses it for that reason, and a search passes without having tested a rule.
 // The check needs only `show` and `forge`, so it covers all languages, and the kits of earlier releases.
+
 import { distinct, isObject, truthy } from "@bft/core";
 import type { FieldAdapter, FieldGap } from "../../program/invention.js";
 import { canonical, type Json } from "../../program/lines.js";
-import { fieldsOf } from "./tree.js";
+import { FIELDS_MAX, fieldsOf } from "./tree.js";
 
 export function gapsIn(body: Json, adapter: FieldAdapter): readonly FieldGap[] {
   const tree = adapter.show(body);
@@ -29,7 +30,8 @@ function damageTo(body: Json, tree: Json, adapter: FieldAdapter): FieldGap | nul
   const again = rebuilt === null ? null : adapter.show(rebuilt);
   if (again === null) return { kind: "not-rebuilt", fields: [] };
   const kept = new Set(leavesOf(again).map(({ text }) => text));
-  const lost = leavesOf(tree).filter(({ text }) => !kept.has(text));
+  const isWhole = fieldsOf(again).length < FIELDS_MAX;
+  const lost = isWhole ? leavesOf(tree).filter(({ text }) => !kept.has(text)) : [];
   if (lost.length === 0 && contentOf(rebuilt) === contentOf(body)) return null;
   return { kind: "damaged", fields: distinct(lost.map(({ name }) => name)) };
 }

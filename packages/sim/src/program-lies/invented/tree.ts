@@ -7,7 +7,7 @@ import type { Json } from "../../program/lines.js";
 export type TreeField = Readonly<{ name: string; path: readonly string[]; key: string; value: Json }>;
 
 /** Lies don't reach further into a tree. The fields near its root come first. */
-const FIELDS_MAX = 2_000;
+export const FIELDS_MAX = 2_000;
 
 /** Leaves out the fields that begin with `$`, in which an adapter keeps its own notes. */
 export function fieldsOf(tree: Json): readonly TreeField[] {
