@@ -168,6 +168,12 @@ describe("a cluster on several machines, after a change of the members", () => {
       expect(agreement).to.deep.include(expected);
     });
 
+  it("shows that verdict in its status, until the operator deletes it", async () => {
+    expect(await ok("status")).to.contain("DIVERGED");
+    rmSync(new ClusterPaths(kept("operator")).verdicts);
+    await until("it serves", isServing);
+  });
+
   it("takes back a replica that was off while all others were replaced, as soon as the operator looks", async () => {
     await killReplica(running("d"), 3);
     for (const [id, port] of (await freePorts(3)).entries()) {

@@ -149,6 +149,13 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
       expect(mistakes).to.have.length(3);
     });
 
+    it("tells an invented lie of a transcript that release 0.10.0 wrote", async () => {
+      build("!r.isCertificate(certificate)", "false");
+      const transcript = inProject("test/toolchains/adapters/invented-0.10.0.txt");
+      const { stdout } = await lab.run("sim", "replay", transcript, "--protocol", "chained/replica");
+      expect(stdout).to.match(/^verdict: .*a fork/m);
+    });
+
     for (const [, mistake, correct, wrong] of mistakes)
       it(`forks with ${mistake}`, async () => {
         build(correct, wrong);
