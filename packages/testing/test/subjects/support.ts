@@ -27,7 +27,7 @@ export class GivenFindings extends ProtocolSubject {
   readonly #shrinkingMs: number;
 
   constructor(protocol: string, given: readonly SimulatedFinding[] = [], shrinkingMs = 0) {
-    super(protocol, { fixed: { protocol, f: 1 }, typed: {}, faults: {} }, () => []);
+    super(protocol, { fixed: { protocol, f: 1 }, typed: {}, faults: {} }, () => ({ counterexample: [] }));
     this.#given = given;
     this.#shrinkingMs = shrinkingMs;
   }
