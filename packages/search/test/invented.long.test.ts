@@ -151,7 +151,7 @@ describe("the search with invented lies", () => {
 
 describe("the choice of invented lies", () => {
   const changes = [..."abcdefghijklmnopqrst"].map((field) => `drop(${field})`);
-  const order = { type: "vote", count: 1, draft: { changes: () => changes, knownFields: () => [] } } as never;
+  const order = { type: "vote", count: 1, draft: { changes: () => changes, knownFields: () => [], gaps: () => [] } } as never;
 
   function triesOf(inventor: Inventor) {
     const random = new Random(1);

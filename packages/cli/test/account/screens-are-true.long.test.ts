@@ -21,6 +21,7 @@ import { lineText } from "../../src/terminal/line.js";
 import { dashboard } from "../support/screens.js";
 import { falseCells } from "./cell-claims.js";
 import { falseSentences, used } from "./claims.js";
+import { eventsAfter, killing } from "./examples.js";
 import { falseHistory } from "./history-claims.js";
 import { type RandomRun, randomRun, SCRIPTS } from "./random-run.js";
 import { Truth } from "./truth.js";
@@ -275,6 +276,14 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
       );
       expect(problems.slice(0, 12)).to.deep.equal([]);
     });
+
+  it("show only what is true just before the next primary sends its new-view", () => {
+    const events = eventsAfter([killing(0), "set x 1"], "pbft", 1, 5000);
+    const end = events.findIndex(({ kind, statement }) => kind === "view-entered" || statement?.kind === "new-view");
+    const run = { protocol: "pbft", replicas: 4, events: events.slice(0, end) };
+    expect(problemsIn(run)).to.deep.equal([]);
+    expect(used.find(({ text }) => text.startsWith("No replica has sent the new-view")).count).to.be.above(0);
+  });
 
   it("have said nearly all their sentences in these runs", () => {
     const unused = used.filter(({ count }) => count === 0).map(({ text }) => text);
