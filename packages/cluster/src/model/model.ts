@@ -225,7 +225,7 @@ export function lastExecutedBy({ status }: Observation): number {
 }
 
 /** Says why nobody can count on the replica's vote. */
-export function absenceOf(replica: Observation) {
+export function absenceOf(replica: Observation): Absence | null {
   const { process, status, answers, busy } = replica;
   if (process === "down" || process === "paused") return process;
   if (process === "elsewhere") return "out of reach";
@@ -235,7 +235,7 @@ export function absenceOf(replica: Observation) {
   return status.machine.abstaining === null ? null : "abstaining";
 }
 
-export type Absence = NonNullable<ReturnType<typeof absenceOf>>;
+export type Absence = "down" | "paused" | "out of reach" | "busy" | "starting" | "lying" | "abstaining";
 
 export function absenceFrom(connected: readonly Observation[], replica: Observation) {
   return absenceOf(replica) ?? (connected.includes(replica) ? null : "cut off");
