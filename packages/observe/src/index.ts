@@ -10,7 +10,7 @@ export {
   type Violation,
   type Witness,
 } from "./checkers/checker.js";
-export { sameDecisions, singleVotes } from "./checkers/decisions.js";
+export { deliveredOnce, sameDecisions, singleVotes } from "./checkers/decisions.js";
 export { type Harm, harmOf, INVARIANT, invariantIn, isLead, riskOf } from "./checkers/harm.js";
 export { Knowledge } from "./checkers/knowledge.js";
 export { lagMsOf } from "./checkers/liveness.js";

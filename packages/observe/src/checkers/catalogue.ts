@@ -142,6 +142,10 @@ const VOTES: Descriptions = {
   },
   "leader-completeness": { rule: "a later leader proposes what was chosen before", protocols: "Raft, Multi-Paxos" },
   majority: { rule: "no replica executes a batch before a majority has accepted it", protocols: "Raft, Multi-Paxos" },
+  "delivered-once": {
+    rule: "no replica delivers a block that it already has",
+    protocols: "programs that declare `deliversOnce`",
+  },
   "too-early": { rule: "no replica executes a request before a quorum can have heard of it", protocols: "programs" },
 };
 

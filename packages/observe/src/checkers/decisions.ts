@@ -34,6 +34,24 @@ export function sameDecisions(): Checker {
   });
 }
 
+/** An application that trusts its engine would apply a block twice. bft itself skips the requests the second time. */
+export function deliveredOnce(): Checker {
+  const latest = new Map<string, number>();
+  const starts = new Map<number, number>();
+  return checkerOf("delivered-once", {
+    started: ({ replica, at }) => void starts.set(replica, at),
+    decided({ replica, height, at, again }) {
+      const before = latest.get(`${replica} ${height}`) ?? at;
+      latest.set(`${replica} ${height}`, at);
+      if (again !== true) return null;
+      const restart = (starts.get(replica) ?? 0) > before ? " It was restarted in between, with the block on its disk." : "";
+      const times = `at ${Math.round(before)} ms, and again at ${Math.round(at)} ms`;
+      const what = `replica ${replica} delivered the block of height ${height} twice: ${times}.${restart}`;
+      return { what, replicas: [replica], seq: null, height };
+    },
+  });
+}
+
 /** A correct replica votes for one value in each phase of a round. Without that, two quorums can differ. */
 export function singleVotes(): Checker {
   const firsts = new Map<string, EventOf<"voted">>();

@@ -13,7 +13,7 @@ import {
   type UntimedEvent,
   untimedEventText,
 } from "@bft/core";
-import { FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
+import { deliveredOnce, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Declaration } from "../program/declaration.js";
@@ -141,7 +141,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   const protocol = {
     core,
     lies: liesFor(declared, launch, () => journal),
-    checkers: [sameDecisions, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
+    checkers: [sameDecisions, deliveredOnce, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
     bounds: () => NOTHING_RETAINED,
     pins: (random, given) => ({
       ...pinsFor(core, declared, random, given),
@@ -166,8 +166,8 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       const lie = event.kind === "sent" || event.kind === "took" ? journal?.effects.lieIn(event.id) : undefined;
       return lie === undefined ? programText(event) : `${programText(event)} (a lie: ${lie})`;
     },
-    begin(plan, now) {
-      journal = new Journal({ plan, declared, quorums, now });
+    begin(plan, now, canAsk) {
+      journal = new Journal({ plan, declared, quorums, now, canAsk });
     },
     whyDifferent(repeat) {
       const first = journal;

@@ -52,13 +52,38 @@ export class Blocks {
 
   /** The next decision above `height`, once a replica has been without it for long enough. */
   dueAfter(height: number, now: number): Decision | null {
-    if (height >= this.#highest) return null;
-    const next = this.#known.has(height + 1) ? height + 1 : Math.min(...[...this.#known.keys()].filter((each) => each > height));
-    const { decision, times, waitMs } = this.#known.get(next) as Known;
-    const { faults, heal, settings } = this.#plan;
-    const [first = now] = times.values();
-    const many = itemAtStake(this.#plan, [...times], faults, ([id]) => id)?.[1] ?? Number.POSITIVE_INFINITY;
+    const next = this.#nextAfter(height);
+    if (next === undefined) return null;
+    const { heal, settings } = this.#plan;
+    const { first, many } = this.#timesOf(next);
     const healed = Math.max(first, heal.at) + WAITS.healed * settings.statusIntervalMs;
-    return now >= Math.min(first + waitMs.few, many + waitMs.many, healed) ? decision : null;
+    return now >= Math.min(first + next.waitMs.few, many + next.waitMs.many, healed) ? next.decision : null;
+  }
+
+  /**
+   * The decisions above `height` that a replica gets if it asks, up to the first one that no reachable replica has.
+   * During the faults, the answers of a few replicas can get lost for a while, for the same reason as in `WAITS`.
+   */
+  fetchedAfter(height: number, now: number, isReachable: (holder: number) => boolean): readonly Decision[] {
+    const fetched: Decision[] = [];
+    for (let next = this.#nextAfter(height); next !== undefined; next = this.#nextAfter(next.decision.height)) {
+      const { first, many } = this.#timesOf(next);
+      const isLost = now < Math.min(first + next.waitMs.few, many, this.#plan.heal.at);
+      if (isLost || ![...next.times.keys()].some(isReachable)) break;
+      fetched.push(next.decision);
+    }
+    return fetched;
+  }
+
+  #nextAfter(height: number): Known | undefined {
+    if (height >= this.#highest) return undefined;
+    return this.#known.get(height + 1) ?? this.#known.get(Math.min(...[...this.#known.keys()].filter((each) => each > height)));
+  }
+
+  /** When the first correct replica had the block, and when more than f had it. */
+  #timesOf({ times }: Known): Readonly<Record<"first" | "many", number>> {
+    const [first = 0] = times.values();
+    const many = itemAtStake(this.#plan, [...times], this.#plan.faults, ([id]) => id)?.[1];
+    return { first, many: many ?? Number.POSITIVE_INFINITY };
   }
 }

@@ -26,6 +26,10 @@ export interface Declaration {
   readonly resets?: true;
   /** True if it answers `show` and `forge`, so that bft can invent lies. */
   readonly fields?: true;
+  /** True if it gets decided blocks only in answer to `fetch`. */
+  readonly asksForBlocks?: true;
+  /** True if deciding a height twice is a violation. */
+  readonly deliversOnce?: true;
   /** What an adapter filters, repairs, replaces or never sends, unlike a real node of its engine. */
   readonly notTested?: readonly string[];
 }
@@ -66,7 +70,17 @@ export function readDeclaration(action: JsonObject): Declaration | string {
   if (hints.fields && names.includes(INVENTED)) return `with "fields", no lie can have the name ${INVENTED}`;
   const omissions = readNotTested(action);
   if (typeof omissions === "string") return omissions;
-  return { ...hints, ...omissions, tolerates, uses, signs, restarts, stakes, lies: lies as Declaration["lies"] };
+  const blocks = readAboutBlocks(action);
+  if (typeof blocks === "string") return blocks;
+  return { ...hints, ...omissions, ...blocks, tolerates, uses, signs, restarts, stakes, lies: lies as Declaration["lies"] };
+}
+
+function readAboutBlocks(action: JsonObject): Pick<Declaration, "asksForBlocks" | "deliversOnce"> | string {
+  const asksForBlocks = action["asksForBlocks"] ?? false;
+  const deliversOnce = action["deliversOnce"] ?? false;
+  if (typeof asksForBlocks !== "boolean" || typeof deliversOnce !== "boolean")
+    return '"asksForBlocks" and "deliversOnce" must be true or false';
+  return { ...(asksForBlocks && { asksForBlocks }), ...(deliversOnce && { deliversOnce }) };
 }
 
 function readNotTested({ notTested = null }: JsonObject): Pick<Declaration, "notTested"> | string {

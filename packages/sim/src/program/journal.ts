@@ -19,6 +19,8 @@ export interface JournaledRun {
   readonly quorums: Protocol["quorums"];
   /** The true virtual time. */
   readonly now: () => number;
+  /** Whether the other replica runs, and the links between the two work in both directions. */
+  readonly canAsk: (replica: number, other: number) => boolean;
 }
 
 /** Where a message comes from. */

@@ -32,6 +32,10 @@ const TURNS_MAX = 1_000;
 const UNDECLARED =
   'can "append" only if it has answered "init" with what it tolerates, such as {"do":"declare","tolerates":"crashes"}';
 
+const CANNOT_FETCH = 'can "fetch" only if it has declared "asksForBlocks":true';
+/** The machine's own timer, which stands for the way of a fetch and its answer. */
+const FETCH_TIMER = "answer to a fetch";
+
 /** The simulator cannot read a program's messages, so nothing about its memory is known. */
 export const NOTHING_RETAINED = { slots: 0, votes: 0, requests: 0, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 0 };
 
@@ -48,8 +52,13 @@ export function programMachine(
   ...[{ self, replicas, faults }, ports, service, disk]: Parameters<Protocol["replica"]>
 ): Machine<ProgramMessage> {
   const seed = journal.seedOf(self, disk.session ?? 0);
-  const { plan, declared, now, quorums } = journal.run;
+  const { plan, declared, now, quorums, canAsk } = journal.run;
   const uses = declared?.uses ?? [];
+  const { asksForBlocks = false, deliversOnce = false } = declared ?? {};
+  const keepsDecisions = uses.includes("blocks") || asksForBlocks || deliversOnce;
+  /** Those on its disk, and those since its start. */
+  const decidedHeights = new Set<number>();
+  let isFetching = false;
   const reports = new Reports();
   /** The requests that this replica has heard of and not executed, by id. */
   const pool = new Map<string, string>();
@@ -91,7 +100,7 @@ export function programMachine(
     journal.ownMessages = [];
     attempt(() => {
       tell(lineFor(input));
-      if (uses.includes("blocks")) catchUp();
+      if (uses.includes("blocks") && !asksForBlocks) catchUp();
     });
     // An engine may stop if it sees that its key has signed something else. A twin then just falls silent.
     // So does a liar whose adapter has failed to encode an invented lie.
@@ -139,6 +148,21 @@ export function programMachine(
     }
   }
 
+  /** A fetch that is under way also answers the later ones. */
+  function fetch(): void {
+    if (!asksForBlocks) throw new ProgramError(CANNOT_FETCH);
+    if (!isFetching) carryOut({ do: "timer", name: FETCH_TIMER, ms: Math.max(1, 2 * plan.network.delayMsMax) });
+    isFetching = true;
+  }
+
+  function fetchedLine(): string {
+    isFetching = false;
+    const isReachable = (holder: number) => holder !== self && canAsk(self, holder);
+    const blocks = journal.blocks.fetchedAfter(decided?.height ?? -1, now(), isReachable);
+    for (const { height } of blocks) effects.push({ kind: "block-received", height });
+    return JSON.stringify({ type: "blocks", blocks });
+  }
+
   /** A lie changes nothing but the message, so only the program's `send` actions count. */
   function lieAbout(body: Json, name: string, to: readonly number[]) {
     const actions = attempt(() => answerTo(JSON.stringify({ type: "lie", name, to, body })));
@@ -148,10 +172,11 @@ export function programMachine(
   function lineFor(input: Input<ProgramMessage>): string {
     const text = (line: Line) => JSON.stringify(line);
     if (input.kind === "start") {
-      const more = seed === null ? {} : { appended, seed, ...(uses.includes("blocks") && { decided }) };
+      const more = seed === null ? {} : { appended, seed, ...(keepsDecisions && { decided }) };
       // `type` must come first, because grader/src/programs.ts recognises this line by its beginning.
       return text({ type: "init", id: self, n: replicas, f: faults, ...stakesField(plan), saved, executed, ...more });
     }
+    if (input.kind === "timer-fired" && input.timer === FETCH_TIMER && isFetching) return fetchedLine();
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });
     const { signed } = input;
     if (signed.kind === "request") {
@@ -189,6 +214,8 @@ export function programMachine(
         return persist({ append: action.entry }, action.sync);
       case "decide":
         return decide(action);
+      case "fetch":
+        return fetch();
       case "vote":
         journal.voted(reports, action);
         return void effects.push(...reports.eventsFor(action));
@@ -202,15 +229,17 @@ export function programMachine(
 
   function decide({ height, value, requests, block }: Decision): void {
     const decision = { height, value, requests, block };
+    const again = deliversOnce && decidedHeights.has(height);
     // The event comes before the record, because a decision counts even if a crash makes the replica forget it.
-    effects.push({ kind: "decided", height, value });
+    effects.push({ kind: "decided", height, value, ...(again && { again }) });
     journal.blocks.add(self, decision, now());
-    if (requests.length > 0 || uses.includes("blocks")) persist({ decide: decision });
+    if (requests.length > 0 || keepsDecisions) persist({ decide: decision });
     effects.push(...apply(decision));
   }
 
   /** A request can be in two blocks, because clients ask again. It is executed only once. */
   function apply(decision: Decision): readonly Effect<ProgramMessage>[] {
+    decidedHeights.add(decision.height);
     if (decision.height > (decided?.height ?? -1)) decided = decision;
     const requests = decision.requests.flatMap((entry) => askedIn(entry) ?? []);
     return requests.flatMap((request) => (replies.has(idOf(request)) ? [] : execute(request)));

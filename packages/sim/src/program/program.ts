@@ -62,6 +62,7 @@ export type Action = Readonly<
   | { do: "append"; entry: Json; sync: boolean }
   | ({ do: "declare" } & Declaration)
   | ({ do: "decide" } & Decision)
+  | { do: "fetch" }
   | { do: "round"; height: number; round: number }
   | { do: "lock"; height: number; round: number; value: string | null }
   | { do: "vote"; height: number; round: number; type: string; value: string }
@@ -76,6 +77,7 @@ const EXAMPLES: Readonly<Record<Action["do"], string>> = {
   append: '{"do":"append","entry":{"view":1,"seq":7}}',
   declare: '{"do":"declare","tolerates":"crashes"}',
   decide: '{"do":"decide","height":7,"value":"the hash of the block","requests":["c0.1 set x 1"]}',
+  fetch: '{"do":"fetch"}',
   round: '{"do":"round","height":7,"round":1}',
   lock: '{"do":"lock","height":7,"round":1,"value":"the hash of the block"}, or "value":null to unlock',
   vote: '{"do":"vote","height":7,"round":1,"type":"prepare","value":"the hash of the block"}',
@@ -161,6 +163,8 @@ function readAction(action: JsonObject, replicas: number): Action | string {
       return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync };
     case "append":
       return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync };
+    case "fetch":
+      return { do: "fetch" };
     case "fields": {
       const { fields } = action;
       const isTree = fields !== undefined && isShallow(fields);

@@ -55,8 +55,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly inventionIn?: (signed: Signed) => Readonly<{ lie: string; topic: Place }> | undefined;
   /** About the latest run. Without this, every change that a liar makes counts as a lie. */
   readonly tested?: () => Tested;
-  /** `now` tells the run's virtual time. */
-  readonly begin?: (plan: Plan, now: () => number) => void;
+  /** `now` tells the run's virtual time, and `canAsk` whether a replica would get an answer from another one. */
+  readonly begin?: (plan: Plan, now: () => number, canAsk: (replica: number, other: number) => boolean) => void;
   /**
    * Calls `repeat` to run the latest plan again, and says what the replicas did differently.
    * Deterministic replicas don't need this.

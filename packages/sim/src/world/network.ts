@@ -74,6 +74,8 @@ export interface Network {
   /** For `ms`, no message from or to the process arrives, even if the message is already in transit. */
   isolate(process: number, ms: number): void;
   isIsolated(process: number): boolean;
+  /** False if the link lets no message through at present. */
+  isOpen(from: number, to: number): boolean;
   clog(from: Ids, to: Ids): void;
   lose(kind: string, from: Ids, to: Ids, view?: number): void;
   impair(from: Ids, to: Ids, impairment: LinkImpairment | null): void;
@@ -212,6 +214,12 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
       isolated.set(process, scheduler.now + ms);
     },
     isIsolated: (process: number): boolean => isolated.size > 0 && (isolated.get(process) ?? 0) > scheduler.now,
+    isOpen(from, to) {
+      const { cut, parted, clogged, impairment } = linkOf(from, to);
+      const losesAll = plan.drop === 1 || (impairment.drop === 1 && impairment.kind === undefined);
+      const isBlocked = cut || parted || clogged !== null || losesAll;
+      return !isBlocked && !this.isIsolated(from) && !this.isIsolated(to);
+    },
     clog(from: Ids, to: Ids): void {
       for (const link of between(from, to)) link.clogged ??= [];
     },

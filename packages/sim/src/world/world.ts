@@ -125,7 +125,7 @@ export class World implements Environment {
     this.plan = plan;
     this.protocol = simProtocolNamed(plan.protocol);
     if (plan.inputs === undefined) requireLog(plan.protocol);
-    this.protocol.begin?.(plan, () => this.scheduler.now);
+    this.protocol.begin?.(plan, () => this.scheduler.now, this.#canAsk.bind(this));
     this.detail = detail;
     this.milestones = new Milestones(plan.settings.began !== undefined && (plan.stakes === undefined || areUneven(plan.stakes)));
     this.gates = new Gates(plan.actions);
@@ -213,6 +213,11 @@ export class World implements Environment {
       const answer = to.answer(from);
       send(to, from, () => onAnswer(answer));
     });
+  }
+
+  #canAsk(replica: number, other: number): boolean {
+    const isRunning = Boolean(this.replicas[other]?.status());
+    return isRunning && this.network.isOpen(replica, other) && this.network.isOpen(other, replica);
   }
 
   /** Runs the plan until someone calls `end`. */

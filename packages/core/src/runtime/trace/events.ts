@@ -119,7 +119,11 @@ const REPORTS = {
     ({ view, primary }) => `enters view ${viewName(view)} with primary ${primary}`,
   ),
   /** The next four are in the protocol's own terms. A `value` names a block, for example by its hash. */
-  decided: kind({ height: natural, value: text }, ({ height, value }) => `decides ${value} at height ${height}`),
+  decided: kind(
+    // `again` is set if the replica already has this height, and its program has declared that this must not happen.
+    { height: natural, value: text, again: optional(boolean) },
+    ({ height, value, again }) => `decides ${value} at height ${height}${again ? " again" : ""}`,
+  ),
   "round-entered": kind({ height: natural, round: natural }, ({ height, round }) => `enters round ${round} of height ${height}`),
   /** If `value` is null, the replica has given up its lock. */
   locked: kind(
