@@ -1,8 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
-import { type Pins, type Plan, unlessCut } from "@bft/sim";
+import { isStallOfProgram, type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
+import { StallShare } from "./driver/stall-share.js";
 import { merged, type Survey } from "./driver/survey.js";
 import { Urgency } from "./driver/urgency.js";
 import { HarmSearch } from "./harm.js";
@@ -26,6 +27,8 @@ type Lane = keyof typeof TUNING.campaign.shares;
  */
 export class Campaign {
   readonly repeats = new Repeats();
+  /** Only for programs. */
+  readonly stalls = new StallShare();
   readonly #pins: Pins;
   readonly #options: SearchOptions;
   readonly #now: () => number;
@@ -42,7 +45,7 @@ export class Campaign {
   /** @param stale scripts to search from. @throws RangeError if the options are invalid */
   constructor(pins: Pins, options: SearchOptions, stale: readonly Plan[], now: () => number) {
     this.#pins = pins;
-    this.#options = { ...options, repeats: this.repeats, urgency: new Urgency() };
+    this.#options = { ...options, repeats: this.repeats, stalls: this.stalls, urgency: new Urgency() };
     this.#now = now;
     this.#nearby = new NearbyPlans(stale, options.seed);
     this.#searches.set("main", new HarmSearch(pins, this.#options, this.#searchedMs));
@@ -68,7 +71,9 @@ export class Campaign {
   step(onFinding: (finding: Finding) => void, onlyStalling = false): void {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
     const [judging] = [...this.#searches].find(([, each]) => each.isJudging) ?? [];
-    const hasWork = (lane: Lane) => !onlyStalling || this.#stallingIn(lane).length > 0;
+    // The plans near a stale script usually wait for a recovery.
+    const mayRun = (lane: Lane) => lane !== "nearby" || this.stalls.allowsWaiting;
+    const hasWork = (lane: Lane) => (onlyStalling ? this.#stallingIn(lane).length > 0 : mayRun(lane));
     const isReady = (lane: Lane) => (judging === undefined ? hasWork(lane) : lane === judging);
     const [lane, turn] = [...this.#turns].filter(([each]) => isReady(each)).reduce((a, b) => (b[1] < a[1] ? b : a));
     const beganMs = this.#now();
@@ -83,6 +88,7 @@ export class Campaign {
     if (found !== null) report(found);
     const usedMs = this.#now() - beganMs;
     this.repeats.charge(usedMs, found !== null);
+    this.stalls.charge(usedMs, found !== null && isStallOfProgram(found.plan, found.violation));
     if (found !== null) this.#confirmingMs += usedMs;
     if (found !== null && (lane === "fresh" || !this.#searches.has("fresh"))) this.#beginAfresh(turn);
     this.#turns.set(lane, turn + usedMs / TUNING.campaign.shares[lane]);

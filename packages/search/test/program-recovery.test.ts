@@ -4,7 +4,7 @@ import { ProgramError, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { scripted, sending, timer } from "../../sim/test/program/scripted.js";
 import { type Finding, failing } from "../src/driver/finding.js";
-import { plainer } from "../src/targets/programs/plainer.js";
+import { lastingStall } from "../src/targets/programs/plainer.js";
 
 describe("a program that can't restart", () => {
   const fragile = () =>
@@ -41,7 +41,7 @@ describe("leaving out the needless faults of a program's stall", () => {
     const plan: Plan = { ...world, settings: { ...world.settings, statusIntervalMs: 4_800 } };
     const whole = failing(plan) as Finding;
     const ofOneRun = timeouts;
-    const plain = plainer(whole, []);
+    const plain = lastingStall(whole, []);
     expect(plain.plan.liars).to.deep.equal([]);
     expect(plain.violation.at).to.equal(whole.violation.at);
     expect(timeouts - ofOneRun).to.be.within(ofOneRun, 1.5 * ofOneRun);

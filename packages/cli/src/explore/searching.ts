@@ -1,6 +1,7 @@
 import type { SearchOptions } from "@bft/search";
 import { compileLess } from "@bft/testing/base/compiler";
 import { type Exploration, exploreProtocol, leadIn } from "@bft/testing/explore/protocol";
+import { activityTexts, type ThreadActivities } from "@bft/testing/runner/activity-text";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { type ExplorationProgress, statisticsOf } from "@bft/testing/simulated/searches";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
@@ -33,8 +34,11 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
   const fixed = await pinsOf({ f: "1", ...cluster, ...(without.length > 0 && { without: without.join() }) });
   const most = (text?: string) => (text === undefined ? undefined : Number(text));
   const faults = { liars: most(liars), crashes: most(crashes), mayGrow: order.mayGrow, withoutIdeas: order.withoutIdeas };
-  const onProgress = (threads: readonly ExplorationProgress[]) =>
-    order.onProgress?.(() => progressText(statisticsOf(threads), threads[0]?.exhaustive ?? null, leadIn(threads)));
+  const onProgress = (threads: readonly ExplorationProgress[], _usedMs: number, activities: ThreadActivities) =>
+    order.onProgress?.(() => {
+      const tried = progressText(statisticsOf(threads), threads[0]?.exhaustive ?? null, leadIn(threads));
+      return [...activityTexts(activities), tried].join(" · ");
+    });
   const result = await exploreProtocol({ fixed, faults, budget, seed, jobs, bound, stopped, onProgress });
   return { ...result, closing: result.found === null ? closingLines(result) : [] };
 }

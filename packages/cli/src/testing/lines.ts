@@ -42,7 +42,7 @@ const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay p
 /** The counterexample of one finding, and how to see more. */
 export function entryLines(
   { protocol, live, singleShot, folder, shards }: TestVerdict,
-  { id, counterexample, what, file }: ReportedFinding,
+  { id, counterexample, what, file, unshrunk }: ReportedFinding,
 ): readonly Line[] {
   // A job describes no finding if it is ended or out of time, and neither does a shard that knows the finding.
   const told = counterexample.length > 0 ? withTones(counterexample) : what.split("\n").map((text) => [span(text)]);
@@ -60,6 +60,7 @@ export function entryLines(
   return [
     ...told,
     ...excuse,
+    ...(unshrunk === true ? [[span(`  shrink it  bft sim shrink ${subject} --replace`)]] : []),
     ...play,
     [span(`  watch it   bft dashboard ${subject}`)],
     [span(`  replay it  bft sim replay ${subject}`)],

@@ -31,7 +31,10 @@ export function lastStepOf(slice: TraceSlice, replica: number): SliceMessage | u
   const last = sent.findLast((each) => slice.isVoteOrProposal(each) || (isStep(slice, each) && each.namesView)) ?? sent.at(-1);
   if (last?.program === undefined || last.phase !== null) return last;
   // Every message of a program has a round, even a fetch. The replica waits with the message that it goes on repeating.
-  const outlasts = ({ view, lastSent }: SliceMessage) => view > last.view || (view === last.view && lastSent > last.lastSent);
+  // If it repeats several, the newest counts, because the older ones are usually heartbeats.
+  const isStillRepeated = last.lastSent > (last.tick + slice.end) / 2;
+  const outlasts = ({ view, lastSent }: SliceMessage) =>
+    view > last.view || (view === last.view && lastSent > last.lastSent && !isStillRepeated);
   return sent.findLast((each) => each.phase === null && outlasts(each)) ?? last;
 }
 

@@ -5,6 +5,7 @@ import type { Idea } from "../tuning/ideas.js";
 import type { Route } from "./finding.js";
 import { planFor } from "./plan.js";
 import type { Repeats } from "./repeats.js";
+import type { StallShare } from "./stall-share.js";
 
 /** What all searches that sample are told. */
 export interface SampleOptions {
@@ -19,6 +20,7 @@ export interface SampleOptions {
   readonly leads?: readonly Route[];
   /** Set if the search goes on after its findings. */
   readonly repeats?: Repeats;
+  readonly stalls?: StallShare;
   /** Gets each run that looked wrong, but in which the simulator has found no violation. */
   readonly onUnconfirmed?: (plan: Plan, suspicion: string) => void;
   /** For measurements. */

@@ -78,3 +78,7 @@ export function withTimeLimit(plan: Plan, wantedMs: number): Plan {
   const times = { statusIntervalMs: Math.max(statusIntervalMs, intervalMs), clientRetryMs: Math.max(clientRetryMs, intervalMs) };
   return { ...plan, settings: { ...plan.settings, ...times }, heal: { ...plan.heal, withinMs } };
 }
+
+export function withoutRecovery(plan: Plan): Plan {
+  return { ...plan, heal: { ...plan.heal, core: [] } };
+}

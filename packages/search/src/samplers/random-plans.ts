@@ -2,6 +2,7 @@ import { Random } from "@bft/basics/random";
 import { drawPlan, type Pins, type Plan, Steering } from "@bft/sim";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import type { SampleOptions } from "../driver/options.js";
+import { withoutRecovery } from "../driver/plan.js";
 import { judging } from "../driver/referee.js";
 import type { Survey } from "../driver/survey.js";
 import { TUNING } from "../tuning/table.js";
@@ -19,15 +20,17 @@ export class RandomPlans extends Sampler {
   readonly #pins: Pins;
   readonly #hasStops: boolean;
   readonly #steering: Steering;
+  readonly #stalls: SampleOptions["stalls"];
   #seed: number;
   #excusedWaits = 0;
 
-  constructor(pins: Pins, { seed, liars, crashes, mayGrow }: SampleOptions) {
+  constructor(pins: Pins, { seed, liars, crashes, mayGrow, stalls }: SampleOptions) {
     super(pins.protocol);
     const { f: _, ...anySize } = pins;
     const lies = liars === undefined ? {} : { liars, ...(liars === 0 && { "lying-clients": 0 }) };
     const disks = crashes === 0 ? { wipes: 0, mishaps: 0, trials: 0 } : {};
     this.#pins = { ...(mayGrow === true ? anySize : pins), ...lies, ...disks };
+    this.#stalls = stalls;
     this.#hasStops = crashes !== 0;
     this.#seed = FIRST_SEED + (seed - 1) * PLANS_PER_SEED;
     this.#steering = new Steering(this.#seed, true);
@@ -40,7 +43,8 @@ export class RandomPlans extends Sampler {
   protected *run(): Run {
     const seed = this.#seed++;
     const plan = this.#draw(seed);
-    const report = plan && (yield* judging(plan));
+    const waits = this.#stalls?.allowsWaiting ?? true;
+    const report = plan && (yield* judging(waits ? plan : withoutRecovery(plan)));
     this.#steering.learn(seed, report?.situations ?? []);
     if (report === null) return null;
     this.runs += 1;

@@ -1,6 +1,7 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { finished, type Pausable, type Plan, type SimulationPause, simProtocolNamed } from "@bft/sim";
 import { isProgramProtocol } from "@bft/sim/program";
+import { doing } from "../driver/activity.js";
 import type { Search } from "../driver/contract.js";
 import type { Finding } from "../driver/finding.js";
 import type { Survey } from "../driver/survey.js";
@@ -26,7 +27,7 @@ export abstract class Sampler implements Search {
   protected abstract run(): Run;
 
   next(): Finding | null {
-    if (!this.#canPause) return finished(this.run());
+    if (!this.#canPause) return doing("random-run", () => finished(this.run()));
     const run = this.#run ?? this.run();
     this.#run = null;
     this.stalling = null;

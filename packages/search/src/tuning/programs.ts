@@ -45,6 +45,8 @@ const runs = {
   timeoutsMax: 300,
   /** A run ends after so many inputs for each link. Only a flood needs more. */
   inputsPerLink: { faults: 120, recovery: 300 },
+  /** After the short limit, an engine's recovery gets so many for each link. So a quiet engine gets the full limit. */
+  inputsUntilSuspicion: 40,
 };
 
 /** setting.ts: what stays the same in a run. Much of one fault and none of another finds more than an even mixture. */

@@ -16,6 +16,26 @@ export function withBriefProgramLimit(plan: Plan): Plan {
   return cutLimit(plan, BRIEF.blockIntervals);
 }
 
+/** The shortest limit: a share of the real one, but a few times the faults, and a few retries of a client. */
+const SHORT = { share: 1 / 64, faults: 2, retries: 4 };
+
+/** How long a program must be stuck after the faults to look stalled. In a search's run, that is about ten timeouts. */
+export function shortLimitMs({ heal, settings, network }: Plan): number {
+  return Math.max(
+    SHORT.share * (heal.withinMs ?? 0),
+    SHORT.faults * heal.at,
+    SHORT.retries * settings.clientRetryMs,
+    BRIEF.intervals * network.delayMsMax,
+  );
+}
+
+/** For the many runs that simplify a program's stall. A slow recovery misses this limit, too. */
+export function withShortLimit(plan: Plan): Plan {
+  const withinMs = shortLimitMs(plan);
+  const savesTime = withinMs < (plan.heal.withinMs ?? 0) / 2;
+  return savesTime && !isSteered(plan) ? { ...plan, heal: { ...plan.heal, withinMs } } : plan;
+}
+
 function cutLimit(plan: Plan, statusIntervals: number): Plan {
   if (plan.heal.withinMs === undefined) return { ...plan, heal: { ...plan.heal, isHasty: true } };
   const leastMs = Math.max(statusIntervals * plan.settings.statusIntervalMs, BRIEF.intervals * plan.network.delayMsMax);

@@ -1,7 +1,8 @@
 import type { ProtocolName } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { addLies, liesFor } from "@bft/lies";
-import { addChecks, checksOf } from "@bft/observe";
+import { addChecks, checksOf, type Violation } from "@bft/observe";
+import type { Plan } from "../plan/plan.js";
 import type { SimProtocol } from "./sim-protocol.js";
 
 const added = new Map<ProtocolName, SimProtocol>();
@@ -26,4 +27,9 @@ export function simProtocolNamed(name: ProtocolName): SimProtocol {
 export function losableOf(protocol: ProtocolName): readonly string[] {
   const { codec, usesRuntime = false, words } = simProtocolNamed(protocol).core;
   return usesRuntime ? [...codec.kinds, ...words.phases.map(({ name }) => name)] : codec.kinds;
+}
+
+/** Such a run is expensive, because a program's ticks and repetitions go on until the deadline. */
+export function isStallOfProgram({ protocol }: Plan, { checker }: Pick<Violation, "checker">): boolean {
+  return checker === "liveness" && simProtocolNamed(protocol).core.hasSecretViews === true;
 }

@@ -1,6 +1,8 @@
 import { sha256 } from "@bft/lies";
 import type { Violation } from "@bft/observe";
+import { shortLimitMs, withShortLimit } from "../plan/brief-limit.js";
 import { outlastsFaults, type Plan } from "../plan/plan.js";
+import { isStallOfProgram } from "../protocols/registry.js";
 import { allPasses, isWithinFaults } from "./passes.js";
 import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.js";
 import { viewStartsOf } from "./views.js";
@@ -50,21 +52,56 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   if (probes === undefined) return yield* reduce(whole, runsMax);
   // The time limit of a livelock ends with its script, so a shorter one would prove nothing.
   if (violation.checker !== "liveness" || outlastsFaults(plan)) return yield* reduceAndScript(whole, runsMax, probes);
-  // Each plan that is still stuck runs until its time is up. So search with a shorter limit, and then try the real one.
+  return yield* reduceStall(whole, runsMax, probes);
+}
+
+/**
+ * Each plan that is still stuck runs until its time is up. So this searches with a shorter limit, and tries the real
+ * one only on the result. If the result recovers after all, the search has slipped from the stall to a slow recovery.
+ * It then goes back along its trail, and continues with the next longer limit.
+ */
+function* reduceStall(whole: Shrunk, runsMax: number, probes: Probes): Search {
+  const { plan, violation } = whole;
+  let trail: Plan[] = [];
+  let runs = 0;
+
+  /** Returns the start of the next search. A plan that recovers ends early, so the failed tries are cheap. */
+  function* backAlongTrail(limited: Plan): Search {
+    for (let index = trail.length >> 1; index > 0 && runs < runsMax - 1; index >>= 1) {
+      const candidate = withLimitOf(limited, trail[index] as Plan);
+      const found = yield { candidate, best: plan, runs: runs++ };
+      if (found !== null && isSameViolation(violation, found)) return { ...whole, plan: candidate, violation: found, runs };
+    }
+    return { ...whole, plan: limited, runs };
+  }
+
+  for (const limited of shorterLimits(whole)) {
+    if (runs >= runsMax) break;
+    const start = yield* backAlongTrail(limited);
+    trail = [];
+    const small = yield* withBest(reduceAndScript(start, runsMax - 1, probes), (best) => {
+      if (best !== trail.at(-1)) trail.push(best);
+      return best === limited ? { best: plan } : { best: plan, unproven: withLimitOf(plan, best) };
+    });
+    const candidate = withLimitOf(plan, small.plan);
+    const found = yield { candidate, best: plan, unproven: candidate, runs: small.runs };
+    runs = small.runs + 1;
+    if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
+  }
+  return yield* reduceAndScript(yield* backAlongTrail(plan), runsMax, probes);
+}
+
+export function withLimitOf({ heal: { withinMs, isHasty } }: Plan, plan: Plan): Plan {
+  const { isHasty: _, ...heal } = plan.heal;
+  return { ...plan, heal: { ...heal, ...(withinMs !== undefined && { withinMs }), ...(isHasty && { isHasty }) } };
+}
+
+/** The plan with each limit that is worth a search of its own, the shortest first. */
+function shorterLimits({ plan, violation }: Shrunk): readonly Plan[] {
   const brief = briefly(plan);
-  if (brief === null) return yield* reduceAndScript(whole, runsMax, probes);
-  const { withinMs } = plan.heal;
-  const inFull = ({ heal: { isHasty: _, ...heal }, ...rest }: Plan) => ({
-    ...rest,
-    heal: withinMs ? { ...heal, withinMs } : heal,
-  });
-  const hasty = reduceAndScript({ ...whole, plan: brief }, runsMax - 1, probes);
-  const small = yield* withBest(hasty, (best) => ({ best: plan, unproven: inFull(best) }));
-  const candidate = inFull(small.plan);
-  const found = yield { candidate, best: plan, unproven: candidate, runs: small.runs };
-  const runs = small.runs + 1;
-  if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
-  return yield* reduceAndScript({ ...whole, runs }, runsMax, probes);
+  if (brief === null) return [];
+  const isMuchShorter = shortLimitMs(plan) < (brief.heal.withinMs ?? 0) / 2;
+  return isMuchShorter && isStallOfProgram(plan, violation) ? [withShortLimit(plan), brief] : [brief];
 }
 
 /** Null if the plan's own limit is hardly longer. */

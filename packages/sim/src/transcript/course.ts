@@ -37,7 +37,7 @@ function randomLiars({ liars, actions }: Plan): readonly number[] {
 }
 
 /** A stall is judged by the recovery after the script, unless further lies or faults have a part in it. */
-function endOfAttack(plan: Plan, { at, checker }: Violation): number {
+export function endOfAttack(plan: Plan, { at, checker }: Violation): number {
   const goesOn = [randomLiars(plan), plan.lyingClients, plan.heal.trials ?? []].some(({ length }) => length > 0);
   return checker === "liveness" && !goesOn ? Math.min(at, endOfScript(plan)) : at;
 }

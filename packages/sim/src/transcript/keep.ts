@@ -1,9 +1,11 @@
 import type { Violation } from "@bft/observe";
+import { withShortLimit } from "../plan/brief-limit.js";
 import type { Action, Plan } from "../plan/plan.js";
+import { isStallOfProgram } from "../protocols/registry.js";
 import { simulate } from "../run/simulate.js";
 import { recover } from "../world/recovery.js";
 import { World } from "../world/world.js";
-import { CourseWatcher, endOfScript } from "./course.js";
+import { CourseWatcher, endOfAttack, endOfScript } from "./course.js";
 import { type Transcript, tracedRun } from "./transcript.js";
 
 /** The transcript of a finding, in the form that outlasts changes to the protocol. This repeats the run. */
@@ -18,6 +20,10 @@ export function keptTranscript(purpose: string, found: Plan, violation: Violatio
     const events = report.violation?.witness === undefined ? trace : null;
     return { purpose, plan, violated: violation.checker, trace: events, ...(course && { course }) };
   };
+  // The course of such a stall ends with its script, so the long wait after it would only add events.
+  const endsWithScript = isStallOfProgram(found, violation) && endOfAttack(found, violation) <= found.heal.at;
+  const short = endsWithScript ? keep(withShortLimit(found)) : null;
+  if (short?.course !== undefined) return short.plan === found ? short : { ...short, plan: found, trace: null };
   if (!found.actions.some(({ kind }) => kind === "deliver" || kind === "tell")) return keep(found);
   const worded = keep(inWords(found));
   // Words can't express every lie, such as one with a false signature inside.

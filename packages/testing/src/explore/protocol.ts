@@ -5,6 +5,7 @@ import { type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
 import { cpuTimeMs } from "../base/cpu-time.js";
 import { isAboutToStop } from "../base/signals.js";
 import { type NeverRan, neverRanIn } from "../report/never-ran.js";
+import type { ThreadActivities } from "../runner/activity-text.js";
 import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import { runSearch, STUCK } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
@@ -37,7 +38,7 @@ export interface ExploreOptions {
   /** If set, the search ends once everything within this bound has been tried. */
   readonly bound: SearchOptions["bound"];
   stopped(): boolean;
-  onProgress(threads: readonly ExplorationProgress[]): void;
+  onProgress(threads: readonly ExplorationProgress[], usedMs: number, activities: ThreadActivities): void;
 }
 
 /** What a search for the first violation has done. */

@@ -11,7 +11,7 @@ export const ENDINGS = { transcript: ".txt", scenario: ".yaml" } as const;
 /** The kind of file in which a subject saves its findings. */
 export type SavedFormat = keyof typeof ENDINGS;
 
-const FILE_BYTES_MAX = 64 << 20;
+export const FILE_BYTES_MAX = 64 << 20;
 /** Files of editors and operating systems, and those that bft is still writing. */
 const LITTER = /^\.[_#]|^\.(?!.*\.txt$)|~$|\.new-[\da-f]+$/;
 /** A comment in the file of a crash, from release 0.8.0 on. */

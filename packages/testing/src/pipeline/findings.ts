@@ -24,6 +24,7 @@ interface Group<F> extends FindingGroup<F> {
   readonly isReplayed: boolean;
   /** The text of its file, as it was last read or serialized. */
   text: string;
+  unshrunk?: true;
   description?: FindingDescription | undefined;
 }
 
@@ -93,6 +94,11 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
     if (group === undefined || group.isReplayed) return;
     group.finding = finding;
     if (this.#subject.savesEachImprovement === true) this.#save(group);
+  }
+
+  markUnshrunk(id: string): void {
+    const group = this.#groups.get(id);
+    if (group !== undefined) group.unshrunk = true;
   }
 
   /** Writes the best run of each finding of the search. */
@@ -175,11 +181,22 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
 }
 
 function reportedFinding(group: Group<TestFinding>): ReportedFinding {
-  const { finding, file, runs, leads, formerIds, isReplayed, text } = group;
+  const { finding, file, runs, leads, formerIds, isReplayed, text, unshrunk } = group;
   const { id, symptom, title, needs, what, checker, details } = finding;
   const identity = { id, harm: harmOf(checker), symptom, title, needs, what, checker };
   const description = group.description ?? { counterexample: details?.counterexample ?? [] };
-  return { ...identity, file, runs, leads, formerIds, isReplayed, text, live: details?.live, ...description };
+  return {
+    ...identity,
+    file,
+    runs,
+    leads,
+    formerIds,
+    isReplayed,
+    text,
+    live: details?.live,
+    ...description,
+    ...(unshrunk && { unshrunk }),
+  };
 }
 
 type Cause = Pick<ReportedFinding, "checker" | "leads" | "needs">;

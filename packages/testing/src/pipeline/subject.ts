@@ -91,6 +91,8 @@ export interface FindingSink<F> {
   add(finding: F): void;
   /** Lets this run stand for all with its id. */
   replace(finding: F): void;
+  /** Lets the report say how to finish shrinking this finding. */
+  markUnshrunk(id: string): void;
   has(id: string): boolean;
   /** Whether any finding, replayed or new, has broken this checker. */
   hasViolationOf(checker: string): boolean;

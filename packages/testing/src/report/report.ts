@@ -32,6 +32,8 @@ export interface ReportedFinding extends FindingSignature {
   readonly counterexample: CounterexampleLines;
   /** Missing in the reports of release 0.10.0 and before. */
   readonly suspects?: readonly Suspect[] | undefined;
+  /** Set if the test had no time to finish shrinking it. */
+  readonly unshrunk?: boolean | undefined;
   /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
   readonly live?: Readonly<{ height: number | null; repeated: number; shownAgain: number }> | undefined;
 }

@@ -31,6 +31,7 @@ const FINDING = v.object({
   transcript: v.nullable(text),
   keptText: v.optional(text),
   live: v.optional(v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural })),
+  unshrunk: v.optional(v.boolean()),
   story: list(list(v.object({ text, tone: text }))),
   suspects: v.optional(list(v.object({ file: text, line: natural, why: text, lines: list(QUOTE) }))),
 });

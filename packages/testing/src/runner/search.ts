@@ -2,6 +2,7 @@ import { tellSupervisor } from "@bft/modules/supervised";
 import { bundled } from "../base/bundled.js";
 import { compileLess } from "../base/compiler.js";
 import { isAboutToStop } from "../base/signals.js";
+import type { ThreadActivities } from "./activity-text.js";
 import type { SearchBudget } from "./clock.js";
 import type { SearchFactory } from "./loop.js";
 import { type RunnerOptions, type RunnerOutcome, runThreads } from "./threads.js";
@@ -26,10 +27,10 @@ export async function runSearch<Order, Found, Progress>(
   options: SearchRunOptions<Found, Progress>,
 ): Promise<RunnerOutcome<Found, Progress>> {
   compileLess();
-  function onProgress(progress: readonly Progress[], usedMs: number): void {
+  function onProgress(progress: readonly Progress[], usedMs: number, activities: ThreadActivities): void {
     // The supervisor must not take a wait or a suspension for code that blocks.
     tellSupervisor({ kind: "progress" });
-    options.onProgress?.(progress, usedMs);
+    options.onProgress?.(progress, usedMs, activities);
   }
   const outcome = await runThreads({ start, orders, workerFile: bundled("search-worker.js") }, { ...options, onProgress });
   // A signal also ends the tools that a thread has started.

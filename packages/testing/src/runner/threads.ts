@@ -1,5 +1,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { parentPort, Worker, workerData } from "node:worker_threads";
+import { currentActivity, type SearchActivity } from "@bft/search";
+import type { ThreadActivities } from "./activity-text.js";
 import { type SearchBudget, wakingMs } from "./clock.js";
 import { type SearchFactory, SearchLoop, type SearchSlice } from "./loop.js";
 import type { UnconfirmedRun } from "./unconfirmed.js";
@@ -22,7 +24,7 @@ export interface RunnerOptions<Found, Progress> {
   onFound?(found: Found): unknown;
   onUnconfirmed?(run: UnconfirmedRun): unknown;
   /** Called a few times in a second. `usedMs` has the unit of the budget. */
-  onProgress?(progress: readonly Progress[], usedMs: number): void;
+  onProgress?(progress: readonly Progress[], usedMs: number, activities: ThreadActivities): void;
   /** Once this thread has finished, a worker that says nothing for so long counts as stuck. */
   readonly silenceMs?: number;
 }
@@ -44,7 +46,7 @@ const POLL_MS = 20;
 /** A worker also speaks in the middle of a long run, so only a single step of a replica can be silent. */
 const SILENCE_MS = 20_000;
 /** What a worker says then. */
-const PULSE = null;
+type Pulse = Readonly<{ activity: SearchActivity | null }>;
 
 /**
  * Searches in all threads. This thread searches too, and reads the slices of the workers between its own. So all
@@ -60,6 +62,7 @@ export async function runThreads<Order, Found, Progress>(
   const beganMs = wakingMs();
   const loop = new SearchLoop<Found>(budget, { stopped: () => options.stopped?.() === true, onPulse });
   const latest = new Map<number, Progress>();
+  const ofWorkers = orders.slice(1).map((): SearchActivity | null => null);
   const search = await start(orders[0] as Order, loop);
   latest.set(0, search.progress());
   const working = new Set(orders.keys());
@@ -88,20 +91,24 @@ export async function runThreads<Order, Found, Progress>(
 
   function onPulse(): void {
     options.onPulse?.();
+    // In the middle of a step, this thread reads no messages, so it doesn't know what the workers are doing.
+    ofWorkers.fill(null);
     if (latest.size > 0) tellProgress();
   }
 
   function tellProgress(): void {
     if (wakingMs() - toldMs < PROGRESS_EVERY_MS) return;
     toldMs = wakingMs();
-    options.onProgress?.([...latest.values()], loop.now());
+    options.onProgress?.([...latest.values()], loop.now(), [currentActivity(), ...ofWorkers]);
   }
 
   const workers = orders.slice(1).map((order, index) =>
     new Worker(workerFile, { workerData: { order, budget, beganMs } satisfies Assignment<Order> })
-      .on("message", (slice: SearchSlice<Found, Progress> | typeof PULSE) => {
+      .on("message", (slice: SearchSlice<Found, Progress> | Pulse) => {
         heardMs = wakingMs();
-        if (slice !== PULSE) receive(index + 1, slice);
+        const isPulse = "activity" in slice;
+        ofWorkers[index] = isPulse ? slice.activity : null;
+        if (!isPulse) receive(index + 1, slice);
       })
       .on("error", (error) => failures.push(error))
       .on(
@@ -134,7 +141,8 @@ export async function runThreads<Order, Found, Progress>(
 /** The whole program of a worker. */
 export async function serveThread<Order>(start: SearchFactory<Order, unknown, unknown>): Promise<void> {
   const { order, budget, beganMs } = workerData as Assignment<Order>;
-  const loop = new SearchLoop(budget, { stopped: () => false, onPulse: () => parentPort?.postMessage(PULSE) });
+  const onPulse = () => parentPort?.postMessage({ activity: currentActivity() } satisfies Pulse);
+  const loop = new SearchLoop(budget, { stopped: () => false, onPulse });
   const search = await start(order, loop);
   for (const slice of loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0)) {
     parentPort?.postMessage(slice);

@@ -3,6 +3,7 @@ import { sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import {
   Campaign,
+  doing,
   type Finding,
   type Found,
   type Harmful,
@@ -57,8 +58,13 @@ export interface ThreadProgress {
   readonly unusedCode: UnusedCode | null;
 }
 
-/** The same for a search for all findings. It counts the runs that it has not examined, as they looked like others. */
-export type CampaignProgress = ThreadProgress & { readonly unexamined: number };
+/** The same for a search for all findings. */
+export interface CampaignProgress extends ThreadProgress {
+  /** The runs that it has not examined, as they looked like others. */
+  readonly unexamined: number;
+  /** The share of its time that has gone to the suspected stalls of a program. */
+  readonly onStalls: number;
+}
 
 /** The same for a search for the first violation. */
 export interface ExplorationProgress extends ThreadProgress {
@@ -85,6 +91,8 @@ export function campaignOf(
   const leads = stale.flatMap(({ route }) => route ?? []);
   const plans = stale.map(({ plan }) => plan);
   const campaign = refusingMisuse(() => new classes.Campaign(fixed, { ...options, leads, onUnconfirmed }, plans, now));
+  // The campaign of an earlier release, which the benchmark can pass, has no such share.
+  const { stalls = { dropped: 0, spentMs: 0 } } = campaign;
   let hasFoundStall = false;
   function onFinding(finding: Finding): void {
     hasFoundStall ||= harmOf(finding.violation.checker) === "stall";
@@ -92,7 +100,12 @@ export function campaignOf(
   }
   return {
     step: (onlyStalling) => refusingMisuse(() => campaign.step(onFinding, onlyStalling)),
-    progress: () => ({ statistics: campaign.survey, unusedCode: unusedIn(fixed.protocol), unexamined: campaign.repeats.skipped }),
+    progress: () => ({
+      statistics: campaign.survey,
+      unusedCode: unusedIn(fixed.protocol),
+      unexamined: campaign.repeats.skipped + stalls.dropped,
+      onStalls: stalls.spentMs / Math.max(1, now()),
+    }),
     stalling: () => campaign.stalling,
     hasFoundStall: () => hasFoundStall,
   };
@@ -134,8 +147,8 @@ export function setUpInTime<Progress extends ThreadProgress>(
 /** Each thread gives its own findings their ids, because that takes several runs. */
 export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
   await loadUserCode(order.fixed);
-  const onFound = (finding: Finding) => thread.onFound(identifiedInTime(finding, thread.timetable));
-  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0 });
+  const onFound = (finding: Finding) => thread.onFound(doing("identifying", () => identifiedInTime(finding, thread.timetable)));
+  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0, onStalls: 0 });
 }
 
 export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {

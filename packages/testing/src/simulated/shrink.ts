@@ -1,16 +1,29 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
-import { listed } from "@bft/core";
+import { getOrCreate, listed } from "@bft/core";
 import { symptomOf } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Plan, PROBES, type ShrinkStep, shrinkSteps, simulate, simulateVariation, throwIfCut } from "@bft/sim";
+import {
+  isStallOfProgram,
+  type Plan,
+  PROBES,
+  type ShrinkStep,
+  shrinkSteps,
+  simulate,
+  simulateVariation,
+  throwIfCut,
+  withBriefLimit,
+  withLimitOf,
+} from "@bft/sim";
 import { latestCrashIn } from "../user-code/custom-code.js";
 import { identified, type SimulatedFinding } from "./finding.js";
 
 /** The smallest plan that shrinking has reached. */
 export interface ShrunkPlan {
   readonly plan: Plan;
+  /** How that plan ends with its full time limit. */
+  readonly violation: Violation;
   readonly runs: number;
   /** False if smaller plans were still untried. */
   readonly minimal: boolean;
@@ -26,8 +39,6 @@ export interface ShrinkListener {
   /** The same for the runs that check the result. Those are still wanted after `stopped`. */
   checking<T>(work: () => T): T | null;
   onProgress?(text: () => string): void;
-  /** Called if `shrunkFinding` was stopped or cut short. */
-  onUnfinished?(): void;
 }
 
 /**
@@ -39,54 +50,88 @@ export async function shrunk(
   violation: Violation,
   runsMax: number,
   listener: ShrinkListener,
-  violationOf = violationsNear(whole),
+  violationOf = violationsNear(whole, violation),
 ): Promise<ShrunkPlan> {
   const steps = shrinkSteps(whole, violation, runsMax, PROBES);
+  const violations = new WeakMap([[whole, violation]]);
+  const judge = (candidate: Plan) => {
+    const found = violationOf(candidate);
+    if (found !== null) violations.set(candidate, found);
+    return found;
+  };
   let latest: Pick<ShrinkStep, "best" | "unproven" | "runs"> = { best: whole, runs: 0 };
   let step = listener.trying(() => steps.next());
   while (step !== null) {
     if (step.done === true) return { ...step.value, interrupted: false };
     const { candidate, best, unproven, runs } = step.value;
-    latest = step.value;
-    if (listener.stopped()) break;
-    listener.onProgress?.(() => `run ${runs + 1} of ${runsMax} · ${sizeText(unproven ?? best)}`);
-    step = listener.trying(() => steps.next(violationOf(candidate)));
+    // The run with the full limit is the longest of all, so it must not be cut short only to begin again.
+    const isConfirmation = candidate === unproven;
+    latest = isConfirmation ? { best, runs } : step.value;
+    if (listener.stopped() && !isConfirmation) break;
+    const task = isConfirmation ? "confirming the stall" : `run ${runs + 1} of ${runsMax}`;
+    listener.onProgress?.(() => `${task} · ${sizeText(unproven ?? best)}`);
+    step = listener[isConfirmation ? "checking" : "trying"](() => steps.next(judge(candidate)));
     await setImmediate();
   }
   const { best, unproven, runs } = latest;
-  const isProven = unproven !== undefined && listener.checking(() => violationOf(unproven))?.checker === violation.checker;
-  return { plan: isProven ? unproven : best, runs, minimal: false, interrupted: true };
+  const isProven = unproven !== undefined && listener.checking(() => judge(unproven))?.checker === violation.checker;
+  const plan = isProven ? unproven : best;
+  return { plan, violation: violations.get(plan) ?? violation, runs, minimal: false, interrupted: true };
 }
 
 const RUNS_FOR_A_FINDING = 500;
 
+/** `smaller` is the plan with its id, which can differ from the original's. Null if there was no time to find it. */
+export type ShrunkFinding = ShrunkPlan & Readonly<{ smaller: SimulatedFinding | null }>;
+
 /**
- * A smaller run with the same id, or null. A smaller plan can break the same rule because of another bug, so each
- * candidate must keep the symptom. The faults that it needs take several runs to find, so only the last one gets an id.
+ * A smaller plan can break the same rule because of another bug, so each candidate must keep the symptom. The faults
+ * that it needs take several runs to find, so only the last one gets an id.
  */
-export async function shrunkFinding(finding: SimulatedFinding, listener: ShrinkListener): Promise<SimulatedFinding | null> {
-  const { id, plan, violation, symptom, route } = finding;
-  const delivered = listener.trying(() => simulate(plan).stats.delivered);
-  if (delivered === null) {
-    listener.onUnfinished?.();
-    return null;
-  }
-  const small = await shrunk(plan, violation, RUNS_FOR_A_FINDING, listener, (candidate) => {
-    const other = unlessRefused(() => symptomOf(candidate, latestCrashIn, delivered));
-    return other?.symptom === symptom ? other.violation : null;
-  });
-  if (small.interrupted) listener.onUnfinished?.();
-  if (small.plan === plan) return null;
-  const smaller = listener.checking(() => {
-    const last = simulate(small.plan).violation;
-    return last && identified({ plan: small.plan, violation: last, route });
-  });
-  if (smaller === null) listener.onUnfinished?.();
-  return smaller?.id === id ? smaller : null;
+export async function shrunkFinding(
+  finding: SimulatedFinding,
+  listener: ShrinkListener,
+  runsMax = RUNS_FOR_A_FINDING,
+): Promise<ShrunkFinding> {
+  const { plan, violation, route } = finding;
+  const sameIn = isStallOfProgram(plan, violation) ? stallsLike(finding) : violationsLike(finding);
+  const small = await shrunk(plan, violation, runsMax, listener, (candidate) => unlessRefused(() => sameIn(candidate)));
+  const run = { plan: small.plan, violation: small.violation, route };
+  return { ...small, smaller: small.plan === plan ? finding : listener.checking(() => identified(run)) };
 }
 
-function violationsNear(whole: Plan): (plan: Plan) => Violation | null {
+/** Runs a candidate, and returns its violation if that counts. */
+type CandidateJudge = (candidate: Plan) => Violation | null;
+
+function violationsLike({ plan, symptom }: SimulatedFinding): CandidateJudge {
   let delivered: number | undefined;
+  return (candidate) => {
+    delivered ??= simulate(plan).stats.delivered;
+    const other = symptomOf(candidate, latestCrashIn, delivered);
+    return other?.symptom === symptom ? other.violation : null;
+  };
+}
+
+/** The symptom of a stall depends on how long it has lasted, so this compares runs with the same limit. */
+function stallsLike({ plan, symptom }: SimulatedFinding): CandidateJudge {
+  const originals = new Map<number | undefined, string>();
+  return (candidate) => {
+    const { withinMs } = candidate.heal;
+    const isInFull = withinMs === plan.heal.withinMs;
+    const sought = isInFull
+      ? symptom
+      : getOrCreate(originals, withinMs, () => symptomOf(withLimitOf(candidate, plan))?.symptom ?? symptom);
+    // The symptom in an id is that of the brief limit.
+    const compared = isInFull ? withBriefLimit(candidate) : candidate;
+    const other = symptomOf(compared);
+    if (other === null || other.symptom !== sought) return null;
+    return compared === candidate ? other.violation : simulate(candidate).violation;
+  };
+}
+
+function violationsNear(whole: Plan, violation: Violation): CandidateJudge {
+  // The stall of a program is as long as a run gets, and to measure it would take as long as many candidates.
+  let delivered = isStallOfProgram(whole, violation) ? Number.POSITIVE_INFINITY : undefined;
   return (plan) => {
     const original = delivered ?? simulate(whole).stats.delivered;
     delivered = original;

@@ -15,7 +15,7 @@ import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import type { SimulatedFinding } from "./finding.js";
 
 /** A comment in a transcript. */
-const ROUTE_MARK = "# route of the search: ";
+export const ROUTE_MARK = "# route of the search: ";
 const MOVES_MAX = 1_000;
 const MOVE = v.object({
   seed: natural,

@@ -9,6 +9,7 @@ import type { FindingGroup, TestContext } from "../pipeline/subject.js";
 import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
+import { activityTexts } from "../runner/activity-text.js";
 import { usedText } from "../runner/budget-text.js";
 import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
 import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
@@ -93,10 +94,11 @@ export class ProtocolSubject extends SimulatedSubject {
         // A signal might have spoiled the verdict.
         if (run.unjudged !== undefined || !(await isAboutToStop(stopped))) this.addUnconfirmed(run, context);
       },
-      onProgress: (threads, usedMs) =>
-        context.onProgress(
-          () => `${usedText(usedMs, budget)} · ${findings.countsText()} · ${triedText(countsOf(threads).tried)}`,
-        ),
+      onProgress: (threads, usedMs, activities) =>
+        context.onProgress(() => {
+          const head = [usedText(usedMs, budget), findings.countsText(), ...activityTexts(activities)];
+          return truthy([...head, triedText(countsOf(threads).tried), onStallsText(threads)]).join(" · ");
+        }),
     };
     const outcome = await withinBudget(budget.unit === "work" ? deadlineFor(budget) : timetable.deadlineOf("search"), () =>
       runSearch(startCampaign, orders, options),
@@ -120,7 +122,9 @@ export class ProtocolSubject extends SimulatedSubject {
     await withinBudget(allMs + GRACE_MS, async () => {
       for (const [index, { finding, isKnown }] of groups.entries()) {
         const onUnfinished = () => {
-          if (!isKnown) this.#unshrunk.add(finding.id);
+          if (isKnown) return;
+          this.#unshrunk.add(finding.id);
+          findings.markUnshrunk(finding.id);
         };
         const beganMs = timetable.elapsedMs;
         if (timetable.stopped() || beganMs >= endMs) {
@@ -131,14 +135,14 @@ export class ProtocolSubject extends SimulatedSubject {
         const turnMs = (endMs - beganMs) / (groups.length - index);
         const triesUntilMs = beganMs + Math.min(allMs / groups.length, (2 / 3) * turnMs);
         context.onProgress(() => `shrinking ${finding.id}`);
-        const smaller = await shrunkFinding(finding, {
+        const { smaller, minimal } = await shrunkFinding(finding, {
           stopped: () => timetable.stopped() || timetable.elapsedMs > triesUntilMs,
           trying: (work) => timetable.within("shrinking", work, triesUntilMs),
           checking: (work) => timetable.within("reporting", work, endMs),
           onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
-          onUnfinished,
         });
-        if (smaller !== null) findings.replace(smaller);
+        if (smaller === null || !minimal) onUnfinished();
+        if (smaller?.id === finding.id) findings.replace(smaller);
       }
     });
   }
@@ -175,5 +179,10 @@ export class ProtocolSubject extends SimulatedSubject {
 }
 
 function unshrunkText(ids: readonly string[]): string {
-  return `there was no time to finish shrinking ${listed(ids)}; for a smaller copy, run bft sim shrink with the arguments of "replay it"`;
+  return `there was no time to finish shrinking ${listed(ids)}; run the command after "shrink it"`;
+}
+
+function onStallsText(threads: readonly CampaignProgress[]): string | false {
+  const percent = Math.round((100 * sum(threads, ({ onStalls }) => onStalls)) / threads.length);
+  return percent > 0 && `${percent}% on stalls`;
 }

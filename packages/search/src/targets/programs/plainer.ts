@@ -1,24 +1,32 @@
-import { type Action, type Plan, withBriefProgramLimit } from "@bft/sim";
+import { type Action, type Plan, unlessCut, withShortLimit } from "@bft/sim";
 import { isInvented } from "@bft/sim/program";
+import { doing } from "../../driver/activity.js";
 import { type Finding, failing } from "../../driver/finding.js";
+import { withoutRecovery } from "../../driver/plan.js";
 
 export function isLiarsCrash({ plan, violation }: Finding): boolean {
   return violation.checker === "broke" && violation.replicas.some((id) => plan.twins.includes(id));
 }
 
-export function withoutRecovery(plan: Plan): Plan {
-  return { ...plan, heal: { ...plan.heal, core: [] } };
-}
+const asItIs = (plan: Plan) => plan;
 
 /** Leaves out each kind of fault that the finding doesn't need, so that its story blames no bystander. */
 export function plainer(whole: Finding, leftOut: readonly string[]): Finding {
-  const asItIs = (plan: Plan) => plan;
   const isEarly = whole.violation.at < whole.plan.heal.at;
-  if (whole.violation.checker !== "liveness") return withFewerFaults(whole, leftOut, isEarly ? withoutRecovery : asItIs);
-  const guess = withFewerFaults(whole, leftOut, withBriefProgramLimit);
-  const lasting = guess === whole ? whole : failing(guess.plan);
-  // Within the brief limit, a slow recovery looks like a stall. Then only tries with the full limit can tell.
-  return lasting?.violation.checker === "liveness" ? lasting : withFewerFaults(whole, leftOut, asItIs);
+  return unlessCut(() => withFewerFaults(whole, leftOut, isEarly ? withoutRecovery : asItIs)) ?? whole;
+}
+
+/**
+ * Takes a run that was stuck for a part of its limit, and returns what the full limit shows. It leaves out the needless
+ * faults first, so that usually only one run has to wait that long.
+ */
+export function lastingStall(suspected: Finding, leftOut: readonly string[]): Finding | null {
+  const guess = withFewerFaults(suspected, leftOut, withShortLimit);
+  const ofGuess = failing(guess.plan);
+  if (ofGuess?.violation.checker === "liveness") return ofGuess;
+  // Within the short limit, a slow recovery looks like a stall. Then only tries with the full limit can tell.
+  const whole = guess === suspected ? ofGuess : failing(suspected.plan);
+  return whole === null || isLiarsCrash(whole) ? null : plainer(whole, leftOut);
 }
 
 /** @param shortened gives the plan that is run to try a change */
@@ -26,7 +34,8 @@ function withFewerFaults(whole: Finding, leftOut: readonly string[], shortened: 
   let best = whole;
   const attempt = (change: (plan: Plan) => Plan) => {
     const plan = change(best.plan);
-    const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(shortened(plan));
+    const found =
+      JSON.stringify(plan) === JSON.stringify(best.plan) ? null : doing("simplifying", () => failing(shortened(plan)));
     if (found?.violation.checker === whole.violation.checker && !isLiarsCrash(found)) best = { ...found, plan };
   };
   const omitting = (isOmitted: (action: Action) => boolean) => (plan: Plan) => ({

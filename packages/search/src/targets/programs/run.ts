@@ -1,7 +1,7 @@
 import type { Random } from "@bft/basics/random";
-import type { TraceEvent } from "@bft/core";
+import { distinct, type TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
-import { factsOf, lie, type Plan, recover, World } from "@bft/sim";
+import { factsOf, lie, type Plan, recover, shortLimitMs, World } from "@bft/sim";
 import { FILIBUSTER, type Journal, type ProgramProtocol, recoveryMs } from "@bft/sim/program";
 import type { Score } from "../../driver/archive.js";
 import { Strategy } from "../../driver/strategy.js";
@@ -31,6 +31,8 @@ export interface RunOrder extends Situation {
   /** The checkers that are left out. */
   readonly without: readonly string[];
   readonly checksRecovery: boolean;
+  /** An engine's recovery gets this many times the usual wait before the run suspects a stall. */
+  readonly waitFactor: number;
   readonly needsReliableLinks: boolean;
   readonly inventor: Inventor;
   readonly onSituation: (situation: Situation, score: Score) => void;
@@ -41,6 +43,9 @@ const DECISIONS_OF_RECOVERY = 2;
 
 /** Time for a few more steps. The faults of a finding last so long beyond its harm, in case the program changes. */
 const MARGIN_MS = 10 * HOP_MS;
+
+/** The look of a stall follows from so many last messages. So many rounds among them mean that rounds go on. */
+const LOOK = { messages: 40, rounds: 3 };
 
 const ADVERSARIES = { rounds: Adversary, chain: ChainAdversary, fields: FieldFuzzer, "lasting-lie": FieldFuzzer };
 
@@ -69,6 +74,7 @@ export class Run implements Stage {
   #quietSince = 0;
   #longestPauseMs: number;
   #enoughDecisions = Number.POSITIVE_INFINITY;
+  #suspiciousFrom = Number.POSITIVE_INFINITY;
   #helps = 0;
 
   constructor(program: ProgramProtocol, order: RunOrder, random: Random) {
@@ -134,15 +140,33 @@ export class Run implements Stage {
     return { ...plan, actions, heal: { ...plan.heal, at, core, withinMs: recoveryMs(habits, plan, this.#troubleMs) } };
   }
 
+  /** Tells stalls apart at a glance: by what the replicas last sent, and by the kinds of faults. */
+  get lookOfStall(): string {
+    const latest = this.journal.places.slice(-LOOK.messages);
+    const types = distinct(latest.map(({ type }) => type)).sort();
+    const rounds = distinct(latest.map(({ height, round }) => `${height} ${round}`));
+    const hasLies = this.plan.actions.some(({ kind }) => kind === "cue");
+    return [types, Math.min(rounds.length, LOOK.rounds), this.hasRestarted, hasLies].join(" ");
+  }
+
+  /** Whether the recovery has taken long, and waiting for the deadline would be expensive. */
+  get #seemsStuck(): boolean {
+    const { scheduler, replicas } = this.#world;
+    if (scheduler.now < this.#suspiciousFrom) return false;
+    return this.inputs.recovery >= this.#tuning.inputsUntilSuspicion * replicas.length ** 2;
+  }
+
   play(): void {
     const world = this.#world;
     const isFlooded = () => this.inputs[this.#period] >= this.#tuning.inputsPerLink[this.#period] * world.replicas.length ** 2;
-    const goesOn = () => !world.hasEnded && this.sight.decisions < this.#enoughDecisions && !isFlooded();
+    const goesOn = () => !world.hasEnded && this.sight.decisions < this.#enoughDecisions && !isFlooded() && !this.#seemsStuck;
     try {
       this.script.begin();
       this.#beginFaults();
       while (goesOn() && world.scheduler.step()) {}
-      const isLate = world.scheduler.now >= this.#heal.at + this.#heal.withinMs || isFlooded();
+      const hasRecovered = world.hasEnded || this.sight.decisions >= this.#enoughDecisions;
+      const isLate =
+        world.scheduler.now >= this.#heal.at + this.#heal.withinMs || isFlooded() || (this.#seemsStuck && !hasRecovered);
       if (this.#hasHealed && isLate) this.suspicion ??= "liveness";
     } finally {
       world.protocol.end?.();
@@ -256,6 +280,9 @@ export class Run implements Stage {
     if (stopping.length > 0) this.crashes.used.add("stops-for-good");
     const core = plan.heal.core.filter((id) => !stopping.includes(id));
     Object.assign(this.#heal, { at: now, core, withinMs: recoveryMs(habits, plan, this.#troubleMs) });
+    // A replica that is behind gets its blocks one status interval after the faults.
+    const waitMs = plan.settings.statusIntervalMs + shortLimitMs({ ...plan, heal: this.#heal });
+    if (this.setting.kind === "engine") this.#suspiciousFrom = now + this.#order.waitFactor * waitMs;
     if (!isFilibuster && !this.#random.chance(this.#tuning.wholeRecovery))
       this.#enoughDecisions = this.sight.decisions + DECISIONS_OF_RECOVERY;
     recover(world);

@@ -1,19 +1,21 @@
 import type { Random } from "@bft/basics/random";
 import { distinct, truthy } from "@bft/core";
 import { isLead } from "@bft/observe";
-import { type Pins, type Plan, unlessCut } from "@bft/sim";
+import { type Pins, type Plan, withBriefProgramLimit } from "@bft/sim";
 import { familyOf, type ProgramProtocol, RECYCLE } from "@bft/sim/program";
+import { doing } from "../../driver/activity.js";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { withoutRecovery } from "../../driver/plan.js";
 import { workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
 import type { Survey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
 import { Inventor } from "./inventor.js";
-import { isLiarsCrash, plainer, withoutRecovery } from "./plainer.js";
+import { isLiarsCrash, lastingStall, plainer } from "./plainer.js";
 import { Run, type Situation } from "./run.js";
-import { drawSetting, liesOf, type ProgramOptions, type Setting } from "./setting.js";
+import { drawSetting, liesOf, type ProgramAttack, type ProgramOptions, type Setting } from "./setting.js";
 
 /** This checker needs the detailed events, which take time. It shows no harm, either. */
 const TOO_EARLY = "too-early";
@@ -64,6 +66,8 @@ export class ProgramTarget implements Target<Situation> {
   readonly #leads: string[] = [];
   /** The inputs that checks of the recovery may still use. */
   #recoveryCredit = 0;
+  /** Doubles with each slow recovery that was taken for a stall, so that a correct engine raises few suspicions. */
+  #waitFactor = 1;
 
   constructor(program: ProgramProtocol, pins: Pins, options: ProgramOptions, { programs: { runs } }: Tuning) {
     this.freedoms = freedomsOf(program, pins);
@@ -86,7 +90,7 @@ export class ProgramTarget implements Target<Situation> {
       { name: "brief", share: briefShare, newRun: 1, livelocks: 0, begin: beginningWith(runs.brief.faults) },
       ...attacks.map((attack) => ({
         name: attack,
-        share: () => (attack === "chain" && !program.habits().isChained ? 0 : runs.attacks[attack]),
+        share: () => (this.#isPointless(attack) ? 0 : runs.attacks[attack]),
         newRun: attack === "chain" ? runs.fresh : 1,
         begin: beginningWith([{ attack, lies: 1, restarts: 0 }]),
       })),
@@ -111,30 +115,63 @@ export class ProgramTarget implements Target<Situation> {
     return this.#latest && withoutRecovery(this.#latest.plan);
   }
 
+  #isPointless(attack: ProgramAttack): boolean {
+    if (attack === "chain") return !this.#program.habits().isChained;
+    return attack === "lasting-lie" && !this.#seeksStalls;
+  }
+
+  get #seeksStalls(): boolean {
+    return this.#pins.without?.includes("liveness") !== true && this.#options.stalls?.allowsWaiting !== false;
+  }
+
   get #checksRecovery(): boolean {
-    return this.#recoveryCredit >= 0 && this.#pins.without?.includes("liveness") !== true;
+    return this.#recoveryCredit >= 0 && this.#seeksStalls;
   }
 
   play(from: Situation, attempt: Try<Situation>): Finding | null {
-    const without = [...(this.#pins.without ?? []), ...this.#leads, TOO_EARLY];
+    const without = distinct([...(this.#pins.without ?? []), ...this.#leads, TOO_EARLY]);
     const { needsReliableLinks = false } = this.#options;
-    const checksRecovery = isFuzzing(from.setting) ? !without.includes("liveness") : this.#checksRecovery;
-    const order = { without, checksRecovery, needsReliableLinks, inventor: this.#inventor, onSituation: attempt.reached };
+    const order = {
+      without: this.#seeksStalls ? without : [...without, "liveness"],
+      checksRecovery: isFuzzing(from.setting) ? this.#seeksStalls : this.#checksRecovery,
+      waitFactor: this.#waitFactor,
+      needsReliableLinks,
+      inventor: this.#inventor,
+      onSituation: attempt.reached,
+    };
     const run = new Run(this.#program, { ...continued(from, attempt), ...order }, attempt.random);
     workingOn({ script: () => run.plan, isStall: false }, () => run.play());
     this.#count(run, attempt);
     // The user should soon learn if the program doesn't repeat. The second run is the first with used processes.
-    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#confirm(withoutRecovery(run.plan), without);
-    if (run.suspicion === null) return null;
-    // A slow recovery is no error of the search.
-    const judge = run.suspicion === "liveness" ? attempt.doubt : attempt.suspect;
-    const suspected = { script: () => run.plan, isStall: run.suspicion === "liveness" };
-    const found = judge(run.suspicion, () => workingOn(suspected, () => this.#confirm(run.plan, without)), suspected);
+    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#repeat({ ...withoutRecovery(run.plan), without });
+    const found = this.#judge(run, without, attempt);
     if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
-    const plain = found && (unlessCut(() => plainer(found, this.#pins.without ?? [])) ?? found);
-    for (const action of plain?.plan.actions ?? [])
+    for (const action of found?.plan.actions ?? [])
       if (action.kind === "cue") this.#inventor.noteFinding(action.message, action.behaviour);
-    return plain;
+    return found;
+  }
+
+  /** Returns the finding that the ordinary simulator makes of the run's suspicion, without needless faults. */
+  #judge(run: Run, without: readonly string[], attempt: Try<Situation>): Finding | null {
+    const { suspicion } = run;
+    if (suspicion === null) return null;
+    const plan = { ...run.plan, without };
+    const suspected = { script: () => run.plan, isStall: suspicion === "liveness" };
+    if (!suspected.isStall) {
+      const found = attempt.suspect(suspicion, () => workingOn(suspected, () => this.#repeat(plan)), suspected);
+      return found && plainer(found, this.#pins.without ?? []);
+    }
+    if (this.#options.stalls?.suspect(run.lookOfStall) === false) return null;
+    // A slow recovery is no error of the search.
+    return attempt.doubt(suspicion, () => workingOn(suspected, () => doing("confirming", () => this.#confirmStall(plan))));
+  }
+
+  /** Most slow recoveries end within the brief limit, so that one comes first. */
+  #confirmStall(plan: Plan): Finding | null {
+    const brief = this.#repeat(withBriefProgramLimit(plan));
+    const found = brief && lastingStall({ ...brief, plan }, this.#pins.without ?? []);
+    if (found === null) this.#waitFactor *= 2;
+    return found;
   }
 
   #count(run: Run, attempt: Try<Situation>): void {
@@ -162,10 +199,10 @@ export class ProgramTarget implements Target<Situation> {
   }
 
   /** Repeats the run in the ordinary simulator, with new processes. */
-  #confirm(plan: Plan, without: readonly string[]): Finding | null {
+  #repeat(plan: Plan): Finding | null {
     let found = null as Finding | null;
     const difference = this.#program.whyDifferent(() => {
-      found = failing({ ...plan, without: distinct(without) });
+      found = failing(plan);
     });
     this.#different ??= difference;
     return found && !isLiarsCrash(found) ? found : null;
