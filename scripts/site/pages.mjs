@@ -39,11 +39,8 @@ function pageAt(file, target) {
 export async function sitePages() {
   const docs = filesIn(inRoot("docs")).map((file) => `docs/${file}`);
   const listed = Array.from(read(INDEX).matchAll(LINK), ([, , target = ""]) => pageAt(INDEX, target));
-  const files = [...docs, ...listed].filter((file) => file.endsWith(".md") && file !== DECISIONS).sort();
+  const files = [...docs, ...listed].filter((file) => file.endsWith(".md")).sort();
   const pages = new Map(files.map((file) => [file, read(file)]));
-  const decisions = [...pages].filter(([file]) => file.startsWith("docs/adr/"));
-  const list = decisions.map(([file, text]) => `- [${text.slice(2, text.indexOf("\n"))}](${posix.basename(file)})\n`);
-  pages.set(DECISIONS, `# Decisions\n\n${list.join("")}`);
   return new Map([...pages].map(([file, text]) => [renamed(file), relinked(file, text, pages)])).set("index.md", homePage());
 }
 

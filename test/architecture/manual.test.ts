@@ -34,8 +34,14 @@ describe("the manual", () => {
       Array.from(read(file).matchAll(/(?<![\w/])docs\/[\w/-]+\.md/g), ([page]) => ({ file, page })),
     );
     expect(named.length).to.be.greaterThan(100);
-    const isOnlyOnWebsite = (page: string) => page === "docs/adr/README.md";
-    expect(named.filter(({ page }) => !isOnlyOnWebsite(page) && !existsSync(inProject(page)))).to.deep.equal([]);
+    expect(named.filter(({ page }) => !existsSync(inProject(page)))).to.deep.equal([]);
+  });
+
+  it("lists each decision once in their index, with its title", () => {
+    const decisions = readdirSync(inProject("docs", "adr")).filter((file) => /^\d+-.*\.md$/.test(file));
+    const titleOf = (file: string) => /^# (.*)/.exec(read(`docs/adr/${file}`))?.[1];
+    const entries = decisions.map((file) => `- [${titleOf(file)}](${file})`);
+    expect(read("docs/adr/README.md").match(/^- .*/gm)).to.have.members(entries);
   });
 
   it("and the READMEs link only to files that exist", () => {
