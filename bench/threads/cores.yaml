@@ -4,6 +4,6 @@ replicas: [4, 16]
 # 1 each: no further thread; 2 each: one; 4 each: three (docs/adr/0066-performance.md).
 cores: 4 each
 # In microseconds. The first five costs come from bft experiment calibrate.
-costs: ./costs.json
+costs: ./bench/threads/costs.json
 load: { clients: [1, 16, 200] }
 duration: 2 s
