@@ -4,7 +4,7 @@ import { inRoot } from "../lib/paths.mjs";
 
 /**
  * @typedef {{ name: string, char?: string, summary?: string, description?: string, helpValue?: string | string[], options?: string[],
- *   type?: string, default?: unknown, required?: boolean, hidden?: boolean, env?: string }} Word
+ *   type?: string, default?: unknown, required?: boolean, hidden?: boolean, env?: string, helpGroup?: string }} Word
  * @typedef {{ id: string, summary: string, description?: string, examples?: (string | { command: string, description: string })[], hidden?: boolean,
  *   args: Record<string, Word>, flags: Record<string, Word> }} Command
  */
@@ -15,7 +15,7 @@ export function commandsPage() {
   const { commands } = JSON.parse(readFileSync(inRoot("packages", "cli", "oclif.manifest.json"), "utf8"));
   const shown = Object.values(commands).filter(({ hidden }) => hidden !== true);
   const sections = shown.sort((a, b) => a.id.localeCompare(b.id)).map(sectionOf);
-  return `# Commands\n\nThe same texts appear with \`bft <command> --help\`.\n\n${sections.join("\n")}`;
+  return `# Commands\n\nThe same texts appear with \`bft <command> --help\`, except that only this page has the fields of \`--json\`.\n\n${sections.join("\n")}`;
 }
 
 /** @param {Command} command */
@@ -24,10 +24,7 @@ function sectionOf({ id, summary, description = "", examples = [], args, flags }
   const words = Object.values(args).map((arg) => (arg.required === true ? `<${arg.name}>` : `[${arg.name}]`));
   const own = Object.values(flags).filter(({ hidden }) => hidden !== true);
   const uses = examples.map((each) => (typeof each === "string" ? each : `${each.command}  # ${each.description}`));
-  const rows = [
-    ...Object.values(args).map((arg) => row(`<${arg.name}>`, arg)),
-    ...own.map((flag) => row(`--${flag.name}${flag.type === "option" ? ` ${placeholderOf(flag)}` : ""}`, flag)),
-  ];
+  const rows = [...Object.values(args).map((arg) => row(`<${arg.name}>`, arg)), ...flagRows(own)];
   return [
     `## ${name}\n`,
     `${summary[0]?.toUpperCase()}${summary.slice(1)}.\n`,
@@ -36,6 +33,18 @@ function sectionOf({ id, summary, description = "", examples = [], args, flags }
     ...(uses.length === 0 ? [] : [`For example:\n\n\`\`\`\n${uses.join("\n")}\n\`\`\`\n`]),
     ...(rows.length === 0 ? [] : [`| | |\n|---|---|\n${rows.join("\n")}\n`]),
   ].join("\n");
+}
+
+/** Returns the rows of the flags without a help group, and then each group below its title. @param {Word[]} flags */
+function flagRows(flags) {
+  const groups = new Map([["GLOBAL", /** @type {string[]} */ ([])]]);
+  for (const flag of flags) {
+    const { name, type, helpGroup = "GLOBAL" } = flag;
+    const rows = groups.get(helpGroup) ?? [`| **for ${helpGroup}** | |`];
+    const usage = type === "option" ? `--${name} ${placeholderOf(flag)}` : `--${name}`;
+    groups.set(helpGroup, [...rows, row(usage, flag)]);
+  }
+  return [...groups.values()].flat();
 }
 
 /** @param {Word} flag */

@@ -35,6 +35,7 @@ export interface Context {
 /** A command: its help, its flags and its steps. */
 export interface Definition<F extends FlagInput, A extends ArgInput, More> {
   readonly summary: string;
+  /** Paragraphs. Those that begin with "With --json" appear only in the reference, to which the help then points. */
   readonly description: readonly string[];
   /** Each is a command, or `command # description`. */
   readonly examples: readonly string[];

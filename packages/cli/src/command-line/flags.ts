@@ -14,6 +14,12 @@ type Other<Default = undefined> = Partial<Pick<Interfaces.OptionFlag<string>, Se
 
 type Flag<Value, Default> = Default extends undefined ? Interfaces.OptionFlag<Value | undefined> : Interfaces.OptionFlag<Value>;
 
+/** Puts the flags into one of oclif's help groups. The help lists them under the heading "FLAGS FOR <purpose>". */
+export function flagsFor<F extends Interfaces.FlagInput>(purpose: string, flags: F): F {
+  const grouped = Object.entries(flags).map(([name, flag]) => [name, { ...flag, helpGroup: purpose }]);
+  return Object.fromEntries(grouped);
+}
+
 export function textFlag<D extends string | undefined = undefined>(summary: string, helpValue: string, other: Other<D> = {}) {
   return Flags.string({ summary, helpValue, ...other }) as Flag<string, D>;
 }

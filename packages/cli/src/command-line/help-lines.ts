@@ -1,5 +1,6 @@
+import { manualPage } from "@bft/basics/manual";
 import { widthOf } from "@bft/cluster/base/text";
-import { truthy } from "@bft/core";
+import { groupBy, truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
 import { asTyped, PROGRAM } from "../terminal/commands.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
@@ -15,6 +16,7 @@ const FIRST_STEPS: readonly Row[] = [
   ["kill 0", "crash replica 0"],
   ["restart 0", "bring it back"],
   ["byzantine 1", "make replica 1 lie"],
+  ["test pbft", "search a protocol, such as your own, for bugs"],
 ];
 const FIRST = FIRST_STEPS.map(([words]) => words.replace(/ .*/, ""));
 
@@ -24,7 +26,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "judge a run": ["check", "evidence"],
   "break it, or stop it": ["pause", "resume", "partition", "link", "heal", "down"],
   "learn and teach": ["play", "compare", "scenario", "flaws", "grade"],
-  "test your own code": ["new", "test", "sim"],
+  "test your own code": ["new", "sim"],
   measure: ["bench", "experiment"],
   "run a service": ["gateway", "service", "client", "backup", "restore"],
   "change the replicas": ["grow", "shrink", "replace", "init", "run"],
@@ -57,7 +59,7 @@ export function overviewLines(columns: number): readonly Line[] {
   const steps = FIRST_STEPS.map(([words, text]): Row => [`${PROGRAM} ${words}`, text]);
   const groups = Object.entries(GROUPS).map(([purpose, names]): Row => [purpose, names.join(", ")]);
   return [
-    heading("A test bench for Byzantine fault tolerance. Start with:"),
+    heading("A test bench for Byzantine fault tolerance, with a search for bugs. Start with:"),
     ...table(steps, columns, Number.POSITIVE_INFINITY),
     [],
     heading("More commands, if you want to:"),
@@ -97,24 +99,41 @@ function section(title: string, lines: readonly Line[]): readonly Line[] {
   return lines.length === 0 ? [] : [[], heading(title), ...lines];
 }
 
-/** `bft <command> --help`. The flags keep the order of their declaration, so declare the common ones first. */
-export function commandLines(command: Command.Loadable, subcommands: Commands, columns: number): readonly Line[] {
-  const { summary = "", description = "", examples = [] } = command;
-  const args = Object.values(command.args);
+/** Returns the paragraphs of the description. A pointer to the reference replaces those on the fields of the JSON. */
+function paragraphsOf(command: Command.Loadable): readonly string[] {
+  const all = (command.description ?? "").split("\n\n");
+  const shown = all.filter((text) => !text.startsWith("With --json"));
+  if (shown.length === all.length) return all;
+  const anchor = `bft-${command.id.replaceAll(":", "-")}`;
+  return [...shown, `For the fields of --json, see ${manualPage("commands")}#${anchor}`];
+}
+
+/** Returns the arguments and flags by their headings. The first list has the ungrouped and the global flags. */
+function flagListsOf(command: Command.Loadable): readonly (readonly [title: string, rows: readonly Row[]])[] {
+  const args = Object.values(command.args).map(({ name, description = "" }): Row => [`<${name}>`, description]);
   const flags = Object.values(command.flags).filter(({ hidden }) => hidden !== true);
-  const isGlobal = ({ helpGroup }: Command.Flag.Cached) => helpGroup === "GLOBAL";
-  const words = args.map(({ name, required }) => (required ? `<${name}>` : `[${name}]`));
-  const rows = [
-    ...args.map(({ name, description = "" }): Row => [`<${name}>`, description]),
-    ...[...flags.filter((flag) => !isGlobal(flag)), ...flags.filter(isGlobal)].map(flagRow),
+  const byGroup = groupBy(flags, ({ helpGroup = "NONE" }) => helpGroup.toUpperCase());
+  const { NONE: common = [], GLOBAL: global = [], ...groups } = Object.fromEntries(byGroup);
+  return [
+    [args.length === 0 ? "FLAGS" : "ARGUMENTS AND FLAGS", [...args, ...common.map(flagRow), ...global.map(flagRow)]],
+    ...Object.entries(groups).map(([purpose, members]) => [`FLAGS FOR ${purpose}`, members.map(flagRow)] as const),
   ];
-  const prose = description.split("\n\n").flatMap((text) => [[], ...paragraph(text, columns, "plain", span("  "))]);
-  const namesPage = [description, ...rows.flat(), ...examples.flatMap(exampleRow)].some((text) => text.includes("docs/"));
+}
+
+/** `bft <command> --help`. Flags and groups keep the order of their declaration, so declare the common ones first. */
+export function commandLines(command: Command.Loadable, subcommands: Commands, columns: number): readonly Line[] {
+  const { summary = "", examples = [] } = command;
+  const words = Object.values(command.args).map(({ name, required }) => (required ? `<${name}>` : `[${name}]`));
+  const flagLists = flagListsOf(command);
+  const paragraphs = paragraphsOf(command);
+  const prose = paragraphs.flatMap((text) => [[], ...paragraph(text, columns, "plain", span("  "))]);
+  const texts = [...paragraphs, ...flagLists.flat(3), ...examples.flatMap(exampleRow)];
+  const namesPage = texts.some((text) => text.includes("docs/"));
   return [
     ...paragraph(summary, columns, "strong"),
     ...section("USAGE", [[span(`  ${[PROGRAM, nameOfCommand(command), ...words, "[flags]"].join(" ")}`)]]),
     ...section("EXAMPLES", table(examples.map(exampleRow), columns, columns / 2)),
-    ...section(args.length === 0 ? "FLAGS" : "ARGUMENTS AND FLAGS", table(rows, columns, columns / 4)),
+    ...flagLists.flatMap(([title, rows]) => section(title, table(rows, columns, columns / 4))),
     ...section("DESCRIPTION", prose.slice(1)),
     ...section("COMMANDS", commandTable(subcommands, columns)),
     ...section("MANUAL", namesPage ? [[span(`  ${MANUAL}`)]] : []),

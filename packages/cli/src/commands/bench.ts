@@ -16,6 +16,7 @@ import {
   durationFlag,
   faultsFlag,
   fileFlag,
+  flagsFor,
   listFlag,
   numberFlag,
   pictureWidthFlag,
@@ -54,40 +55,48 @@ export default folderCommand({
     'bft bench --compare "bft bench --fresh" "bft bench --fresh --trace off" # what do traces cost?',
   ],
   flags: {
-    clients: numberFlag("number of clients", 1, 1000, { default: 16 }),
-    outstanding: numberFlag("number of open calls of each client; they can share a request, as in connect()", 1, 1000, {
-      default: 1,
-    }),
-    rate: numberFlag("total requests per second from all clients (open loop)", 1, 100_000),
     duration: durationFlag("length of the measurement", "10s"),
     "warm-up": durationFlag("time under load before the measurement begins", "2s"),
-    "ops-per-request": numberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
-    reads: shareFlag("share of operations that only read"),
-    "fast-reads": switchFlag("do not order reads; only for clusters started with bft up --reads fast"),
-    "value-size": numberFlag("size of each written value in bytes", 1, 60_000, { default: 100 }),
-    keys: numberFlag("number of different keys", 1, 1_000_000, { default: 1_000 }),
-    distribution: choiceFlag(KEY_DISTRIBUTIONS, "use all keys equally often, or some much more often (zipf)", {
-      default: "uniform",
-    }),
     fault: listFlag('fault to inject, and when, such as "kill primary @5s"; can be repeated', "<fault>"),
-    csv: fileFlag("save throughput and latency over time to this file"),
-    plot: fileFlag("save a plot to this file: .svg, .png, or .json for its Vega-Lite specification"),
-    // Scripts for earlier releases use this flag. Unlike `--plot`, it accepts any file name.
-    svg: fileFlag("save a plot as SVG", { hidden: true, exclusive: ["plot"] }),
-    width: pictureWidthFlag(COLUMN_MM),
-    compare: listFlag(
-      "measure two bft bench commands in turn, and print the ratio of their throughput; they can be of different versions",
-      '"<command>" "<command>"',
-    ),
-    rounds: numberFlag("with --compare: how often to measure both", 1, 1000, { default: 5 }),
-    fresh: switchFlag("use a temporary cluster, which is deleted afterwards"),
-    f: withFresh(faultsFlag("1")),
-    protocol: withFresh(settingFlags.protocol),
-    service: withFresh(serviceFlag("kv")),
-    durability: withFresh(settingFlags.durability),
-    trace: withFresh(settingFlags.trace),
-    auth: withFresh(authFlag),
-    crypto: withFresh(settingFlags.crypto),
+    ...flagsFor("the load", {
+      clients: numberFlag("number of clients", 1, 1000, { default: 16 }),
+      outstanding: numberFlag("number of open calls of each client; they can share a request, as in connect()", 1, 1000, {
+        default: 1,
+      }),
+      rate: numberFlag("total requests per second from all clients (open loop)", 1, 100_000),
+      "ops-per-request": numberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
+      reads: shareFlag("share of operations that only read"),
+      "fast-reads": switchFlag("do not order reads; only for clusters started with bft up --reads fast"),
+      "value-size": numberFlag("size of each written value in bytes", 1, 60_000, { default: 100 }),
+      keys: numberFlag("number of different keys", 1, 1_000_000, { default: 1_000 }),
+      distribution: choiceFlag(KEY_DISTRIBUTIONS, "use all keys equally often, or some much more often (zipf)", {
+        default: "uniform",
+      }),
+    }),
+    ...flagsFor("saving the results", {
+      csv: fileFlag("save throughput and latency over time to this file"),
+      plot: fileFlag("save a plot to this file: .svg, .png, or .json for its Vega-Lite specification"),
+      // Scripts for earlier releases use this flag. Unlike `--plot`, it accepts any file name.
+      svg: fileFlag("save a plot as SVG", { hidden: true, exclusive: ["plot"] }),
+      width: pictureWidthFlag(COLUMN_MM),
+    }),
+    ...flagsFor("comparisons", {
+      compare: listFlag(
+        "measure two bft bench commands in turn, and print the ratio of their throughput; they can be of different versions",
+        '"<command>" "<command>"',
+      ),
+      rounds: numberFlag("with --compare: how often to measure both", 1, 1000, { default: 5 }),
+    }),
+    ...flagsFor("a temporary cluster", {
+      fresh: switchFlag("use a temporary cluster, which is deleted afterwards"),
+      f: withFresh(faultsFlag("1")),
+      protocol: withFresh(settingFlags.protocol),
+      service: withFresh(serviceFlag("kv")),
+      durability: withFresh(settingFlags.durability),
+      trace: withFresh(settingFlags.trace),
+      auth: withFresh(authFlag),
+      crypto: withFresh(settingFlags.crypto),
+    }),
   },
   async run({ flags, open, output, signals }) {
     if (flags.compare !== undefined) return compareCommands(flags.compare, flags.rounds, output);

@@ -39,11 +39,13 @@ const ROWS = { min: 24, usual: 40 };
 export default command({
   summary: "see why PBFT has each rule, or a flaw in a published protocol",
   description: [
-    "Each of PBFT's rules has a lesson, such as no-commit-phase. It draws an attack on PBFT without the rule, runs the same attack with the rule, and says at which step the rule stops it. In JSON, the list has rules: [{name, question, change, answer}], and a lesson is {rule, without, with}, each with {file, transcript, violated, verdict}.",
+    "Each of PBFT's rules has a lesson, such as no-commit-phase. It draws an attack on PBFT without the rule, runs the same attack with the rule, and says at which step the rule stops it.",
     "Without a name, the command lists the protocols. With a name, it draws a saved run of that flaw in the same way, and says what the fix changes in it. A lesson fits into 24 rows of 80 columns, and a taller terminal also shows the code.",
     `With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, reports the counterexample, shows the lines that fix it, and searches the fixed protocol. Either way, it saves both protocols and the run. ${manualPage("flaws")} names the sources, and says where our versions differ.`,
     "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, repair, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
-    "The list also has the usual mistakes in the single-shot protocols of a course, such as three-generals. Their lessons show an attack round by round, and --search tries every attack on the fix. In JSON, the list has classics: [{name, protocol, title, breaks, about, repair}], and a lesson is {flaw, published, repaired}.",
+    "With --json, for PBFT's rules, the list has rules: [{name, question, change, answer}], and a lesson is {rule, without, with}, each with {file, transcript, violated, verdict}.",
+    "With --json, for single-shot protocols, the list has classics: [{name, protocol, title, breaks, about, repair}], and a lesson is {flaw, published, repaired}.",
+    "The list also has the usual mistakes in the single-shot protocols of a course, such as three-generals. Their lessons show an attack round by round, and --search tries every attack on the fix.",
     "Exit codes: 0 after a saved run, or if the search finds the flaw, and nothing in the fixed protocol; 1 if it finds a violation in the fixed one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the fix at all; 130 if you interrupted it.",
   ],
   examples: [

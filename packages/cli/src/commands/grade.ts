@@ -2,7 +2,16 @@ import { misuse } from "@bft/basics/cli-error";
 import { STAGES, STARTERS } from "@bft/grader";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { command } from "../command-line/command.js";
-import { choiceFlag, durationFlag, fileFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
+import {
+  choiceFlag,
+  durationFlag,
+  fileFlag,
+  flagsFor,
+  numberFlag,
+  optionalArg,
+  switchFlag,
+  textFlag,
+} from "../command-line/flags.js";
 import { reportToClassroom } from "../grade/reports.js";
 import { courseRules, courseRuleText } from "../grade/rules.js";
 import { runGrade, type Subject } from "../grade/run.js";
@@ -32,20 +41,29 @@ export default command({
   args: { program: optionalArg("file with your program, or several files") },
   flags: {
     run: textFlag("shell command that runs your program", "<command>"),
-    stage: numberFlag("grade only this stage", 1, STAGES.length),
-    test: numberFlag("grade only this test of the stage", 1, 9, { dependsOn: ["stage"] }),
-    world: numberFlag("run only this world of the test", 1, 999, { dependsOn: ["test"] }),
-    seed: numberFlag("another number gives other worlds that test the same things, for example for another class", 1, 1_000_000, {
-      default: 1,
-    }),
-    svg: fileFlag("with --world: draw this world to a file", { dependsOn: ["world"] }),
-    page: fileFlag("with --world: write a page that plays this world, like bft play", { dependsOn: ["world"] }),
     budget: durationFlag("longest time for each program; on a busy host, up to four times as long", "40m"),
-    csv: fileFlag("write the points of all programs to a table"),
-    gradescope: fileFlag("write the results for Gradescope"),
-    classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
     starter: choiceFlag(LANGUAGES, "print a program to begin with", { exclusive: ["run", "stage"] }),
     rules: switchFlag("list the rules that the worlds test", { exclusive: ["run", "stage", "starter"] }),
+    ...flagsFor("a part of the course", {
+      stage: numberFlag("grade only this stage", 1, STAGES.length),
+      test: numberFlag("grade only this test of the stage", 1, 9, { dependsOn: ["stage"] }),
+      world: numberFlag("run only this world of the test", 1, 999, { dependsOn: ["test"] }),
+      svg: fileFlag("with --world: draw this world to a file", { dependsOn: ["world"] }),
+      page: fileFlag("with --world: write a page that plays this world, like bft play", { dependsOn: ["world"] }),
+    }),
+    ...flagsFor("teachers", {
+      seed: numberFlag(
+        "another number gives other worlds that test the same things, for example for another class",
+        1,
+        1_000_000,
+        {
+          default: 1,
+        },
+      ),
+      csv: fileFlag("write the points of all programs to a table"),
+      gradescope: fileFlag("write the results for Gradescope"),
+      classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
+    }),
   },
   async run({ argv, flags, output }) {
     if (flags.starter !== undefined) {

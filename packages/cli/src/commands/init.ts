@@ -10,6 +10,7 @@ import { command } from "../command-line/command.js";
 import {
   faultsFlag,
   fileFlag,
+  flagsFor,
   numberFlag,
   safeAuthFlag,
   serviceFlag,
@@ -41,18 +42,22 @@ export default command({
       required: true,
       helpValue: "<host[:port],...>",
     }),
-    systemd: switchFlag("also write a unit for systemd into each host's folder"),
-    compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one host"),
-    kubernetes: switchFlag("also write manifests for Kubernetes"),
     dir: textFlag("new folder for all the others", "<folder>", { default: "cluster" }),
     port: numberFlag("port of the hosts that you list without one", 1, 65_535, { default: 7000 }),
-    f: faultsFlag("as many as the hosts allow"),
-    ...settingFlags,
-    auth: safeAuthFlag,
-    backup: fileFlag("begin with the data, the service and the settings of this file from bft backup", {
-      exclusive: [...Object.keys(settingFlags), "auth"],
+    ...flagsFor("deployment", {
+      systemd: switchFlag("also write a unit for systemd into each host's folder"),
+      compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one host"),
+      kubernetes: switchFlag("also write manifests for Kubernetes"),
     }),
-    service: serviceFlag("kv, or the one in the backup"),
+    ...flagsFor("the cluster's settings", {
+      f: faultsFlag("as many as the hosts allow"),
+      ...settingFlags,
+      auth: safeAuthFlag,
+      backup: fileFlag("begin with the data, the service and the settings of this file from bft backup", {
+        exclusive: [...Object.keys(settingFlags), "auth"],
+      }),
+      service: serviceFlag("kv, or the one in the backup"),
+    }),
   },
   async run({ flags, output }) {
     const tools = TOOLS.filter((tool) => flags[tool]);

@@ -8,6 +8,7 @@ import {
   authFlag,
   durationFlag,
   faultsFlag,
+  flagsFor,
   nodeFlags,
   numberFlag,
   portsFlag,
@@ -57,18 +58,25 @@ export default folderCommand({
     protocol,
     stakes: textFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>", { exclusive: ["f"] }),
     service: serviceFlag("kv"),
-    replicas: numberFlag("for a single-shot protocol: the number of replicas, even if it needs more", 2, CLASSIC_REPLICAS_MAX),
-    round: durationFlag("for a single-shot protocol: the time that each round can take (default: 500ms)"),
-    ...nodeFlags,
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
-    regions: textFlag("delay messages as if the replicas were spread over these regions of AWS; off undoes that", "<a,b,…|off>"),
-    "view-timeout": durationFlag(
-      "how long replicas wait before they replace a leader (default: 1.5s, or what --regions and the host need)",
-    ),
-    ...rareSettings,
-    auth: authFlag,
-    metrics: portsFlag("replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)"),
+    ...flagsFor("single-shot protocols", {
+      replicas: numberFlag("for a single-shot protocol: the number of replicas, even if it needs more", 2, CLASSIC_REPLICAS_MAX),
+      round: durationFlag("for a single-shot protocol: the time that each round can take (default: 500ms)"),
+    }),
+    ...flagsFor("nodes of other systems", nodeFlags),
+    ...flagsFor("tuning and measuring", {
+      regions: textFlag(
+        "delay messages as if the replicas were spread over these regions of AWS; off undoes that",
+        "<a,b,…|off>",
+      ),
+      "view-timeout": durationFlag(
+        "how long replicas wait before they replace a leader (default: 1.5s, or what --regions and the host need)",
+      ),
+      ...rareSettings,
+      auth: authFlag,
+      metrics: portsFlag("replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)"),
+    }),
   },
   async run({ flags, ...context }) {
     refuseIdleCrypto(flags.auth, flags.crypto);

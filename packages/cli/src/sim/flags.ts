@@ -1,40 +1,31 @@
 import { distinct, truthy } from "@bft/core";
-import { listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
-
-const GROUP = { helpGroup: "SIMULATION" };
-
-const pinFlag = (summary: string, helpValue: string) => textFlag(summary, helpValue, GROUP);
+import { flagsFor, listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 
 export const withoutFlag = listFlag(
   "leave out a checker, such as liveness, so that a known violation doesn't hide another; can be repeated",
   "<checker>",
-  GROUP,
 );
 
 export function checkersLeftOut(flag: readonly string[] | undefined): readonly string[] {
   return distinct(truthy((flag ?? []).flatMap((names) => names.split(/\s*,\s*/))));
 }
 
-export const pinFlags = {
-  f: pinFlag("number of faulty replicas that the cluster tolerates", "<0-5>"),
-  stakes: pinFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>"),
-  protocol: pinFlag(
+export const pinFlags = flagsFor("the simulation", {
+  f: textFlag("number of faulty replicas that the cluster tolerates", "<0-5>"),
+  stakes: textFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>"),
+  protocol: textFlag(
     'pbft (default), multipaxos, raft, hotstuff, tendermint, bullshark, mysticeti, your own module, or a program such as "python3 replica.py"',
     "<name|./file.js|command>",
   ),
-  service: pinFlag("service to replicate: kv, bank, counter or your own module", "<name|./file.js>"),
-  liars: pinFlag("number of lying replicas; if there are more than f, safety can break", "<number>"),
-  behaviour: pinFlag(
+  service: textFlag("service to replicate: kv, bank, counter or your own module", "<name|./file.js>"),
+  liars: textFlag("number of lying replicas; if there are more than f, safety can break", "<number>"),
+  behaviour: textFlag(
     'how the liars lie: a name from bft byzantine --list, a file that defines your own lie, or "any"',
     "<name|./file.js>",
   ),
-  set: listFlag(
-    "set any option, such as drop=0.3; can be repeated; to see all options: bft sim run --list",
-    "<option=value>",
-    GROUP,
-  ),
+  set: listFlag("set any option, such as drop=0.3; can be repeated; to see all options: bft sim run --list", "<option=value>"),
   without: withoutFlag,
-};
+});
 
 export const USUAL_OUT = ".bft-sim";
 

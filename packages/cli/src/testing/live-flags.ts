@@ -15,10 +15,10 @@ export const systemFlags = {
 /** These need --node or --live. */
 export const liveFlags = {
   ...loadFlags,
-  faults: listFlag(`on real processes: draw only these faults; --without leaves some out (${FAULT_NAMES.join(", ")})`, "<a,b,…>"),
-  "power-failures": switchFlag("on real processes: also draw power failures, which lose what was not synced"),
+  faults: listFlag(`draw only these faults; --without leaves some out (${FAULT_NAMES.join(", ")})`, "<a,b,…>"),
+  "power-failures": switchFlag("also draw power failures, which lose what was not synced"),
   "restart-parts": switchFlag("with --node: also restart the engine alone, and the application alone"),
-  within: durationFlag("on real processes: a standstill of this length is a stall (default: 40s, and more on a busy host)"),
+  within: durationFlag("a standstill of this length is a stall (default: 40s, and more on a busy host)"),
   "next-app": textFlag("with --node: upgrade replicas to this application, one by one", "<command>", { dependsOn: ["node"] }),
   "next-program": textFlag("with --node: upgrade replicas to this program, one by one", "<path>", { dependsOn: ["node"] }),
 };

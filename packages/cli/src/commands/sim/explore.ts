@@ -11,7 +11,7 @@ import { notTriedIn } from "@bft/testing/simulated/gaps";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
-import { durationFlag, numberFlag } from "../../command-line/flags.js";
+import { durationFlag, flagsFor, numberFlag } from "../../command-line/flags.js";
 import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
@@ -40,12 +40,14 @@ const FILES = {
 export default command({
   summary: "search a protocol for forks and stalls, and try everything within a bound",
   description: [
-    `A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between a search view by view, which plays long runs with twins and invented messages, random runs of single steps, the runs of bft sim run, crashes at chosen moments, and an exhaustive search of two views (${manualPage("explore")}). It needs to know nothing about the protocol.`,
-    `For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (${manualPage("engine-search")}). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.`,
-    `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends at the first that violates a property (${manualPage("classics-search")}). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.`,
+    `A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between the guided search (long runs with twins and invented messages), random runs of single steps, the runs of bft sim run, crashes at chosen moments, and an exhaustive search of two views (${manualPage("explore")}). It needs to know nothing about the protocol.`,
+    `For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (${manualPage("engine-search")}).`,
+    `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends at the first that violates a property (${manualPage("classics-search")}).`,
     "With --views or --timeouts, it does the exhaustive search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an invariant, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
     "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], fields: [{kind, field, changed, received}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
+    "With --json, a program in another language adds program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
+    "With --json, for a single-shot protocol: {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.",
     "Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, if nothing was searched, if the exhaustive search has not finished, or with --fail-if-short if a run got no verdict; 130 if you interrupted it.",
   ],
   examples: [
@@ -56,19 +58,23 @@ export default command({
     "bft sim explore --replicas 3 --views 1 # one replica too few: the shortest run in which replicas execute different requests",
   ],
   flags: {
-    views: numberFlag("try everything within this many views, with the first one, and then end", 1, 10),
-    timeouts: numberFlag("within the bound, let timers fire only in this many views (default: in all)", 0, 10),
-    // Scripts for earlier versions use this flag, which has no effect.
-    restarts: Flags.integer({ hidden: true }),
     budget: durationFlag("stop after this wall-clock time; each thread uses at most as much CPU time (default: 5m)"),
     work: workFlag,
     jobs: numberFlag("number of threads (default: one per core; with --work, 1)", 1, 256),
     seed: numberFlag("seed of the searches that sample", 1, 1_000_000, { default: 1 }),
-    protocol: pinFlags.protocol,
-    ...clusterFlags,
     "fail-if-short": failIfShortFlag,
     all: allFlag,
     out: outFlag,
+    ...flagsFor("the simulation", {
+      protocol: pinFlags.protocol,
+      ...clusterFlags,
+    }),
+    ...flagsFor("the exhaustive search", {
+      views: numberFlag("try everything within this many views, with the first one, and then end", 1, 10),
+      timeouts: numberFlag("within the bound, let timers fire only in this many views (default: in all)", 0, 10),
+      // Scripts for earlier versions use this flag, which has no effect.
+      restarts: Flags.integer({ hidden: true }),
+    }),
   },
   async run({ flags, output, signals }) {
     const budget = budgetIn(flags) ?? clockBudget(BUDGET_MS);

@@ -26,7 +26,7 @@ export default command({
   examples: [
     "bft test merge ./mine.ts",
     "bft test merge --node cometbft --app ./my-app",
-    "bft test merge bft-test/replica from-host-2 from-host-3 --junit report.xml",
+    "bft test merge bft-test/replica from-host-2 from-host-3 --fail-if-short --junit report.xml",
   ],
   strict: false,
   givesVerdict: true,
