@@ -20,34 +20,75 @@ function table(head, rows) {
   return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
+/**
+ * Returns each distinct row once, with a last cell that names the protocols that have the row.
+ * @param {readonly Protocol[]} among
+ * @param {(protocol: Protocol) => readonly string[][]} rowsOf
+ */
+function mergedRows(among, rowsOf) {
+  /** @type {Map<string, { cells: string[], titles: string[] }>} */
+  const merged = new Map();
+  for (const protocol of among) {
+    for (const cells of rowsOf(protocol)) {
+      const key = JSON.stringify(cells);
+      merged.set(key, { cells, titles: [...(merged.get(key)?.titles ?? []), protocol.title] });
+    }
+  }
+  return [...merged.values()].map(({ cells, titles }) => [...cells, titles.length === among.length ? "all" : titles.join(", ")]);
+}
+
+/** @param {readonly Protocol[]} among */
+function meaningOfAll(among) {
+  return `In this table, "all" means ${new Intl.ListFormat("en-GB").format(among.map(({ title }) => title))}.`;
+}
+
+/** @param {readonly string[][]} rows */
+function byFirstCell(rows) {
+  return [...rows].sort(([a = ""], [b = ""]) => a.localeCompare(b, "en"));
+}
+
 /** Returns a page in Markdown with all lies of `bft byzantine --list`. */
 export async function liesPage() {
   const { behavioursOf, CLIENT_BEHAVIOURS } = await load("lies", "dist", "index.js");
-  /** @param {string} title @param {readonly Lie[]} lies @param {string} holds */
-  const section = (title, lies, holds) => {
-    const rows = lies.map((lie) => [lie.group, `\`${lie.name}\``, lie.summary, lie.holds]);
-    return `## ${title}\n\n${table(["", "name", "what it does", holds], rows)}`;
+  const all = await protocols();
+  const byzantine = all.filter(({ toleratesLies }) => toleratesLies);
+  const crashOnly = all.filter(({ toleratesLies }) => !toleratesLies);
+  /** @param {Lie} lie */
+  const cellsOf = ({ name, group, summary, holds }) => [`\`${name}\``, group, summary, holds];
+  const head = ["name", "group", "what it does"];
+  /** @param {readonly Protocol[]} among @param {string} holds */
+  const section = (among, holds) => {
+    const rows = mergedRows(among, ({ name }) => behavioursOf(name).map(cellsOf));
+    return [meaningOfAll(among), table([...head, holds, "protocols"], byFirstCell(rows))];
   };
-  const sections = (await protocols()).map(({ name, title, toleratesLies }) =>
-    section(title, behavioursOf(name), toleratesLies ? "what must hold" : "what it breaks, and what PBFT has against it"),
-  );
-  const about =
-    "This page lists the Byzantine behaviours of each protocol. `bft byzantine --list --all --protocol <name>` prints those of one protocol.";
-  return ["# All lies", about, ...sections, section("Clients", CLIENT_BEHAVIOURS, "what must hold")].join("\n\n");
+  return [
+    "# All lies",
+    "This page lists all Byzantine behaviours. A lie has several rows if it differs between protocols. `bft byzantine --list --all --protocol <name>` prints the lies of one protocol.",
+    "## Protocols that tolerate lies",
+    ...section(byzantine, "what must hold"),
+    "## Protocols that tolerate only crashes",
+    ...section(crashOnly, "what it breaks, and what PBFT has against it"),
+    "## Clients",
+    table([...head, "what must hold"], byFirstCell(CLIENT_BEHAVIOURS.map(cellsOf))),
+  ].join("\n\n");
 }
 
 /** Returns a page in Markdown with all reasons that `bft explain` can explain. */
 export async function reasonsPage() {
   const { NET_REASONS, reasonText } = await load("cluster", "dist", "explain", "reasons.js");
-  const [first, ...others] = await protocols();
-  /** @param {string} title @param {Protocol | undefined} protocol @param {object} reasons */
-  const section = (title, protocol, reasons) => {
-    const rows = Object.keys(reasons).map((reason) => [`\`${reason}\``, reasonText(protocol?.name, reason)]);
-    return `## ${title}\n\n${table(["reason", "meaning"], rows)}`;
-  };
-  const about = "`bft status` counts the messages that a replica refuses. `bft explain view-old` explains such a reason.";
-  const sections = [first, ...others].map((each) => section(each?.title ?? "", each, each?.explanations.reasons ?? {}));
-  return ["# Refused messages", about, section("The network", first, NET_REASONS), ...sections].join("\n\n");
+  const all = await protocols();
+  /** @param {string | undefined} protocol @param {object} reasons */
+  const rowsOf = (protocol, reasons) => Object.keys(reasons).map((reason) => [`\`${reason}\``, reasonText(protocol, reason)]);
+  const rows = mergedRows(all, ({ name, explanations }) => rowsOf(name, explanations.reasons));
+  return [
+    "# Refused messages",
+    "`bft status` counts the messages that a replica refuses. `bft explain view-old` explains such a reason.",
+    "## The network",
+    table(["reason", "meaning"], byFirstCell(rowsOf(all[0]?.name, NET_REASONS))),
+    "## The protocols",
+    `A reason has several rows if its meaning differs between protocols. ${meaningOfAll(all)}`,
+    table(["reason", "meaning", "protocols"], byFirstCell(rows)),
+  ].join("\n\n");
 }
 
 const CHECKERS_TABLE = /^\| checker \|.*(?:\n\|.*)*/m;
