@@ -16,6 +16,7 @@ import {
   harmOf,
   isSlower,
   type Result,
+  rateOf,
   rowOf,
   type Trial,
 } from "./table.js";
@@ -39,6 +40,7 @@ const { values, positionals } = parseArgs({
     harm: { type: "boolean" },
     explore: { type: "boolean" },
     tuning: { type: "boolean" },
+    "held-out": { type: "boolean" },
     against: { type: "string" },
     without: { type: "string" },
   },
@@ -60,7 +62,8 @@ function chosenCases(): readonly Case[] {
   const unknown = positionals.find((word) => !names.includes(word));
   if (unknown !== undefined) refuse(`there is no case "${unknown}"; choose from: ${names.join(", ")}`);
   const named = CASES.filter((each) => positionals.length === 0 || wordsOf(each).some((word) => positionals.includes(word)));
-  return named.filter(({ isHeldOut }) => !isHeldOut || values.tuning !== true);
+  const chosen = named.filter(({ isHeldOut }) => (isHeldOut ? !values.tuning : !values["held-out"]));
+  return chosen.length > 0 ? chosen : refuse("no case is left; omit --tuning or --held-out, or name other cases");
 }
 
 function chosenContenders(): readonly Contender[] {
@@ -112,7 +115,7 @@ const untilHarm = values.harm === true;
 const explores = values.explore === true;
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-print(`Found, and the processor time (geometric mean). A miss counts as ${limitMs / 1_000} s.`);
+print(`Found, and the CPU time (geometric mean). A miss counts as ${limitMs / 1_000} s.`);
 const allRows: Row[] = [];
 for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "held out" : "for tuning"))) {
   const titles = contenders.map((contender) => contender.title);
@@ -137,6 +140,7 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
   }
   printSum(`all ${title}`, rows);
   for (const [harm, some] of groupBy(rows, ({ columns }) => harmOf(columns.flat()))) printSum(`${harm} ${title}`, some);
+  print(`this checkout, ${title}: ${rateOf(rows.map(({ columns }) => columns[0] ?? []))}`);
   allRows.push(...rows);
 }
 for (const [i, { title }] of contenders.entries()) {

@@ -45,6 +45,18 @@ export function cellOf(results: readonly Result[]): string {
   return `${found.length}/${results.length} ${(meanMsOf(results) / 1_000).toFixed(1).padStart(5)} s`;
 }
 
+/** The share of the runs that have found something, and how they are spread over the cases. A case has one run for each seed. */
+export function rateOf(cases: readonly (readonly Result[])[]): string {
+  const hasFound = ({ found }: Result) => found !== null;
+  const runs = cases.flat();
+  if (runs.length === 0) return "no runs";
+  const hits = runs.filter(hasFound).length;
+  const always = cases.filter((results) => results.every(hasFound)).length;
+  const never = cases.filter((results) => !results.some(hasFound)).length;
+  const rate = `found in ${hits} of ${runs.length} runs (${Math.round((100 * hits) / runs.length)}%)`;
+  return `${rate}; cases found with every seed: ${always}, with some: ${cases.length - always - never}, with none: ${never}`;
+}
+
 function meanMsOf(results: readonly Result[]): number {
   return Math.exp(sum(results, ({ ms }) => Math.log(ms)) / results.length);
 }

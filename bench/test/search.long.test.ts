@@ -4,7 +4,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
 import { MUTANTS } from "../../test/regression/mutants/catalogue/index.js";
 import { CASES, FLAWED, moduleOf, SAMPLE } from "../search/cases.js";
-import { budgetLinesOf, cellOf, comparisonOf, harmOf, isSlower } from "../search/table.js";
+import { budgetLinesOf, cellOf, comparisonOf, harmOf, isSlower, rateOf } from "../search/table.js";
 
 describe("the search's benchmark", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
@@ -46,6 +46,18 @@ describe("the search's benchmark", () => {
       { name: "endless", results: [miss, { ...miss, overrunMs: 9_500, isUnconfirmed: true }] },
     ];
     expect(budgetLinesOf(cases)).to.deep.equal(["longest overrun of the limit: 9.5 s, in endless", "ended unconfirmed: endless"]);
+  });
+
+  it("gives the rate per run, and not the share of the cases that any seed has found", () => {
+    const hit = { ms: 1_000, found: "agreement, view-by-view" };
+    const miss = { ms: 9_000, found: null };
+    const rate = rateOf([
+      [hit, hit],
+      [hit, miss],
+      [miss, hit],
+      [miss, miss],
+    ]);
+    expect(rate).to.equal("found in 4 of 8 runs (50%); cases found with every seed: 1, with some: 2, with none: 1");
   });
 
   it("counts a miss with the whole limit", () => {
