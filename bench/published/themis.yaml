@@ -8,4 +8,4 @@ bandwidth: 10 Gbit/s
 costs: free
 batch: 400
 load: { clients: 16, outstanding: 50, payload: 1 KiB }
-duration: 120 ms
+duration: 700 ms
