@@ -19,6 +19,8 @@ const link = (text, page = "") => `[${text}](${posix.relative("reference", page)
 function addressesPage(pages) {
   const rows = Object.entries(pages)
     .filter(([name, page]) => posix.basename(page, ".md") !== name)
+    // These pages came after release 0.9.0, so no copied file cites them.
+    .filter(([name]) => !name.endsWith("-results"))
     .map(([name, page]) => `| \`${name}.md\` | ${link(page, page)} |`);
   return [
     "# Earlier names of pages",

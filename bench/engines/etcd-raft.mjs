@@ -1,6 +1,7 @@
 // @ts-check
-// `npm run engine` builds docs/examples/etcd-raft with Debian's etcd, and runs it in the simulator: first as it is, then with
-// mistakes. A number limits the seeds of each run. `npm run engine -- skeleton` runs the tests of the skeleton in Go.
+// `npm run etcd-adapter` builds docs/examples/etcd-raft with Debian's etcd, and runs it in the simulator: first as it is,
+// then with mistakes. A number limits the seeds of each run.
+// `npm run etcd-adapter -- skeleton` runs the tests of the skeleton in Go.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";

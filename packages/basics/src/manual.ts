@@ -93,6 +93,11 @@ export const PAGES = {
 
   engines: "results/engines.md",
   performance: "results/performance.md",
+  "search-results": "results/search.md",
+  "node-results": "results/nodes.md",
+  "dag-results": "results/dag.md",
+  "slowdown-results": "results/slowdown.md",
+  "history-results": "results/histories.md",
   "report-results": "results/reports.md",
   "experiments-accuracy": "results/accuracy.md",
 } as const;
