@@ -142,7 +142,7 @@ type bftCodec struct {
 	fill func(tree any, isShared bool)
 }
 
-// bftProtobufCodec is replaced by _bft_protobuf.go, which build.sh adds if the engine uses protobuf.
+// bftProtobufCodec is replaced by bft_protobuf.go, which build.sh adds if the engine uses protobuf.
 var bftProtobufCodec = func(pointer any) *bftCodec { return nil }
 
 type bftText interface {

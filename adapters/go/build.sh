@@ -31,13 +31,20 @@ case $root in */golang.org/toolchain@*)
   export GOROOT="$root" GOTOOLCHAIN=local PATH="$root/bin:$PATH"
 esac
 library="$root/src"
-overlay="\"$PWD/exact.go\": \"$copies/exact.go\""
+overlay="\"$library/internal/coverage/cfile/bft_coverage.go\": \"$PWD/_runtime/coverage.go\""
 for file in clock.go limits.go random.go; do
   overlay="$overlay, \"$library/runtime/bft_$file\": \"$PWD/_runtime/$file\""
 done
-# Go ignores a file whose name begins with _, so an engine without protobuf doesn't depend on it.
+
+# include FILE: builds a file that Go otherwise ignores. The file must exist in this folder, because -cover reads no overlay.
+include() {
+  sed 's|^//go:build ignore$||' "$1" >"$copies/$1"
+  overlay="$overlay, \"$PWD/$1\": \"$copies/$1\""
+}
+include bft_exact.go
+# An engine without protobuf doesn't depend on it.
 if go list -e -deps . 2>/dev/null | grep -qx google.golang.org/protobuf/proto; then
-  overlay="$overlay, \"$PWD/bft_protobuf.go\": \"$PWD/_bft_protobuf.go\""
+  include bft_protobuf.go
 fi
 
 # change FILE SCRIPT...: edits a copy with sed, and checks that each script has changed something.
@@ -114,25 +121,27 @@ change os/signal/signal.go 's/^func Notify(.*{$/& return/'
 
 # The program says what it can't run.
 change runtime/synctest.go 's/if next == 0 {$/if next == 0 || next > horizon { onMainStuck()/'
-change runtime/panic.go 's/^func fatal(s string) {$/& onFatalError(s)/'
+change runtime/panic.go 's/^func fatal(s string) {$/& onFatalError(s)/' 's/preprintpanics(&p)$/BeforeCrash(); &/'
 change runtime/signal_unix.go '/^func sighandler(/,/^}/s/c := &sigctxt{info, ctxt}$/&; if sig == _SIGWINCH { onLateAnswer(c, gp); return }/'
 # Standard output is for bft, even before main.
 change os/file.go 's/NewFile(uintptr(syscall.Stdout)/NewFile(uintptr(syscall.Stderr)/'
 
-cat >"$copies/exact.go" <<'GO'
-package main
+# Go would write a file of counters for each process that exits, even for a liar. _runtime/coverage.go does that job.
+change internal/coverage/cfile/hooks.go 's/^func InitHook(istest bool) {$/& if !istest { return }/'
+change runtime/coverage/coverage.go '$a\
+var NewCollector = cfile.NewCollector'
 
-import (
-	"runtime"
-	"time"
-)
-
-func init() {
-	seedRuntime, beginRun = runtime.SeedRand, runtime.BeginRun
-	moveClock = func(by time.Duration) { runtime.MoveClock(int64(by)) }
-	nextTimer = func() time.Duration { return time.Duration(runtime.NextTimer()) }
-}
-GO
+flags=" $(go env GOFLAGS) $* "
+if printf '%s\n' "$flags" | grep -Eq -e '-coverpkg[= ]([^ ]*,)?(all|std|runtime|\.\.\.)[, ]'; then
+  echo "-coverpkg can't include Go's library, which this script changes; name your engine, as in -coverpkg=example.com/engine/..." >&2
+  exit 1
+fi
 
 echo "{\"Replace\": {$overlay}}" >"$copies/overlay.json"
 go build -overlay "$copies/overlay.json" -o replica "$@" .
+
+case $flags in *" -cover"* | *" --cover"*)
+  # The counters of an earlier build don't fit this one.
+  rm -f "$copies"/coverage/covmeta.* "$copies"/coverage/covcounters.*
+  echo "After bft test, run: go tool covdata textfmt -i ${GOCOVERDIR:-.runtime/coverage} -o cover.out && go tool cover -html cover.out"
+esac

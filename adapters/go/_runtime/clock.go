@@ -98,6 +98,15 @@ func NextTimer() int64 {
 	return maxWhen
 }
 
+// WithRealClock calls f outside the bubble. Nothing waits for the goroutines that f starts.
+func WithRealClock(f func()) {
+	gp := getg()
+	bubble := gp.bubble
+	gp.bubble = nil
+	f()
+	gp.bubble = bubble
+}
+
 // runOf returns the run to which a goroutine or timer belongs if gp starts it.
 func runOf(gp *g) int {
 	if gp.bft.run == beforeMain {

@@ -14,6 +14,9 @@ const (
 	noAnswer  = "\nbft gets no answer: "
 )
 
+// BeforeCrash is called when nothing has recovered from a panic.
+var BeforeCrash = func() {}
+
 func refuseEarlierRun(run int) {
 	if run > beforeMain && run != currentRun {
 		refuse("a global variable leads to a goroutine or timer of an earlier run; set Resets to false")
@@ -91,7 +94,7 @@ func printPlaces(calls []uintptr, gp *g) {
 	printPlace(gp.gopc)
 }
 
-// printPlace leaves out Go's library, and bft.go.
+// printPlace leaves out Go's library, and the files that speak with bft.
 func printPlace(returnAddress uintptr) {
 	known := abi.FuncPCABIInternal(Gosched)
 	knownFile, _ := funcline1(findfunc(known), known, false)
@@ -101,7 +104,8 @@ func printPlace(returnAddress uintptr) {
 	inLibrary := library != "" && stringslite.HasPrefix(file, library)
 	// Go's cache keeps the path by which an earlier build has reached a downloaded toolchain.
 	inDownload := stringslite.Index(file, "/.runtime/go/") >= 0 || stringslite.Index(file, "/golang.org/toolchain@") >= 0
-	isOwn := stringslite.HasSuffix(file, "/bft.go") && stringslite.HasPrefix(funcname(function), "main.")
+	hasOwnName := stringslite.HasSuffix(file, "/bft.go") || stringslite.HasSuffix(file, "/bft_pipe.go")
+	isOwn := hasOwnName && stringslite.HasPrefix(funcname(function), "main.")
 	if stringslite.HasSuffix(file, ".go") && !inLibrary && !inDownload && !isOwn {
 		print("  at ", file, ":", line, "\n")
 	}

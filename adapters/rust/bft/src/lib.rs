@@ -9,6 +9,7 @@ mod fields;
 mod limits;
 mod lines;
 mod node;
+mod replay;
 #[cfg(target_os = "linux")]
 mod system;
 

@@ -1,6 +1,7 @@
 //! The lines of JSON that bft and a replica exchange, as docs/reference/adapter-protocol.md describes them.
 
 use crate::fields::{self, Forgery};
+use crate::replay::Replay;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
@@ -209,6 +210,7 @@ struct Line {
 pub struct Pipe {
     input: BufReader<Stdin>,
     output: File,
+    replay: Replay,
     /// The answer to the current line. `None` between two runs.
     actions: Option<Vec<Value>>,
     /// The `init` that has ended the current run.
@@ -226,6 +228,7 @@ impl Pipe {
         Self {
             input: BufReader::new(io::stdin()),
             output: output.expect("standard output is closed").into(),
+            replay: Replay::default(),
             actions: None,
             next_run: None,
             now: 0,
@@ -279,16 +282,18 @@ impl Pipe {
         #[cfg(target_os = "linux")]
         crate::limits::end_event();
         if let Some(actions) = self.actions.take() {
+            self.replay.compare(&actions);
             let mut answer = crate::encode(&actions);
             answer.push(b'\n');
             if self.output.write_all(&answer).is_err() {
-                process::exit(0);
+                self.replay.exit();
             }
         }
         let mut text = String::new();
         if self.input.read_line(&mut text).unwrap_or(0) == 0 {
-            process::exit(0);
+            self.replay.exit();
         }
+        self.replay.note(&text);
         serde_json::from_str(&text).unwrap_or_else(|error| {
             eprintln!("This line is not from bft ({error}); try: bft sim run --protocol ./replica");
             process::exit(2);

@@ -1,3 +1,5 @@
+//go:build ignore
+
 // This file shows protobuf messages through their own reflection, because the Opaque API exports no fields.
 // A field has its name in the Open API, which is the name that transcripts use. You need not change this file.
 

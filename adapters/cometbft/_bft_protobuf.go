@@ -1,1 +1,0 @@
-../go/_bft_protobuf.go

@@ -1,0 +1,1 @@
+../go/bft_replay.go

@@ -1,0 +1,1 @@
+../go/bft_pipe.go
