@@ -57,6 +57,7 @@ export const PAGES = {
   "engine-chains": "engines/chains.md",
   "adapter-protocol": "reference/adapter-protocol.md",
   "engine-search": "engines/search.md",
+  "engine-debug": "engines/debug.md",
   "engine-rust": "engines/rust.md",
   "engine-crashes": "engines/crash-only.md",
 

@@ -217,11 +217,13 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
   let isEngine = false;
   let lines = 0;
   let asked = "";
+  let onLog: ((text: string) => void) | undefined;
   let [askedAt, replica] = [0, 0];
   let [hasAnswered, hasEnded] = [false, false];
   return { ask, end };
 
-  function ask(line: string): string {
+  function ask(line: string, listener?: typeof onLog): string {
+    onLog = listener;
     [asked, askedAt] = [line, performance.now()];
     if (programs.isTimeUp()) fail("has no time left");
     if (line.startsWith('{"type":"init"')) begin(line);
@@ -251,8 +253,11 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
   }
 
   function passOnNotes(): void {
-    if (programs.onPrint === null) return;
-    for (const text of newNotes()) programs.onPrint(replica, text);
+    if (programs.onPrint === null && onLog === undefined) return;
+    for (const text of newNotes()) {
+      programs.onPrint?.(replica, text);
+      onLog?.(text);
+    }
   }
 
   function readAnswer(): string {

@@ -13,6 +13,7 @@ import { effortOf } from "@bft/testing/simulated/searches";
 import { isProgram, programNamed } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
 import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
+import { debugRows } from "../sim/saved-inputs.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { neverRanText } from "./never-ran-text.js";
 
@@ -63,7 +64,8 @@ export function subjectText({ protocol }: Plan, file: string): string {
 export function nextSteps(plan: Plan, file: string): readonly string[] {
   const subject = subjectText(plan, file);
   const play = plan.inputs === undefined ? [`  play it    bft play ${subject}`] : [];
-  return [...play, `  watch it   bft dashboard ${subject}`, `  replay it  bft sim replay ${subject}`];
+  const debug = debugRows(plan.protocol, subject, "finding");
+  return [...play, `  watch it   bft dashboard ${subject}`, `  replay it  bft sim replay ${subject}`, ...debug];
 }
 
 /** The verdict of a search that has found nothing: how much it has tried, how deep, and what to try next. */

@@ -19,6 +19,7 @@ import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/lin
 import { abridged } from "./abridged.js";
 import { gridLines, legendLines, TONES } from "./grid.js";
 import { panicLines } from "./lines.js";
+import { quotedLogLines } from "./program-log.js";
 
 const COLUMNS_MIN = 30;
 /** Without a terminal. */
@@ -46,7 +47,7 @@ export function storyVerdictLine(story: ReportVerdict): Line {
   return [span(checker === "broke" ? "failed" : `${checker} violated`, "bad"), span(time + what)];
 }
 
-/** A finding takes 40 lines at most, unless its cause alone is longer. Commands add up to six to its story. */
+/** A finding takes 40 lines at most, unless its cause alone is longer. Commands add up to six, and a program's log. */
 const STORY_LINES = 34;
 
 /** One turn of a loop is its cause. A story grows by the lines that its picture takes beyond the `usual` ones. */
@@ -125,7 +126,8 @@ const STORY_LINES_MIN = 12;
 /** Leaves room for so many `more` lines, and for the last output of a program that has crashed. */
 export function storyAbove(story: Counterexample, more: number, showsAll: boolean): readonly Line[] {
   const room = STORY_LINES - more - panicLines(story.violation).length;
-  return showsAll ? wholeStoryLines(story) : storyLines(story, storyWidth(), Math.max(STORY_LINES_MIN, room));
+  const told = showsAll ? wholeStoryLines(story) : storyLines(story, storyWidth(), Math.max(STORY_LINES_MIN, room));
+  return [...told, ...quotedLogLines(story, storyWidth())];
 }
 
 function verdictRows(story: Counterexample): readonly Line[] {

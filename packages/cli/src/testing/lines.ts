@@ -13,6 +13,7 @@ import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { type AbsentFinding, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
+import { debugRows } from "../sim/saved-inputs.js";
 import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
 import { faultsText, loadText, notTriedTexts } from "./live-lines.js";
 
@@ -64,6 +65,7 @@ export function entryLines(
     ...play,
     [span(`  watch it   bft dashboard ${subject}`)],
     [span(`  replay it  bft sim replay ${subject}`)],
+    ...debugRows(protocol, subject, id).map((row) => [span(row)]),
   ];
 }
 

@@ -1,6 +1,7 @@
 import type { Signed, TraceEvent } from "@bft/core";
 import type { EventOf } from "@bft/observe";
 import type { BlockNames, Move, Place, TimedLie } from "@bft/sim";
+import type { ProgramExchange } from "@bft/sim/program";
 
 // What a `Recording` notes about a run.
 
@@ -92,3 +93,6 @@ export interface ToldMove extends RecordedMoment {
 }
 
 export type Noted = TraceEvent & RecordedMoment;
+
+/** A line that a program has read. A liar's questions about a step have the tick after it. */
+export type RecordedExchange = ProgramExchange & RecordedMoment;

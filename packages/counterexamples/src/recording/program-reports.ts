@@ -11,8 +11,11 @@ export class ProgramReports {
   readonly decisions: RecordedExecution[] = [];
   /** The votes for blocks, also those that a replica sends only to itself. */
   readonly votes: Readonly<{ from: number; block: string; tick: number }>[] = [];
+  /** The steps that report another value than the previous vote of that phase. */
+  readonly doubleVotes: Readonly<{ from: number; tick: number }>[] = [];
   /** True if the programs count heights and rounds themselves. */
   hasRounds = false;
+  readonly #ballots = new Map<string, string>();
   readonly #locks = new Map<number, MessageFields>();
 
   /** Call this for each step. True if the step has changed the lock. */
@@ -38,6 +41,14 @@ export class ProgramReports {
         .slice(0, next < 0 ? undefined : next)
         .flatMap((each) => (each.kind === "executed" ? each.requests : []));
       this.decisions.push({ replica, tick, at, reaction, seq: effect.height, digest: effect.value, requests });
+    }
+  }
+
+  noteDoubleVotes({ replica, tick }: RecordedReaction, effects: readonly Effect[]): void {
+    for (const { height, round, phase, value } of effects.filter((each) => each.kind === "voted")) {
+      const ballot = `${replica} ${height} ${round} ${phase}`;
+      if ((this.#ballots.get(ballot) ?? value) !== value) this.doubleVotes.push({ from: replica, tick });
+      this.#ballots.set(ballot, value);
     }
   }
 

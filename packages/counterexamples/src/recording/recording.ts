@@ -1,7 +1,17 @@
 import { getOrCreate, messageIdOf, range, type Signed, type TraceEvent } from "@bft/core";
 import type { Action, Flight, RunningTimer, Step, Watcher, World } from "@bft/sim";
+import type { ExchangeListener } from "@bft/sim/program";
 import { AfterFaults } from "./after-faults.js";
-import type { Letter, Noted, RecordedExecution, RecordedMoment, RecordedReaction, Restart, ToldMove } from "./notes.js";
+import type {
+  Letter,
+  Noted,
+  RecordedExchange,
+  RecordedExecution,
+  RecordedMoment,
+  RecordedReaction,
+  Restart,
+  ToldMove,
+} from "./notes.js";
 import { ProgramReports } from "./program-reports.js";
 
 /** These messages only help replicas that are behind, and they make up most of a long run. */
@@ -25,6 +35,9 @@ export class RunRecording implements Watcher {
   /** The ticks of the steps in which each replica has started. */
   readonly starts = new Map<number, number[]>();
   readonly reports = new ProgramReports();
+  /** Empty without `withExchanges`. */
+  readonly exchanges: RecordedExchange[] = [];
+  #onExchange: ExchangeListener | null = null;
   #afterFaults: AfterFaults | null = null;
   readonly #byId = new Map<string, Letter>();
   readonly #honest = new Set<string>();
@@ -35,6 +48,16 @@ export class RunRecording implements Watcher {
   #latest: RecordedReaction | null = null;
   /** The time of each step. */
   readonly #times: number[] = [];
+
+  /** Also records what programs read, answer and log, which makes their run slower. */
+  withExchanges(listener?: ExchangeListener): this {
+    this.#onExchange = (exchange) => {
+      // A step is counted when it has ended.
+      this.exchanges.push({ ...exchange, at: this.#now.at, tick: this.#tick + 1 });
+      listener?.(exchange);
+    };
+    return this;
+  }
 
   lastTickAt(time: number): number {
     return this.#times.findLastIndex((at) => at <= time) + 1;
@@ -68,6 +91,7 @@ export class RunRecording implements Watcher {
 
   readonly onWorld = (world: World): void => {
     this.#world = world;
+    if (this.#onExchange !== null) world.protocol.overhear?.(this.#onExchange);
     this.#afterFaults = world.plan.heal.withinMs === undefined ? new AfterFaults(world) : null;
   };
 
@@ -100,6 +124,7 @@ export class RunRecording implements Watcher {
     this.#latest = reaction;
     this.lastSteps.set(replica, reaction);
     this.reports.noteDecisions(reaction, effects);
+    this.reports.noteDoubleVotes(reaction, effects);
     const ownMessagesAfter = this.#world?.protocol.ownMessagesAfter;
     if (ownMessagesAfter !== undefined)
       for (const signed of range(effects.length + 1).flatMap(ownMessagesAfter)) this.reports.noteVote(signed, this.#tick);

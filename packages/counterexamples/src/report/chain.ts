@@ -69,7 +69,7 @@ export class ChainReport {
         draft(`${this.names.subject(sendersOf(some), "vote")} ${text}.`, "fatal", WEIGHTS.vital, some[0].tick),
       ),
     ];
-    return { label: "fatal", drafts, views: [], questions: [] };
+    return { label: "fatal", drafts, views: [], questions: [], changesOfSides: changes };
   }
 
   #row(first: number, last: number): Row {

@@ -19,6 +19,8 @@ export interface Counterexample {
   readonly headline: string;
   /** Up to three lines of a user's file, the likeliest first. The scene `lines` has them as sentences. */
   readonly suspects: readonly Suspect[];
+  /** Only for a program. */
+  readonly decisiveStep?: DecisiveStep;
   /** True if `verdict` says more than the headline and the grid. */
   readonly needsVerdict: boolean;
   readonly grid: Grid;
@@ -110,3 +112,21 @@ export interface Suspect {
   /** The line itself, and others behind the same step, in the order of the file. */
   readonly lines: readonly Quote[];
 }
+
+/** The step of a program at which to begin debugging. */
+export interface DecisiveStep {
+  readonly replica: number;
+  readonly at: number;
+  /** 1 until the replica restarts. */
+  readonly start: number;
+  /** The lines that the step reads, counted from 1 in each start. They include the replica's messages to itself. */
+  readonly inputs: Readonly<{ first: number; last: number }>;
+  readonly log: readonly LoggedLine[];
+  /** How many lines of the step are missing in the middle of `log`. */
+  readonly omitted: number;
+  /** False if `log` is a selection of the latest lines up to this step. */
+  readonly isLogOfStep: boolean;
+}
+
+/** A line of a program's log, shortened, and without control characters. */
+export type LoggedLine = Readonly<{ at: number; text: string }>;

@@ -64,6 +64,8 @@ export interface LastSection {
   readonly questions: readonly SourceQuestion[];
   /** The steps at which the grid points. */
   readonly causes?: readonly Pointer[] | undefined;
+  /** Only for a chain: the votes with which correct replicas go over to the other branch. */
+  readonly changesOfSides?: readonly Pointer[];
   /** The last row of the grid, which shows where the replicas have come to rest. */
   readonly end?: BeatDraft;
   /** Only for a stall in which the views go on. */

@@ -22,6 +22,7 @@ import { TraceSlice } from "../recording/trace-slice.js";
 import { ChainReport } from "./chain.js";
 import type { Beat, Card, Counterexample, ReportSection, ReportVerdict } from "./counterexample.js";
 import { dagScenesOf } from "./dag.js";
+import { decisiveStepOf } from "./decisive-step.js";
 import { definitionsText, withDefinitions } from "./definitions.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
 import { completed } from "./ending.js";
@@ -49,7 +50,7 @@ export const REPORT_SIZE = { rows: 22, columns: 108 };
 export function explainPlan(plan: Plan, tracer?: Tracer): Counterexample | null {
   // A single-shot protocol has a picture instead.
   if (plan.inputs !== undefined) return null;
-  const recording = new RunRecording();
+  const recording = new RunRecording().withExchanges();
   const { violation } = simulate(plan, recording.observe, [], recording);
   return violation && explainRecording(plan, recording, violation, tracer);
 }
@@ -76,6 +77,7 @@ export function explainRecording(
   const { suspects = [], drafts: quotes = [] } = tracer ? suspectsOf(slice, names, ending.questions, tracer, without) : {};
   const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
   const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : slice.viewAt(each.tick + 1, [each.from])));
+  const decisiveStep = decisiveStepOf(slice, ending, recording);
   return withDefinitions({
     title: protocol.title,
     seq: slice.seq,
@@ -85,6 +87,7 @@ export function explainRecording(
     harm: harmOf(violation.checker),
     headline: chain?.headline ?? headlineOf(slice, names, ending),
     suspects,
+    ...(decisiveStep && { decisiveStep }),
     needsVerdict: needsVerdict(slice),
     ...picture,
     ...(chain && { isChain: true }),

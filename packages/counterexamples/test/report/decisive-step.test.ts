@@ -1,56 +1,56 @@
-import { range, without } from "@bft/core";
-import { parseTranscript } from "@bft/sim";
-import type { Program } from "@bft/sim/program";
+import { ask, at, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { protocolOf } from "../../../sim/test/program/support.js";
 import { explainPlan } from "../../src/index.js";
-import { textsIn } from "./told.js";
 
-/** Who does what at each tick. Replicas 1 to 3 commit two values. Nobody votes for the late proposal of a third one. */
-const SCRIPT: readonly (readonly [who: readonly number[], type: string, round: number, value: string])[] = [
-  [[0], "proposal", 0, "aa"],
-  [[0, 1, 2, 3], "prepare", 0, "aa"],
-  [[0, 1, 2, 3], "commit", 0, "aa"],
-  [[0], "decide", 0, "aa"],
-  [[2], "proposal", 2, "bb"],
-  [[1, 2, 3], "prepare", 2, "bb"],
-  [[1, 2, 3], "commit", 2, "bb"],
-  [[2], "proposal", 2, "cc"],
-  [[1], "decide", 2, "bb"],
-];
-const TIMER = { do: "timer", name: "tick", ms: 100 };
-const DECLARATION = { do: "declare", tolerates: "lies", uses: [], signs: true, phases: ["proposal", "prepare", "commit"] };
+type OnTimer = (replica: number, count: number, log: (text: string) => void) => readonly object[];
 
-function scripted(): Program {
-  let [id, tick] = [0, 0];
-  function onTick(): readonly object[] {
-    const [who = [], type, round, value] = SCRIPT[tick++] ?? [];
-    if (!who.includes(id)) return [];
-    if (type === "decide") return [{ do: "decide", height: 1, value }];
-    const body = { type, height: 1, round };
-    return [
-      { do: "send", to: without(range(4), id), body: { ...body, vote: value } },
-      { do: "vote", ...body, value },
-    ];
-  }
-  return {
-    ask(text) {
-      const line = JSON.parse(text);
-      if (line.type !== "init") return JSON.stringify(line.type === "timer" ? [TIMER, ...onTick()] : []);
-      [id, tick] = [line.id, 0];
-      return JSON.stringify([DECLARATION, TIMER]);
-    },
-    end() {},
-  };
+/** The timer of replica i fires every 100 + i ms. */
+function decisiveStepWith(name: string, onTimer: OnTimer) {
+  protocolOf(name, () => {
+    let [replica, count] = [0, 0];
+    return {
+      ask(text, onLog = () => {}) {
+        const { type, id } = JSON.parse(text);
+        if (type === "request") return "[]";
+        if (type === "init") replica = id;
+        const actions = type === "init" ? [{ do: "declare", tolerates: "lies" }] : onTimer(replica, ++count, onLog);
+        return JSON.stringify([...actions, { do: "timer", name: "tick", ms: 100 + replica }]);
+      },
+      end() {},
+    };
+  });
+  const world = worldOf(name, 1, { happens: at(1, ask(0, "set x 1")) });
+  const step =
+    explainPlan({ ...world, heal: { ...world.heal, withinMs: 1_000 } })?.decisiveStep ?? expect.fail("there is no decisive step");
+  return { ...step, texts: step.log.map(({ text }) => text) };
 }
 
-describe("the decisive step of an engine's fork", () => {
-  it("leaves the decided value, and is no later proposal that nobody votes for", () => {
-    const { core } = protocolOf("late proposal", scripted);
-    const script = "script:\n  2000 ms  end of faults; none must finish within 1000 ms";
-    const parsed = parseTranscript(`protocol: ${core.name}\nf: 1\nwithout: equivocation\n${script}`);
-    if (!parsed.ok) expect.fail(parsed.error);
-    const report = explainPlan(parsed.transcript.plan) ?? expect.fail("the run has no violation");
-    expect(textsIn(report, "cause").join(" ")).to.match(/although it has sent commit for \S+ in round 0/);
+const forking = (replica: number) => [{ do: "decide", height: 1, value: replica === 2 ? "b" : "a" }];
+
+describe("the decisive step of a program", () => {
+  it("is the second decision of a fork without votes, with both ends of a long log", () => {
+    const step = decisiveStepWith("wordy", (replica, _, log) => {
+      for (const text of ["\x1b[1ma\x1b[0m\r", "b\u202e", "\x1b]0;title\x07c", "d", "e", "f", "g", "h".repeat(999)]) log(text);
+      return forking(replica);
+    });
+    expect(step).to.include({ replica: 2, at: 102, omitted: 2, isLogOfStep: true });
+    expect(step.texts).to.eql(["a", "b", "c", "f", "g", `${"h".repeat(199)}…`]);
+  });
+
+  it("has earlier lines if it logs nothing itself", () => {
+    const step = decisiveStepWith("quiet", (replica, count, log) => {
+      if (count === 1) log(`replica ${replica} waits`);
+      return count === 2 ? forking(replica) : [];
+    });
+    expect(step).to.deep.include({ at: 204, isLogOfStep: false, log: [{ at: 102, text: "replica 2 waits" }] });
+  });
+
+  it("doesn't let heartbeats hide the other lines of a stall", () => {
+    const { texts } = decisiveStepWith("beating", (_, count, log) => {
+      log(count === 2 ? "gives up" : `heartbeat ${count}`);
+      return [];
+    });
+    expect(texts.join()).to.match(/^gives up,heartbeat \d+$/);
   });
 });

@@ -19,6 +19,7 @@ export {
 } from "../plan/actions.js";
 export type { Plan, UntimedAction } from "../plan/plan.js";
 export { liesOffered } from "../program/declaration.js";
+export type { ExchangeListener, ProgramExchange, ProgramStart } from "../program/exchanges.js";
 export {
   type BlockNames,
   blocksIn,

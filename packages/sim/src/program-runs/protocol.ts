@@ -17,6 +17,7 @@ import { deliveredOnce, FLOOD, flood, sameDecisions, singleVotes, tooEarly } fro
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Declaration } from "../program/declaration.js";
+import { type ExchangeListener, overheard, withRole } from "../program/exchanges.js";
 import { isAboutFields } from "../program/field-adapter.js";
 import { Journal } from "../program/journal.js";
 import { TWIN } from "../program/lie-effects.js";
@@ -104,8 +105,11 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   /** Each run begins with a new one. */
   let journal: Journal;
   let measuredHabits: Habits | null = null;
-  const launch = () => {
-    const ask = processes.take();
+  let listener: ExchangeListener | null = null;
+  const launch = (process: number | null = null) => {
+    let ask = processes.take();
+    if (listener !== null) ask = overheard(ask, process, listener);
+    if (declared?.uses.includes("role")) ask = withRole(ask, process, journal);
     const { answers } = journal;
     return (line: string) => {
       const answer = ask(line);
@@ -140,6 +144,10 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   };
   const protocol = {
     core,
+    replicaIn: (process, ...settings) => programMachine(launch(process), journal, ...settings),
+    overhear(given) {
+      listener = given;
+    },
     lies: liesFor(declared, launch, () => journal),
     checkers: [sameDecisions, deliveredOnce, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
     bounds: () => NOTHING_RETAINED,
@@ -167,6 +175,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       return lie === undefined ? programText(event) : `${programText(event)} (a lie: ${lie})`;
     },
     begin(plan, now, canAsk) {
+      listener = null;
       journal = new Journal({ plan, declared, quorums, now, canAsk });
     },
     whyDifferent(repeat) {

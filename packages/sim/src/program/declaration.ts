@@ -4,7 +4,7 @@ import { TWIN, VERSATILE } from "./lie-effects.js";
 import type { JsonObject } from "./lines.js";
 
 /** What bft can do for a program. It must ask for these, because earlier programs don't expect further fields. */
-const HELP = ["time", "pool", "blocks"] as const;
+const HELP = ["time", "pool", "blocks", "role"] as const;
 
 /** What a program says about itself in answer to `init` (docs/reference/adapter-protocol.md). */
 export interface Declaration {

@@ -29,10 +29,10 @@ export class Processes {
     const process = this.#idle.pop() ?? { program: this.#start(), starts: 0, hasFailed: false };
     process.starts += 1;
     this.#busy.push(process);
-    return (line) => {
+    return (line, onLog) => {
       if (this.#unrunnable !== null) throw this.#unrunnable;
       try {
-        return process.program.ask(line);
+        return process.program.ask(line, onLog);
       } catch (error) {
         process.hasFailed = true;
         if (error instanceof UnrunnableError) this.#unrunnable = error;

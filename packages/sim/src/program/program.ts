@@ -6,8 +6,11 @@ import type { Json, JsonObject } from "./lines.js";
 
 /** A running copy of a user's program. */
 export interface Program {
-  /** @throws ProgramError that says what the program did instead of answering */
-  ask(line: string): string;
+  /**
+   * @param onLog gets each line that the program logs meanwhile
+   * @throws ProgramError that says what the program did instead of answering
+   */
+  ask(line: string, onLog?: (text: string) => void): string;
   end(): void;
 }
 

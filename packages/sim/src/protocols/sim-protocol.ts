@@ -5,6 +5,7 @@ import type { ProtocolChecks } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
+import type { ExchangeListener } from "../program/exchanges.js";
 
 /** What a run has really tested. */
 export interface Tested {
@@ -17,6 +18,10 @@ export interface Tested {
 /** A protocol with its lies, its checkers, and the facts that only the simulator needs. */
 export interface SimProtocol<M extends MessageBase = MessageBase> extends ProtocolChecks {
   readonly core: Protocol<M>;
+  /** Replaces `core.replica` for a program, which must tell a twin's copies apart, and those that lies start. */
+  readonly replicaIn?: (process: number, ...settings: Parameters<Protocol["replica"]>) => ReturnType<Protocol<M>["replica"]>;
+  /** Call this before the programs of a run start. It lasts for that run. */
+  readonly overhear?: (listener: ExchangeListener) => void;
   /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
   /** True if replicas limit the signature checks and the writes that another replica can cause (world/limits.ts). */

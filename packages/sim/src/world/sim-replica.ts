@@ -201,10 +201,10 @@ export abstract class SimReplica {
   #machineIn(cluster: Cluster, saved: Saved, work: Work | null = null): Machine {
     const plain = this.world.portsOf(this.principal, cluster);
     const ports = work?.counting(plain) ?? plain;
-    return this.world.protocol.core.replica(this.#configIn(cluster), ports, cluster.service, {
-      ...saved,
-      session: (this.incarnation + LIVES_MAX * this.joined.number) as SessionId,
-    });
+    const session = (this.incarnation + LIVES_MAX * this.joined.number) as SessionId;
+    const settings = [this.#configIn(cluster), ports, cluster.service, { ...saved, session }] as const;
+    const { replicaIn, core } = this.world.protocol;
+    return replicaIn?.(this.process, ...settings) ?? core.replica(...settings);
   }
 
   /** If `crashAtDisk` interrupts `run`, the process ends. */

@@ -96,10 +96,6 @@ export function renewPrograms(): void {
   for (const program of allowed.values()) program.renew();
 }
 
-export function listenToPrograms(onPrint: Programs["onPrint"]): void {
-  if (programs !== null) programs.onPrint = onPrint;
-}
-
 /** Makes the protocol and the service of these options known to the simulator in this thread. */
 export async function loadUserCode({ service, protocol }: Pick<Pins, "service" | "protocol">): Promise<void> {
   allowCustomModules();

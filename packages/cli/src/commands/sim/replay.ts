@@ -8,7 +8,7 @@ import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { isUnconfirmedStall, replayed } from "@bft/testing/simulated/replay";
-import { isProgram, listenToPrograms, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
+import { isProgram, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
@@ -20,7 +20,9 @@ import { reportInstance } from "../../sim/instance.js";
 import { excusedWaitLines, neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
+import { logEventLines } from "../../sim/program-log.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
+import { checkInputsChoice, debugHint, savedInputsFlags, savedInputsRows, saveInputs } from "../../sim/saved-inputs.js";
 import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
@@ -30,8 +32,9 @@ export default command({
   description: [
     "The command prints its verdict, and then reports a violation in 40 lines: what went wrong, up to three suspect lines of your file, and the steps that led there. With --all, it adds the whole picture and what happened in each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
     "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and caused no violation; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A fix can make a transcript stale, but so can a change that leaves the bug in.",
+    "For a program, the report also quotes what the decisive replica has logged. --save-inputs writes that replica's inputs and answers to a file, for a debugger, go test or cargo test. It replaces only a file that it has written.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested, and with --save-inputs, savedInputs: {file, replica, start, starts, inputs, decisive}. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
     "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the replay of a saved stall is unconfirmed, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
@@ -40,6 +43,7 @@ export default command({
     "bft sim replay .bft-sim/latest/seed-7.txt # run a transcript",
     "bft sim replay .bft-sim/latest/seed-7.txt --page run.html # play the counterexample in a browser",
     "bft sim replay findings --protocol ./replica # check that your engine now passes all transcripts in a folder",
+    "bft sim replay fork.txt --protocol ./replica --save-inputs testdata/fork.jsonl # then run: ./replica < testdata/fork.jsonl",
     "bft sim replay --seed 7 --out trace.txt # write the events to a file",
     "bft sim replay --seed 7 --trace run.jsonl # save the events for charts, such as: bft trace --file run.jsonl --view 1",
   ],
@@ -52,15 +56,19 @@ export default command({
     out: fileFlag("write the events to this file"),
     trace: fileFlag("write the events to this file in the format of bft trace --file"),
     page: fileFlag("write a page that plays the counterexample, or else the end of the run; no trace here then"),
+    ...savedInputsFlags,
     ...pinFlags,
   },
   async run({ args, flags, output }) {
+    const inputsFile = flags["save-inputs"];
     if (args.transcript !== undefined && isFolder(args.transcript)) {
       if (flags.events || (flags.out ?? flags.trace ?? flags.page) !== undefined)
         throw misuse(`${args.transcript} is a folder, but --events, --out, --trace and --page need one transcript`);
+      if (inputsFile !== undefined) throw misuse(`${args.transcript} is a folder, but --save-inputs needs one transcript`);
       return replayFolder(args.transcript, flags, output);
     }
     const { name, plan: written, transcript, scriptLines, pins } = await subjectOf(args.transcript, flags);
+    if (inputsFile !== undefined) checkInputsChoice(inputsFile, flags, written);
     const classic = classicNamed(written.protocol);
     output.warn(classic && sizeWarning(classic, written, "run"));
     const first = transcript && replayed(name, transcript, scriptLines);
@@ -99,12 +107,15 @@ export default command({
     }
     if (classic && instance && first) return reportInstance(classic, instance, { ...first, report, stale }, flags.strict, output);
     const program = programNamed(plan.protocol);
+    const savedInputs =
+      inputsFile === undefined ? undefined : saveInputs(inputsFile, flags, recording.exchanges, story?.decisiveStep);
     const judged = {
       violated: violation?.checker ?? null,
       violation,
       undecided,
       unconfirmed: report.unconfirmed,
       missing,
+      savedInputs,
       ...(program && notTestedField(program)),
       ...(first && outcomeFields({ ...first, report, stale })),
     };
@@ -122,6 +133,8 @@ export default command({
       output.hint(`to see whether this run leads to a user-visible violation, add: --without ${violation.checker}`);
     const playing = story === null ? "" : ", or --page run.html to play the run";
     if (isBrief) output.lines([[span(`add --events to see all ${counted(events, "event")}${playing}`, "dim")]]);
+    if (savedInputs !== undefined) output.lines(savedInputsRows(savedInputs, plan.protocol).map((row) => [span(row)]));
+    else if (story?.decisiveStep !== undefined) output.lines([[span(debugHint(story.decisiveStep), "dim")]]);
     // Without a checker, the run need not end as the transcript expects.
     const isComparable = transcript !== null && stale === null && report.unconfirmed === undefined && flags.without === undefined;
     output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
@@ -139,8 +152,9 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   events?.write(mergedHeaderLine(plan));
   const format = json ? JSON.stringify : formatterFor(plan.protocol);
   let now = 0;
-  if (!json) listenToPrograms((replica, text) => write(`${String(now).padStart(9)} ms  replica ${replica}   writes: ${text}`));
-  const recording = new RunRecording();
+  const recording = new RunRecording().withExchanges((exchange) => {
+    if (!json) for (const line of logEventLines(plan, now, exchange)) write(line);
+  });
   const run = tracedRun(
     plan,
     (_, onEvent) => simulate(plan, onEvent, [], recording),
@@ -152,7 +166,6 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
       events?.write(JSON.stringify(event));
     },
   );
-  listenToPrograms(null);
   events?.flush();
   // This compares with the latest run, so it must come before the runs of the story.
   return { run, recording, different: whyDifferent(plan) };
