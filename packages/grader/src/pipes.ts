@@ -51,3 +51,22 @@ export function peek(pipe: Pipe, buffer: Buffer): number {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
+
+/** Every pipe holds this much. A longer write could wait for a program that waits until its answers are read. */
+const BATCH_BYTES = 4_096;
+
+/** Groups lines that can be written before any of their answers is read. A long line is a group of its own. */
+export function batchesOf(lines: readonly string[]): readonly (readonly string[])[] {
+  const batches: string[][] = [];
+  let room = 0;
+  for (const line of lines) {
+    const bytes = Buffer.byteLength(line) + 1;
+    if (bytes > room) {
+      batches.push([]);
+      room = BATCH_BYTES;
+    }
+    batches.at(-1)?.push(line);
+    room -= bytes;
+  }
+  return batches;
+}

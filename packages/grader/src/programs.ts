@@ -21,7 +21,7 @@ import {
 import { type ForkServer, ForkServers, serverCommand } from "./fork-servers.js";
 import { filesOf, LIMITS, PLACES, type Reason } from "./limits.js";
 import { lastNotesIn, notesReader, obstacleIn } from "./notes.js";
-import { type NamedPipe, type Pipe, peek, pipesIn, writeLine } from "./pipes.js";
+import { batchesOf, type NamedPipe, type Pipe, peek, pipesIn, writeLine } from "./pipes.js";
 
 /** Copies that start in advance. A world needs at least four, and they can start while the last world runs. */
 const SPARE = 5;
@@ -220,10 +220,27 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
   let onLog: ((text: string) => void) | undefined;
   let [askedAt, replica] = [0, 0];
   let [hasAnswered, hasEnded] = [false, false];
-  return { ask, end };
+  /** True while the answers to further lines of a batch are due. */
+  let expectsMore = false;
+  return { ask, askAll, end };
 
   function ask(line: string, listener?: typeof onLog): string {
     onLog = listener;
+    return answerTo(line, line);
+  }
+
+  function askAll(all: readonly string[]): readonly string[] {
+    onLog = undefined;
+    return batchesOf(all).flatMap((batch) =>
+      batch.map((line, index) => {
+        expectsMore = index < batch.length - 1;
+        return answerTo(line, index === 0 ? batch.join("\n") : null);
+      }),
+    );
+  }
+
+  /** @param written what to write first. Null if the line has left with an earlier one */
+  function answerTo(line: string, written: string | null): string {
     [asked, askedAt] = [line, performance.now()];
     if (programs.isTimeUp()) fail("has no time left");
     if (line.startsWith('{"type":"init"')) begin(line);
@@ -231,8 +248,7 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
     Atomics.add(places, PLACES.question, 1n);
     Atomics.store(places, PLACES.process, BigInt(pid));
     try {
-      if (!isEngine || ++lines % LINES_PER_LOOK === 0) refuseUnasked();
-      if (orNull(() => writeLine(pipe, line)) === null) fail();
+      if (written !== null) write(written);
       const answer = readAnswer();
       hasAnswered = true;
       return answer;
@@ -240,6 +256,11 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
       Atomics.store(places, PLACES.process, 0n);
       passOnNotes();
     }
+  }
+
+  function write(text: string): void {
+    if (!isEngine || ++lines % LINES_PER_LOOK === 0) refuseUnasked();
+    if (orNull(() => writeLine(pipe, text)) === null) fail();
   }
 
   /** A program that has declared `resets` begins several times. */
@@ -275,7 +296,7 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
     if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
     // If the first line is not JSON, let the caller report that.
     // Otherwise, the error would depend on when a second line arrives.
-    if (!hasExtraLine() || jsonIn(answer) === undefined) return answer;
+    if (expectsMore || !hasExtraLine() || jsonIn(answer) === undefined) return answer;
     const more = shown(unread.toString());
     fail(`printed more than one line for one input: ${shown(answer)}, then ${more}; ${LOG_ELSEWHERE}`);
   }

@@ -7,7 +7,7 @@ import { type Line, paragraph, span } from "../terminal/line.js";
 /** What a program has logged, in the format of the events. */
 export function logEventLines(plan: Plan, at: number, { start, log }: ProgramExchange): readonly string[] {
   const time = String(Math.round(at)).padStart(9);
-  return log.map((text) => `${time} ms  replica ${start.replica}   ${copyText(plan, start)}writes: ${text}`);
+  return (log ?? []).map((text) => `${time} ms  replica ${start.replica}   ${copyText(plan, start)}writes: ${text}`);
 }
 
 function copyText({ twins }: Plan, { replica, process }: ProgramStart): string {

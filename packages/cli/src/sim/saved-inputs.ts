@@ -14,7 +14,7 @@ import type { Plan } from "@bft/sim";
 import type { ProgramExchange } from "@bft/sim/program";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { commandFor } from "@bft/testing/user-code/program-command";
-import { fileFlag, NUMBER_MAX, numberFlag } from "../command-line/flags.js";
+import { fileFlag, flagsFor, NUMBER_MAX, numberFlag } from "../command-line/flags.js";
 import { LineWriter } from "../command-line/output.js";
 
 const INIT = '{"type":"init"';
@@ -23,11 +23,11 @@ const BEGINNING = `${INIT},"savedBy":"bft"`;
 
 const needsFile = { dependsOn: ["save-inputs"] };
 
-export const savedInputsFlags = {
+export const savedInputsFlags = flagsFor("debugging a program", {
   "save-inputs": fileFlag("write what one replica of a program has read to this file, on which the program runs alone"),
   replica: numberFlag("the replica for --save-inputs; by default, the decisive one", 0, NUMBER_MAX, needsFile),
   start: numberFlag("which start of a restarted replica; by default, the decisive or last one", 1, NUMBER_MAX, needsFile),
-};
+});
 
 type Choice = Readonly<Record<"replica" | "start", number | undefined>>;
 

@@ -38,6 +38,7 @@ export class RunRecording implements Watcher {
   /** Empty without `withExchanges`. */
   readonly exchanges: RecordedExchange[] = [];
   #onExchange: ExchangeListener | null = null;
+  #needsLogs = false;
   #afterFaults: AfterFaults | null = null;
   readonly #byId = new Map<string, Letter>();
   readonly #honest = new Set<string>();
@@ -49,8 +50,9 @@ export class RunRecording implements Watcher {
   /** The time of each step. */
   readonly #times: number[] = [];
 
-  /** Also records what programs read, answer and log, which makes their run slower. */
+  /** Also records what programs read and answer. A listener gets their logs too, which makes the run slower. */
   withExchanges(listener?: ExchangeListener): this {
+    this.#needsLogs = listener !== undefined;
     this.#onExchange = (exchange) => {
       // A step is counted when it has ended.
       this.exchanges.push({ ...exchange, at: this.#now.at, tick: this.#tick + 1 });
@@ -91,7 +93,7 @@ export class RunRecording implements Watcher {
 
   readonly onWorld = (world: World): void => {
     this.#world = world;
-    if (this.#onExchange !== null) world.protocol.overhear?.(this.#onExchange);
+    if (this.#onExchange !== null) world.protocol.overhear?.(this.#onExchange, this.#needsLogs);
     this.#afterFaults = world.plan.heal.withinMs === undefined ? new AfterFaults(world) : null;
   };
 

@@ -1,10 +1,11 @@
 // A report can't quote the source of a program, so it leads to one step of one correct replica, and quotes its log.
 //
-// That step is the crash or the second vote. In a fork, it is the step that the report blames, or else the second
-// decision. A stall has no such step, so the last one of a replica that is behind stands in. If the step has logged
-// nothing, and in a stall, the quotation has the latest lines instead. Timers repeat their lines with other numbers, so
-// only the latest of each kind counts there.
+// That step is the crash, or the second vote or delivery. In a fork, it is the step that the report blames, or else the
+// second decision. A stall has no such step, so the last one of a replica that is behind stands in. If the step has
+// logged nothing, and in a stall, the quotation has the latest lines instead. Timers repeat their lines with other
+// numbers, so only the latest of each kind counts there.
 import { harmOf } from "@bft/observe";
+import { simProtocolNamed } from "@bft/sim";
 import type { RecordedExchange } from "../recording/notes.js";
 import type { RunRecording } from "../recording/recording.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
@@ -25,12 +26,13 @@ export function decisiveStepOf(
   ending: LastSection,
   { exchanges, reports }: RunRecording,
 ): DecisiveStep | null {
-  const pointer = exchanges.length === 0 ? undefined : pointerOf(slice, ending, reports.doubleVotes);
+  const pointer = exchanges.length === 0 ? undefined : pointerOf(slice, ending, reports);
   if (pointer === undefined) return null;
   const own = exchanges.filter(({ start, tick }) => start.process === pointer.from && tick <= pointer.tick);
   const last = own.at(-1);
   if (last === undefined) return null;
-  const sinceStart = own.filter(({ start }) => start === last.start);
+  const ofStart = own.filter(({ start }) => start === last.start);
+  const sinceStart = simProtocolNamed(slice.plan.protocol).withLogs?.(ofStart) ?? ofStart;
   const step = sinceStart.filter(({ tick }) => tick === last.tick);
   return {
     replica: pointer.from,
@@ -41,13 +43,21 @@ export function decisiveStepOf(
   };
 }
 
-function pointerOf(slice: TraceSlice, ending: LastSection, doubleVotes: readonly StepPointer[]): StepPointer | undefined {
+function pointerOf(
+  slice: TraceSlice,
+  ending: LastSection,
+  { doubleVotes, decisions }: RunRecording["reports"],
+): StepPointer | undefined {
   const { violation, executions, end } = slice;
   const lastSteps = violation.replicas.map((from) => ({ from, tick: end }));
   if (violation.checker === "broke") return lastSteps[0];
   // The checker can learn of a vote some steps later, when the disk has caught up.
   if (violation.checker === "equivocation")
     return doubleVotes.findLast(({ from, tick }) => violation.replicas.includes(from) && tick <= end);
+  if (violation.checker === "delivered-once") {
+    const again = decisions.findLast(({ replica, seq }) => violation.replicas.includes(replica) && seq === violation.height);
+    return again && { from: again.replica, tick: again.tick };
+  }
   const isCorrect = ({ from }: StepPointer) => !slice.lies(from);
   if (harmOf(violation.checker) === "stall") {
     const behind = lastSteps.filter(({ from }) => executions.every(({ replica }) => replica !== from));
@@ -80,7 +90,7 @@ function quotationOf(
 }
 
 function linesIn(exchanges: readonly RecordedExchange[]): readonly LoggedLine[] {
-  const lines = exchanges.flatMap(({ at, log }) => log.map((text) => ({ at, text: cleaned(text) })));
+  const lines = exchanges.flatMap(({ at, log }) => (log ?? []).map((text) => ({ at, text: cleaned(text) })));
   return lines.filter(({ text }) => text !== "");
 }
 

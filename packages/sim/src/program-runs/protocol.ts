@@ -16,8 +16,9 @@ import {
 import { deliveredOnce, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
+import { Conversation, Shortcuts } from "../program/conversation.js";
 import type { Declaration } from "../program/declaration.js";
-import { type ExchangeListener, overheard, withRole } from "../program/exchanges.js";
+import { type ExchangeListener, overheard, withLogs, withRole } from "../program/exchanges.js";
 import { isAboutFields } from "../program/field-adapter.js";
 import { Journal } from "../program/journal.js";
 import { TWIN } from "../program/lie-effects.js";
@@ -98,17 +99,22 @@ export function isProgramProtocol(protocol: SimProtocol): protocol is ProgramPro
 
 /** An extra copy of the program runs first, only to say what the program tolerates. */
 export function programProtocol(name: string, start: () => Program): ProgramProtocol {
-  const { declared } = firstAnswer(start());
+  const probe = start();
+  const { declared } = firstAnswer(probe);
   const processes = new Processes(start, declared?.resets === true);
+  const shortcuts = declared !== null && probe.askAll !== undefined ? new Shortcuts(processes) : null;
   const toleratesLies = declared?.tolerates !== "crashes";
   const quorums = toleratesLies ? byzantineQuorums : majorityQuorums;
   /** Each run begins with a new one. */
   let journal: Journal;
   let measuredHabits: Habits | null = null;
   let listener: ExchangeListener | null = null;
+  let needsLogs = false;
+  // A program that measures its coverage would count the ticks that never come.
+  const mayForecast = () => journal.run.now() > journal.run.plan.heal.at && declared?.uses.includes("role") !== true;
   const launch = (process: number | null = null) => {
-    let ask = processes.take();
-    if (listener !== null) ask = overheard(ask, process, listener);
+    let { ask } = shortcuts === null || needsLogs ? processes.take() : new Conversation(shortcuts, mayForecast);
+    if (listener !== null) ask = overheard(ask, process, listener, needsLogs || shortcuts === null);
     if (declared?.uses.includes("role")) ask = withRole(ask, process, journal);
     const { answers } = journal;
     return (line: string) => {
@@ -145,9 +151,11 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   const protocol = {
     core,
     replicaIn: (process, ...settings) => programMachine(launch(process), journal, ...settings),
-    overhear(given) {
+    overhear(given, withLogs) {
       listener = given;
+      needsLogs = withLogs;
     },
+    withLogs: (exchanges) => withLogs(exchanges, processes),
     lies: liesFor(declared, launch, () => journal),
     checkers: [sameDecisions, deliveredOnce, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
     bounds: () => NOTHING_RETAINED,
@@ -176,18 +184,28 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     },
     begin(plan, now, canAsk) {
       listener = null;
+      needsLogs = false;
       journal = new Journal({ plan, declared, quorums, now, canAsk });
     },
     whyDifferent(repeat) {
       const first = journal;
-      processes.renew();
+      renew();
       repeat();
-      return differenceBetween(first, journal);
+      const difference = differenceBetween(first, journal);
+      if (difference !== null) shortcuts?.distrust();
+      return difference;
     },
-    end: () => processes.endRun(),
+    end() {
+      shortcuts?.endRun();
+      processes.endRun();
+    },
   } satisfies SimProtocol<ProgramMessage>;
-  const renew = () => processes.renew();
   return { ...(protocol as unknown as ProgramProtocol), journal: () => journal, measured: new Map(), declared, habits, renew };
+
+  function renew(): void {
+    processes.renew();
+    if (shortcuts !== null) shortcuts.needsProcesses = true;
+  }
 
   function habits(): Habits {
     const latest = journal;

@@ -1,6 +1,8 @@
+import { countWork } from "../base/work.js";
 import { lyingReplicas } from "../plan/plan.js";
 import type { Journal } from "./journal.js";
-import type { Program } from "./program.js";
+import type { Processes } from "./processes.js";
+import { type Program, ProgramError } from "./program.js";
 
 /** One start of a program. All its exchanges share this object. */
 export interface ProgramStart {
@@ -10,21 +12,26 @@ export interface ProgramStart {
   readonly process: number | null;
 }
 
-/** A line and its answer, exactly as they have crossed the pipe. */
+/** A line and its answer, exactly as the program has read and written them. */
 export interface ProgramExchange {
   readonly start: ProgramStart;
   readonly line: string;
   /** Null if the program has failed instead. */
   readonly answer: string | null;
-  /** What the program has logged meanwhile. */
-  readonly log: readonly string[];
+  /** What the program has logged meanwhile. Null if nobody has read that. */
+  readonly log: readonly string[] | null;
 }
 
 /** Gets each exchange of a run, as soon as it has ended. */
 export type ExchangeListener = (exchange: ProgramExchange) => void;
 
 /** Reading a program's log takes time, so a search has no listener. */
-export function overheard(ask: Program["ask"], process: number | null, listener: ExchangeListener): Program["ask"] {
+export function overheard(
+  ask: Program["ask"],
+  process: number | null,
+  listener: ExchangeListener,
+  hasLogs: boolean,
+): Program["ask"] {
   let start: ProgramStart | undefined;
   return (line) => {
     start ??= { replica: JSON.parse(line).id, process };
@@ -34,9 +41,38 @@ export function overheard(ask: Program["ask"], process: number | null, listener:
       answer = ask(line, (text) => log.push(text));
       return answer;
     } finally {
-      listener({ start, line, answer, log });
+      listener({ start, line, answer, log: hasLogs ? log : null });
     }
   };
+}
+
+/**
+ * A run with shortcuts has no logs (conversation.ts). So a process reads the lines of one start again, from its `init`.
+ * After an answer that differs, the log would belong to another run, and is left out.
+ */
+export function withLogs<Exchange extends ProgramExchange>(
+  exchanges: readonly Exchange[],
+  processes: Processes,
+): readonly Exchange[] {
+  if (exchanges.every(({ log }) => log !== null)) return exchanges;
+  const process = processes.take();
+  let isSame = true;
+  const repeat = ({ line, answer }: Exchange) => {
+    const log: string[] = [];
+    countWork("line for a program");
+    try {
+      isSame = process.ask(line, (text) => log.push(text)) === answer;
+    } catch (error) {
+      if (!(error instanceof ProgramError)) throw error;
+      isSame = answer === null;
+    }
+    return isSame ? log : null;
+  };
+  try {
+    return exchanges.map((exchange) => (isSame ? { ...exchange, log: repeat(exchange) } : exchange));
+  } finally {
+    process.release();
+  }
 }
 
 /** Adds `faulty` to the `init` line, for a program that uses its role. A replica that lies only later is faulty too. */

@@ -11,6 +11,8 @@ export interface Program {
    * @throws ProgramError that says what the program did instead of answering
    */
   ask(line: string, onLog?: (text: string) => void): string;
+  /** Like `ask` for each line, in few round trips. Only the first line can be an `init`. */
+  askAll?(lines: readonly string[]): readonly string[];
   end(): void;
 }
 

@@ -5,7 +5,7 @@ import type { ProtocolChecks } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
-import type { ExchangeListener } from "../program/exchanges.js";
+import type { ExchangeListener, ProgramExchange } from "../program/exchanges.js";
 
 /** What a run has really tested. */
 export interface Tested {
@@ -21,7 +21,9 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   /** Replaces `core.replica` for a program, which must tell a twin's copies apart, and those that lies start. */
   readonly replicaIn?: (process: number, ...settings: Parameters<Protocol["replica"]>) => ReturnType<Protocol<M>["replica"]>;
   /** Call this before the programs of a run start. It lasts for that run. */
-  readonly overhear?: (listener: ExchangeListener) => void;
+  readonly overhear?: (listener: ExchangeListener, withLogs: boolean) => void;
+  /** Adds the logs to the first exchanges of one start. This can run the program, so don't call it during a run. */
+  readonly withLogs?: <Exchange extends ProgramExchange>(exchanges: readonly Exchange[]) => readonly Exchange[];
   /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
   /** True if replicas limit the signature checks and the writes that another replica can cause (world/limits.ts). */

@@ -6,6 +6,7 @@ import { explainRecording, RunRecording, verdictOf } from "@bft/counterexamples"
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
+import type { ExchangeListener } from "@bft/sim/program";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { isUnconfirmedStall, replayed } from "@bft/testing/simulated/replay";
 import { isProgram, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
@@ -82,7 +83,9 @@ export default command({
       events += 1;
       writer?.write(line);
     };
-    const { run, recording, different } = explaining(name, () => replay(plan, output.json, write, trace));
+    const { run, recording, different } = explaining(name, () =>
+      replay(plan, { json: output.json, showsLogs: writer !== null && !output.json }, write, trace),
+    );
     writer?.flush();
     // If a user's code doesn't always do the same, a violation in either run counts.
     const report = run.report.violation === null && first !== null ? first.report : run.report;
@@ -147,14 +150,20 @@ export default command({
 });
 
 /** Gives the line of each event to `write`, and saves the events in the file `trace`. */
-function replay(plan: Plan, json: boolean, write: (line: string) => void, trace: string | undefined) {
+function replay(
+  plan: Plan,
+  { json, showsLogs }: Readonly<Record<"json" | "showsLogs", boolean>>,
+  write: (line: string) => void,
+  trace: string | undefined,
+) {
   const events = trace === undefined ? null : new LineWriter(trace, "--trace");
   events?.write(mergedHeaderLine(plan));
   const format = json ? JSON.stringify : formatterFor(plan.protocol);
   let now = 0;
-  const recording = new RunRecording().withExchanges((exchange) => {
-    if (!json) for (const line of logEventLines(plan, now, exchange)) write(line);
-  });
+  const writeLog: ExchangeListener = (exchange) => {
+    for (const line of logEventLines(plan, now, exchange)) write(line);
+  };
+  const recording = new RunRecording().withExchanges(showsLogs ? writeLog : undefined);
   const run = tracedRun(
     plan,
     (_, onEvent) => simulate(plan, onEvent, [], recording),
