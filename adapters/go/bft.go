@@ -45,6 +45,10 @@ type SearchHints struct {
 	Stakes bool
 	// Fields says that the adapter implements MessageFields.
 	Fields bool
+	// AsksForBlocks says that the engine calls Node.FetchBlocks when it is behind. bft then never calls CatchUp.
+	AsksForBlocks bool
+	// DeliversOnce makes it a violation to call Node.Decide twice for one height, even across a restart.
+	DeliversOnce bool
 	// NotTested lists what the adapter filters, repairs, replaces or never sends. A search that finds nothing prints it.
 	NotTested []string
 }
@@ -91,6 +95,7 @@ type Node struct {
 	last    Decision
 	pool    []string
 	actions []action
+	fetches []chan []Decision
 }
 
 type action map[string]any
@@ -154,6 +159,32 @@ func (n *Node) Decide(d Decision) {
 	defer n.mutex.Unlock()
 	n.last = d
 	n.pool = slices.DeleteFunc(n.pool, func(each string) bool { return slices.Contains(d.Requests, each) })
+}
+
+// FetchBlocks asks the other replicas for the decided blocks after Last, and waits for one round trip. It returns fewer
+// blocks or none if their holders are down or cut off. Pass each to Decide, unless the engine has delivered it by then.
+// It needs SearchHints.AsksForBlocks. Within start, call it only from another goroutine, and don't wait for that one.
+func (n *Node) FetchBlocks() []Decision {
+	answer := make(chan []Decision, 1)
+	n.mutex.Lock()
+	n.fetches = append(n.fetches, answer)
+	n.mutex.Unlock()
+	n.do(action{"do": "fetch"})
+	return slices.DeleteFunc(<-answer, n.hasDecided)
+}
+
+func (n *Node) answerFetches(blocks []Decision) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	for _, answer := range n.fetches {
+		answer <- slices.Clone(blocks)
+	}
+	n.fetches = nil
+}
+
+func (n *Node) hasDecided(block Decision) bool {
+	last := n.Last()
+	return last.Value != "" && block.Height <= last.Height
 }
 
 // Round reports the engine's round. It does no harm to repeat it.
@@ -231,6 +262,8 @@ type line struct {
 	Sign   bool
 	// block
 	Decision
+	// blocks
+	Blocks []Decision
 }
 
 // build.sh replaces these. Without it, the engine's timers are looked at every 20 ms, and runs don't repeat.
@@ -243,7 +276,8 @@ var (
 
 func (h SearchHints) declare() action {
 	all := action{"do": "declare", "tolerates": "lies", "uses": []string{"time", "pool", "blocks"},
-		"signs": true, "restarts": survivesRestarts, "lies": lies, "resets": h.Resets, "stakes": h.Stakes, "fields": h.Fields}
+		"signs": true, "restarts": survivesRestarts, "lies": lies, "resets": h.Resets, "stakes": h.Stakes, "fields": h.Fields,
+		"asksForBlocks": h.AsksForBlocks, "deliversOnce": h.DeliversOnce}
 	if len(h.Phases) > 0 {
 		all["phases"] = h.Phases
 	}
@@ -325,9 +359,11 @@ func (in line) handTo(engine Engine, node *Node) {
 	case "message":
 		go engine.Receive(int(in.From.(float64)), in.Body)
 	case "block":
-		if in.Height > node.Last().Height || node.Last().Value == "" {
+		if !node.hasDecided(in.Decision) {
 			go engine.CatchUp(in.Decision)
 		}
+	case "blocks":
+		node.answerFetches(in.Blocks)
 	case "show", "forge":
 		in.handToFields(engine.(MessageFields), node)
 	case "lie":

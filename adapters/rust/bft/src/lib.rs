@@ -14,8 +14,11 @@ mod replay;
 mod system;
 
 pub use fields::declare_fields;
-pub use lines::{ChainLinks, Decision, Declaration, Message, declare_chain, declare_not_tested};
-pub use node::{Event, Node};
+pub use lines::{
+    ChainLinks, Decision, Declaration, Message, declare_asks_for_blocks, declare_chain,
+    declare_delivers_once, declare_not_tested,
+};
+pub use node::{Event, FETCHED, Node};
 
 use serde::{Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};

@@ -11,6 +11,7 @@ use std::io::{self, BufRead, BufReader, Stdin, Write};
 use std::os::fd::AsFd;
 use std::process;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 /// What bft must know about the engine.
 #[derive(Clone, Debug, Default)]
@@ -40,6 +41,20 @@ pub fn declare_not_tested(list: &'static [&'static str]) {
     NOT_TESTED.set(list).expect("the list is declared twice");
 }
 
+static ASKS_FOR_BLOCKS: AtomicBool = AtomicBool::new(false);
+static DELIVERS_ONCE: AtomicBool = AtomicBool::new(false);
+
+/// Says that the engine calls `Node::fetch_blocks` when it is behind, and wants no `Event::CatchUp`.
+/// Call this before `serve`.
+pub fn declare_asks_for_blocks() {
+    ASKS_FOR_BLOCKS.store(true, Relaxed);
+}
+
+/// Makes it a violation to call `Node::decide` twice for one height, even across a restart. Call this before `serve`.
+pub fn declare_delivers_once() {
+    DELIVERS_ONCE.store(true, Relaxed);
+}
+
 impl Declaration {
     fn action(&self) -> Value {
         let mut uses = vec!["time", "pool"];
@@ -54,6 +69,8 @@ impl Declaration {
             "stakes": self.weighs_stakes,
             "restarts": self.survives_restarts,
             "resets": self.reuses_process,
+            "asksForBlocks": ASKS_FOR_BLOCKS.load(Relaxed),
+            "deliversOnce": DELIVERS_ONCE.load(Relaxed),
             "lies": BTreeMap::from_iter(self.lies.iter().copied()),
         });
         if !self.phases.is_empty() {
@@ -181,6 +198,9 @@ pub enum Input {
         name: String,
     },
     Block(Decision),
+    Blocks {
+        blocks: Vec<Decision>,
+    },
     Show {
         body: Message,
     },

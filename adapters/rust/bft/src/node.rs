@@ -6,6 +6,10 @@ use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+/// The name of the [`Event::Timer`] that answers [`Node::fetch_blocks`].
+/// An event of its own would break the `match` of every adapter that doesn't ask for blocks.
+pub const FETCHED: &str = "bft: fetched";
+
 /// Something that happens to a replica.
 #[derive(Debug)]
 pub enum Event {
@@ -39,6 +43,7 @@ pub struct Node {
     /// What [`Node::append`] has written between that and the restart.
     pub appended: Arc<[Vec<u8>]>,
     last: Arc<Mutex<Option<Decision>>>,
+    fetched: Arc<Mutex<Vec<Decision>>>,
     /// The recipients, while the current event is a lie.
     deceived: Arc<Mutex<Option<Value>>>,
     pipe: Arc<Mutex<Pipe>>,
@@ -55,6 +60,7 @@ impl Node {
             seed,
             appended: init.appended.into_iter().map(|entry| entry.0).collect(),
             last: Arc::new(Mutex::new(init.decided)),
+            fetched: Arc::default(),
             deceived: Arc::default(),
             pipe,
         }
@@ -75,6 +81,10 @@ impl Node {
                 Input::Timer { name } => Event::Timer(name),
                 Input::Block(block) if self.has_decided(block.height) => continue,
                 Input::Block(block) => Event::CatchUp(block),
+                Input::Blocks { blocks } => {
+                    *self.fetched.lock().unwrap() = blocks;
+                    Event::Timer(FETCHED.into())
+                }
                 Input::Lie { name, to, body } => {
                     *self.deceived.lock().unwrap() = Some(to);
                     Event::Lie { name, honest: body }
@@ -149,6 +159,19 @@ impl Node {
         if !self.has_decided(decision.height) {
             *self.last.lock().unwrap() = Some(decision);
         }
+    }
+
+    /// Asks the other replicas for the decided blocks after [`Node::last`]. After one round trip, the timer [`FETCHED`]
+    /// fires, once for all calls so far. This needs [`crate::declare_asks_for_blocks`].
+    pub fn fetch_blocks(&self) {
+        self.act(json!({"do": "fetch"}));
+    }
+
+    /// Takes the answer to [`Node::fetch_blocks`]. It has fewer blocks or none if their holders are down or cut off.
+    pub fn fetched(&self) -> Vec<Decision> {
+        let mut blocks = std::mem::take(&mut *self.fetched.lock().unwrap());
+        blocks.retain(|block| !self.has_decided(block.height));
+        blocks
     }
 
     /// Reports the engine's round. It does no harm to repeat it.
