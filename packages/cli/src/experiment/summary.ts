@@ -133,7 +133,7 @@ export function warningsAbout({ load, common }: Experiment, rows: readonly Row[]
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const isWrong = (model: number | undefined) => model === undefined && common.loss > 0;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
-    "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),
+    "RUNS had no answers after the warm-up": (figures) => figures.latencyMs === null && needsAnswers(figures),
     "no replica lied in RUNS, although there was a liar": ({ lies }) => lies === 0,
     "a fault did not happen in RUNS, because there was never such a replica": ({ missed = 0 }) => missed > 0,
     "RUNS ended before the others had recovered from a crash, so its whole cost is unknown": ({ unfelt, latencyMs }) =>

@@ -24,7 +24,7 @@ import { explaining, subjectOf } from "../../sim/subject.js";
 
 const TRACE_LINES_MAX = 400;
 /** In the stall of a program, each run waits for long, and the first ones remove most. */
-const RUNS = { usual: 2_000, slow: 100 };
+const RUNS = { usual: 2_000, slow: 500 };
 
 export default command({
   summary: "reduce a violation to the smallest case that still fails",
@@ -95,7 +95,10 @@ export default command({
     const text = writeTranscript({ ...kept, trace: trace !== null && trace.length <= TRACE_LINES_MAX ? trace : null });
     const file = replaced ? name : new ResultsFolder(flags.out).write(`shrunk-${whole.seed}.txt`, text);
     const story = storyFor(plan);
-    output.answer({ name, violated, runs, minimal, interrupted, plan, file, replaced, story }, text.trimEnd().split("\n"));
+    output.answer(
+      { name, violated, runs, minimal, interrupted, plan, file, replaced, story },
+      replaced ? [] : text.trimEnd().split("\n"),
+    );
     // The story goes to stderr, because scripts read stdout as a transcript.
     for (const line of story === null ? [] : [[], ...storyAndVerdict(story), []]) output.note(...line);
     const program = isProgram(plan.protocol) ? ` --protocol ${shellWord(plan.protocol)}` : "";
