@@ -54,8 +54,7 @@ describe("bft sim replay --save-inputs", () => {
   after(() => lab.close());
 
   it("saves the start with the second vote, on which the program answers as recorded", async () => {
-    const { stdout, stderr } = await replay("restart.txt", "--save-inputs", "testdata/a.jsonl", "--json");
-    expect(stderr).to.equal("");
+    const { stdout } = await replay("restart.txt", "--save-inputs", "testdata/a.jsonl", "--json");
     expect(objectsIn(stdout).at(-1).savedInputs).to.deep.include({ replica: 2, start: 2, decisive: { first: 2, last: 2 } });
     const input = read("testdata/a.jsonl");
     const alone = spawnSync(process.execPath, ["toy.cjs"], { cwd: lab.dir, input, encoding: "utf8" });

@@ -1,6 +1,6 @@
 // The file of `bft sim replay --save-inputs` has the lines that one process has read, each with its answer in a further
-// field. So any program can read it on standard input. A restart is a new process, whose `init` line has all that was on
-// its disk, so a file has only one start.
+// field. So any program can read it on standard input. A restart is a new process, whose `init` line has all that was
+// on its disk, so a file has only one start.
 import { existsSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { misuse } from "@bft/basics/cli-error";
@@ -41,7 +41,7 @@ export function debugRows(protocol: string, replayArguments: string, name: strin
 }
 
 export function debugHint({ replica }: DecisiveStep): string {
-  return `add --save-inputs testdata/finding.jsonl to run replica ${replica} alone, in a debugger or a test`;
+  return `add --save-inputs testdata/finding.jsonl to run replica ${replica} alone, with breakpoints or in a test`;
 }
 
 /** Refuses what can be refused before the run. */
