@@ -16,14 +16,14 @@ export function withBriefProgramLimit(plan: Plan): Plan {
   return cutLimit(plan, BRIEF.blockIntervals);
 }
 
-/** The shortest limit: a share of the real one, but a few times the faults, and a few retries of a client. */
-const SHORT = { share: 1 / 64, faults: 2, retries: 4 };
+/** The shortest limit: a share of the real one, but as long as the faults, and a few retries of a client. */
+const SHORT = { share: 1 / 64, retries: 4 };
 
 /** How long a program must be stuck after the faults to look stalled. In a search's run, that is about ten timeouts. */
 export function shortLimitMs({ heal, settings, network }: Plan): number {
   return Math.max(
     SHORT.share * (heal.withinMs ?? 0),
-    SHORT.faults * heal.at,
+    heal.at,
     SHORT.retries * settings.clientRetryMs,
     BRIEF.intervals * network.delayMsMax,
   );

@@ -14,7 +14,7 @@ import {
 } from "../plan/plan.js";
 import { earlierEnd, GROUPINGS, isByRound, lowerHeights } from "./rounds.js";
 import { fewerCarried, plainerCarried } from "./scripted.js";
-import { fewerViews, type viewStartsOf } from "./views.js";
+import { endsInViews, fewerViews, type viewStartsOf } from "./views.js";
 
 type Change = Partial<Plan>;
 /**
@@ -28,7 +28,13 @@ type Best = { readonly plan: Plan };
 /** The passes that make the plan easiest to read come first. */
 export function* allPasses(best: Best, { checker, at }: Violation, startsOf?: typeof viewStartsOf): Pass {
   yield { actions: best.plan.actions.filter((action) => action.at <= at) };
-  if (best.plan.actions.some(isByRound)) yield* fewerRounds(best);
+  const hasRounds = best.plan.actions.some(isByRound);
+  if (hasRounds && checker === "liveness" && startsOf !== undefined) {
+    // An engine with ticks is busy for as long as its faults last, so these passes make all later runs cheaper.
+    yield* endsInViews(best, startsOf);
+    yield* fewerViews(best, startsOf);
+  }
+  if (hasRounds) yield* fewerRounds(best);
   if (startsOf !== undefined) yield* fewerViews(best, startsOf);
   yield* fewerCarried(best);
   yield* fewerMoves(best);

@@ -23,15 +23,19 @@ export const GROUPINGS: readonly ((action: Action) => string | null)[] = [
 /** After so many steps of a binary search, the end of the faults is exact enough. */
 const HALVINGS = 5;
 
-/** Ends the faults earlier. What happens at their end, such as liars that fall silent, moves with it. */
+/** What happens at the end of the faults, such as liars that fall silent, moves with that end. */
+export function endingAt({ actions, heal }: Plan, at: number): Pick<Plan, "actions" | "heal"> {
+  const moved = actions.map((action) => (action.at === heal.at ? { ...action, at } : action));
+  return { actions: moved.filter((action) => action.at <= at), heal: { ...heal, at } };
+}
+
+/** Ends the faults earlier. */
 export function* earlierEnd(best: Best): Iterable<Partial<Plan>> {
   let tooEarly = 0;
   for (let step = 0; step < HALVINGS; step++) {
     const before = best.plan;
-    const { actions, heal } = before;
-    const at = Math.ceil((tooEarly + heal.at) / 2);
-    const moved = actions.map((action) => (action.at === heal.at ? { ...action, at } : action));
-    yield { actions: moved.filter((action) => action.at <= at), heal: { ...heal, at } };
+    const at = Math.ceil((tooEarly + before.heal.at) / 2);
+    yield endingAt(before, at);
     if (best.plan === before) tooEarly = at;
   }
 }

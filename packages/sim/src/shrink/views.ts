@@ -2,6 +2,7 @@ import { range } from "@bft/core";
 import { type Action, lyingReplicas, type Plan } from "../plan/plan.js";
 import { viewIn } from "../run/fruitless-views.js";
 import { simulate } from "../run/simulate.js";
+import { endingAt, isByRound } from "./rounds.js";
 
 // A script names times, views and sequence numbers. So whole views can only go if all three move together.
 
@@ -25,7 +26,9 @@ export function viewStartsOf(plan: Plan): readonly ViewStart[] {
   const liars = lyingReplicas(plan);
   const starts: ViewStart[] = [];
   let seq = 0;
-  simulate(plan, (event) => {
+  // The recovery of a program can take far longer than its faults.
+  const heal = plan.actions.some(isByRound) ? { ...plan.heal, core: [] } : plan.heal;
+  simulate({ ...plan, heal }, (event) => {
     if (!("replica" in event) || liars.includes(event.replica) || event.at > plan.heal.at) return;
     if (event.kind === "executed" && event.seq > seq) {
       seq = event.seq;
@@ -48,6 +51,24 @@ export function* fewerViews(best: { readonly plan: Plan }, startsOf: typeof view
       if (best.plan !== before) break;
     }
   }
+}
+
+/**
+ * Ends the faults just after a view has begun, the earliest first. A stall often needs them to end while the replicas
+ * are in different views. A binary search misses those moments, and its late ends make the longest runs.
+ */
+export function* endsInViews(best: { readonly plan: Plan }, startsOf: typeof viewStartsOf): Iterable<Partial<Plan>> {
+  const before = best.plan;
+  for (const { at, view } of startsOf(before).slice(1, 1 + PLACES_MAX)) {
+    const endsAt = at + 1 + Math.ceil(before.network.delayMsMax);
+    if (endsAt >= before.heal.at || best.plan !== before) return;
+    const { actions, heal } = endingAt(before, endsAt);
+    yield { heal, actions: actions.filter((action) => (roundIn(action) ?? view) <= view) };
+  }
+}
+
+function roundIn(action: Action): number | undefined {
+  return isByRound(action) && action.kind !== "hold" ? action.round : undefined;
 }
 
 function* cutsIn(starts: readonly ViewStart[], replicas: number): Iterable<[ViewStart, ViewStart, readonly ViewStart[]]> {
@@ -74,6 +95,10 @@ function withoutViews({ actions, heal }: Plan, from: ViewStart, to: ViewStart, b
     }
     if (action.kind === "isolate")
       return action.seq > from.seq && action.seq <= to.seq ? [] : [{ ...action, at, seq: moved(action.seq, from.seq, to.seq) }];
+    if (isByRound(action) && action.kind !== "hold") {
+      const isCut = action.round >= from.view && action.round < to.view;
+      return isCut ? [] : [{ ...action, at, round: moved(action.round, from.view, to.view) }];
+    }
     if (!("view" in action) || action.view === undefined) return [{ ...action, at }];
     return action.view >= from.view && action.view < to.view
       ? []

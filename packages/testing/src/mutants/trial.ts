@@ -134,7 +134,7 @@ export class MutantTrial {
 
   async #search(fixed: Pins, budget: SearchBudget): Promise<void> {
     const start = (options: SearchOptions, thread: SearchThread<Finding>) =>
-      setUpInTime(thread, () => campaignOf({ fixed, options }, thread), { unexamined: 0, onStalls: 0 });
+      setUpInTime(thread, () => campaignOf({ fixed, options }, thread), { unexamined: 0 });
     const { progress } = await runSearch(start, [this.#order.options], {
       budget,
       until: "budget",
