@@ -222,7 +222,8 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
   let [hasAnswered, hasEnded] = [false, false];
   /** True while the answers to further lines of a batch are due. */
   let expectsMore = false;
-  return { ask, askAll, end };
+  // A grade must not depend on the shortcuts that batches allow.
+  return { ask, end, ...(programs.hearsObstacles && { askAll }) };
 
   function ask(line: string, listener?: typeof onLog): string {
     onLog = listener;

@@ -14,6 +14,8 @@ import { TUNING } from "../tuning/table.js";
 export class StallShare {
   /** The time of all steps with a suspected stall, including the first. */
   spentMs = 0;
+  /** The time of the steps whose runs were not allowed to wait. */
+  hurriedMs = 0;
   /** How many suspicions were dropped. */
   dropped = 0;
   readonly #confirmed = new Set<string>();
@@ -43,6 +45,7 @@ export class StallShare {
     const isAboutStall = hasConfirmedStall || suspicion !== null;
     const share = TUNING.campaign.furtherStalls;
     this.#suspicion = null;
+    if (!this.allowsWaiting) this.hurriedMs += ms;
     if (isAboutStall) this.spentMs += ms;
     if (this.#confirmationMs !== null) this.#creditMs += isAboutStall ? -ms : (ms * share) / (1 - share);
     if (suspicion?.isDropped === true) this.#droppedMs += ms;

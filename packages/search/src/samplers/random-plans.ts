@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import { drawPlan, type Pins, type Plan, Steering } from "@bft/sim";
+import { drawPlan, isStallOfProgram, type Pins, type Plan, Steering, withShortLimit } from "@bft/sim";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import type { SampleOptions } from "../driver/options.js";
 import { withoutRecovery } from "../driver/plan.js";
@@ -43,14 +43,19 @@ export class RandomPlans extends Sampler {
   protected *run(): Run {
     const seed = this.#seed++;
     const plan = this.#draw(seed);
-    const waits = this.#stalls?.allowsWaiting ?? true;
-    const report = plan && (yield* judging(waits ? plan : withoutRecovery(plan)));
+    const report = plan && (yield* judging(this.#withAffordableWait(plan)));
     this.#steering.learn(seed, report?.situations ?? []);
     if (report === null) return null;
     this.runs += 1;
     if (report.hasExcusedWait) this.#excusedWaits += 1;
     for (const freedom of freedomsIn(report.plan, report.stats.executed)) this.used.add(freedom);
     return report.violation && { plan: report.plan, violation: report.violation };
+  }
+
+  #withAffordableWait(plan: Plan): Plan {
+    if (this.#stalls?.allowsWaiting === false) return withoutRecovery(plan);
+    const ignoresStall = plan.without?.includes("liveness") === true && isStallOfProgram(plan, { checker: "liveness" });
+    return ignoresStall ? withShortLimit(plan) : plan;
   }
 
   /** Null if the protocol refuses the cluster of this seed, or if the user has excluded its faults. */

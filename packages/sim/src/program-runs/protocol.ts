@@ -185,8 +185,10 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     begin(plan, now, canAsk) {
       listener = null;
       needsLogs = false;
+      if (shortcuts !== null) shortcuts.whySpoiled = null;
       journal = new Journal({ plan, declared, quorums, now, canAsk });
     },
+    whySpoiled: () => shortcuts?.whySpoiled ?? null,
     whyDifferent(repeat) {
       const first = journal;
       renew();

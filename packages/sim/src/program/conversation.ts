@@ -7,7 +7,7 @@
 // Each answer is still the program's own, to exactly the lines that the replica has read, so no run changes. If another
 // line comes than expected, a new start of the program reads the replica's whole history in one batch, and takes over.
 // That needs a deterministic program. So its first histories are tried on a second process, and after any difference,
-// each line gets its own round trip again.
+// each line gets its own round trip again. If the difference comes in a takeover, that one run has no verdict.
 import { sum } from "@bft/core";
 import type { Processes, TakenProcess } from "./processes.js";
 import { type Program, ProgramError } from "./program.js";
@@ -25,13 +25,15 @@ const REMEMBERED = { linesMin: 1_000, charactersMax: 64_000_000, shareToReplace:
 /** In round trips. Forecasts pause while they have cost more than they have saved, apart from a small allowance. */
 const ACCOUNT = { atFirst: 2_000, most: 20_000, perLine: 0.01, perRepeatedLine: 0.5 };
 
-const DIFFERS = "does not always do the same: it has answered the same lines differently in a second process";
+const NO_TAKEOVER = "did not repeat its answers in a second process";
 
 /** What all starts of one program share. */
 export class Shortcuts {
   readonly processes: Processes;
   /** While this is set, nothing is answered from an earlier run. */
   needsProcesses = false;
+  /** Why the latest run counts for nothing. */
+  whySpoiled: string | null = null;
   #isTrusted = true;
   #trials = 0;
   #savedTrips = ACCOUNT.atFirst;
@@ -160,7 +162,8 @@ export class Conversation {
 
   #currentProcess(): TakenProcess {
     this.#process ??= this.#shortcuts.processAfter(this.#history);
-    if (this.#process === null) throw new ProgramError(DIFFERS);
-    return this.#process;
+    if (this.#process !== null) return this.#process;
+    this.#shortcuts.whySpoiled = `The program ${NO_TAKEOVER}, so bft could not finish this run.`;
+    throw new ProgramError(NO_TAKEOVER);
   }
 }

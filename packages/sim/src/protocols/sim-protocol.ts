@@ -69,6 +69,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
    * Deterministic replicas don't need this.
    */
   readonly whyDifferent?: (repeat: () => void) => string | null;
+  /** Why the latest run has no verdict, if a shortcut has failed in it. The next run takes none. */
+  readonly whySpoiled?: () => string | null;
   /** Ends the programs that the replicas of a run have started. */
   readonly end?: () => void;
 }

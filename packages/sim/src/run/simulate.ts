@@ -142,6 +142,11 @@ export function* simulating(
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??
     counted(brokenCall(clients, simulatedMs)) ??
     counted(history.finish(simulatedMs));
+  const spoiled = world.protocol.whySpoiled?.() ?? null;
+  if (spoiled !== null) {
+    violation = null;
+    unconfirmed = spoiled;
+  }
   const tested = world.protocol.tested?.();
   const stats = {
     simulatedMs,

@@ -64,7 +64,8 @@ function observe(plan: Plan): Observed {
       if (effect.kind === "dropped" && input.kind === "message" && ["malformed", "refused"].includes(effect.reason))
         drops.set(messageIdOf(input.signed), effect.reason);
   };
-  return { report: simulate(plan, null, [], { onWorld: watcher.onWorld, onStep }), watcher, drops };
+  const report = simulate(plan, null, [], { onWorld: watcher.onWorld, onStep });
+  return watcher.world?.protocol.whySpoiled?.() ? observe(plan) : { report, watcher, drops };
 }
 
 /** Looks for the same violation in runs whose times follow the new timeout. Such a run never counts as passed. */

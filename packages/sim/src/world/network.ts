@@ -215,8 +215,9 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     },
     isIsolated: (process: number): boolean => isolated.size > 0 && (isolated.get(process) ?? 0) > scheduler.now,
     isOpen(from, to) {
-      const { cut, parted, clogged, impairment } = linkOf(from, to);
-      const losesAll = plan.drop === 1 || (impairment.drop === 1 && impairment.kind === undefined);
+      const { cut, parted, clogged, impairment, lost } = linkOf(from, to);
+      const losesAnyKind = lost.some(({ kind, view }) => kind === ANY_MESSAGE && view === undefined);
+      const losesAll = losesAnyKind || plan.drop === 1 || (impairment.drop === 1 && impairment.kind === undefined);
       const isBlocked = cut || parted || clogged !== null || losesAll;
       return !isBlocked && !this.isIsolated(from) && !this.isIsolated(to);
     },

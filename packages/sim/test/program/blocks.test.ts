@@ -43,6 +43,7 @@ describe("a program that asks for blocks", () => {
   const OBSTACLES = {
     "its requests are lost": cut([3], HOLDERS),
     "the answers are lost": cut(HOLDERS, [3]),
+    "its links lose every message": { kind: "lose", message: "message", from: HOLDERS, to: [3] },
     "the answers wait": clog(HOLDERS, [3]),
     "the others are down": HOLDERS.map((id) => kill(id)),
     "the others are paused": HOLDERS.map((id) => pause(id)),

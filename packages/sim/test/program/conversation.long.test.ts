@@ -1,4 +1,4 @@
-import { simulate, whyDifferent } from "@bft/sim";
+import { replayOf, simulate, whyDifferent } from "@bft/sim";
 import { at, kill, restart, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { ticking } from "./ticking.js";
@@ -53,6 +53,20 @@ describe("the ticks of a stalled program", () => {
     const { trips, checker } = play(program);
     expect(trips).to.be.at.least(program.protocol.journal().answers.length);
     expect(checker).to.equal("liveness");
+  });
+});
+
+describe("a program that stops repeating only after bft has come to trust it", () => {
+  let drawn = 0;
+  const isSpeaking = (ticks, id) => heartbeats(ticks, id) || (id === 1 && ticks === 705);
+  const plan = () => planOf(ticking({ isSpeaking, noise: (ticks) => (ticks === 600 ? drawn++ : 0) }).protocol);
+
+  it("gets no verdict for the run in which a second process can't take over, rather than a crash", () => {
+    expect(simulate(plan())).to.include({ violation: null }).and.have.property("unconfirmed");
+  });
+
+  it("keeps the verdict of a transcript", () => {
+    expect(replayOf({ plan: plan(), purpose: "", violated: null, trace: null }).report.violation.checker).to.equal("liveness");
   });
 });
 

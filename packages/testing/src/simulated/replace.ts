@@ -7,7 +7,8 @@ import type { Transcript } from "@bft/sim";
 import { readBounded, writeWhole } from "../folder/files.js";
 import { idOf } from "../folder/ids.js";
 import { FILE_BYTES_MAX, SYMPTOM_MARK } from "../folder/saved.js";
-import type { Timetable } from "../runner/timetable.js";
+import { clockBudget } from "../runner/clock.js";
+import { Timetable } from "../runner/timetable.js";
 import { identified, NOT_EXAMINED, type SimulatedFinding } from "./finding.js";
 import { ROUTE_MARK, routeIn, savedTranscriptOf } from "./transcripts.js";
 
@@ -40,22 +41,25 @@ export class SavedFinding {
     throw new CliError("other-finding", `${this.#file} stays as it is, because ${why}; for a smaller copy, omit --replace`);
   }
 
-  /** Returns null once the file has the smaller run, and otherwise the reason why it stays as it is. */
-  replace(whole: SimulatedFinding, smaller: SimulatedFinding | null, timetable: Timetable): string | null {
+  /** Returns null once the file has the smallest run, and otherwise the reason why it stays as it is. */
+  replace(whole: SimulatedFinding, smaller: SimulatedFinding | null): string | null {
     if (smaller === null) return "there was no time to check the id of the smaller run";
     if (smaller.id !== whole.id) return `the smaller run has the id ${smaller.id} instead of ${whole.id}`;
-    const text = this.#textFor(whole, smaller, timetable);
+    if (JSON.stringify(smaller.plan) === JSON.stringify(this.#transcript.plan)) return null;
+    const text = this.#textFor(whole, smaller);
     if (orNull(() => readBounded(this.#file, FILE_BYTES_MAX)) !== this.#text) return "it has changed in the meantime";
     writeWhole(realpathSync(this.#file), text);
     return null;
   }
 
-  #textFor(whole: SimulatedFinding, smaller: SimulatedFinding, timetable: Timetable): string {
+  #textFor(whole: SimulatedFinding, smaller: SimulatedFinding): string {
     const { purpose, plan } = this.#transcript;
     // The file names its protocol in a way that suits every checkout, which the command line need not do.
     const protocol = /^protocol:(.*)/m.exec(this.#text)?.[1]?.trim() ?? plan.protocol;
     const wordsIn = (text: string) => text.trim().replace(/\s+/g, " ");
     const hasOwnPurpose = !wordsIn(whole.what).startsWith(wordsIn(purpose));
+    // Even after Ctrl+C, this run must end, or the file would lose its course.
+    const timetable = new Timetable(clockBudget(Number.POSITIVE_INFINITY), { stopped: () => false });
     const text = savedTranscriptOf({ ...smaller, what: hasOwnPurpose ? purpose : smaller.what }, protocol, timetable);
     const comments = this.#text.match(/^[ \t]*#.*/gm) ?? [];
     const ownComments = comments.filter((line) => !line.startsWith(ROUTE_MARK) && !line.startsWith(SYMPTOM_MARK));

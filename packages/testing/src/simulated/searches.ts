@@ -62,8 +62,8 @@ export interface ThreadProgress {
 export interface CampaignProgress extends ThreadProgress {
   /** The runs that it has not examined, as they looked like others. */
   readonly unexamined: number;
-  /** The share of its time that has gone to the suspected stalls of a program. */
-  readonly onStalls: number;
+  /** For a program: the shares of the time for suspected stalls, and for runs that could not wait for a recovery. */
+  readonly shares?: Readonly<Record<"onStalls" | "hurried", number>>;
 }
 
 /** The same for a search for the first violation. */
@@ -92,7 +92,7 @@ export function campaignOf(
   const plans = stale.map(({ plan }) => plan);
   const campaign = refusingMisuse(() => new classes.Campaign(fixed, { ...options, leads, onUnconfirmed }, plans, now));
   // The campaign of an earlier release, which the benchmark can pass, has no such share.
-  const { stalls = { dropped: 0, spentMs: 0 } } = campaign;
+  const { stalls = { dropped: 0, spentMs: 0, hurriedMs: 0 } } = campaign;
   let hasFoundStall = false;
   function onFinding(finding: Finding): void {
     hasFoundStall ||= harmOf(finding.violation.checker) === "stall";
@@ -104,7 +104,7 @@ export function campaignOf(
       statistics: campaign.survey,
       unusedCode: unusedIn(fixed.protocol),
       unexamined: campaign.repeats.skipped + stalls.dropped,
-      onStalls: stalls.spentMs / Math.max(1, now()),
+      shares: { onStalls: stalls.spentMs / Math.max(1, now()), hurried: stalls.hurriedMs / Math.max(1, now()) },
     }),
     stalling: () => campaign.stalling,
     hasFoundStall: () => hasFoundStall,
@@ -148,7 +148,7 @@ export function setUpInTime<Progress extends ThreadProgress>(
 export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
   await loadUserCode(order.fixed);
   const onFound = (finding: Finding) => thread.onFound(doing("identifying", () => identifiedInTime(finding, thread.timetable)));
-  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0, onStalls: 0 });
+  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0 });
 }
 
 export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {

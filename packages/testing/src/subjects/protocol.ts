@@ -172,17 +172,26 @@ export class ProtocolSubject extends SimulatedSubject {
         statistics.excusedWaits > 0 && EXCUSED_WAIT,
       ]),
       unusedCode: threads.flatMap(({ unusedCode }) => (unusedCode === null ? [] : relativeToProtocol(this.name, unusedCode))),
-      notes: this.#unshrunk.size > 0 ? [unshrunkText([...this.#unshrunk])] : [],
+      notes: truthy([this.#unshrunk.size > 0 && unshrunkText([...this.#unshrunk]), hurriedText(threads)]),
       obstacles: this.#isStuck ? [STUCK] : [],
     };
   }
 }
 
 function unshrunkText(ids: readonly string[]): string {
-  return `there was no time to finish shrinking ${listed(ids)}; run the command after "shrink it"`;
+  return `the test has not finished shrinking ${listed(ids)}; run the command after "shrink it"`;
 }
 
 function onStallsText(threads: readonly CampaignProgress[]): string | false {
-  const percent = Math.round((100 * sum(threads, ({ onStalls }) => onStalls)) / threads.length);
+  const percent = percentOf(threads, "onStalls");
   return percent > 0 && `${percent}% on stalls`;
+}
+
+function hurriedText(threads: readonly CampaignProgress[]): string | false {
+  const percent = percentOf(threads, "hurried");
+  return percent > 0 && `to save time after a stall, ${percent}% of the search did not check whether the cluster recovers`;
+}
+
+function percentOf(threads: readonly CampaignProgress[], share: "onStalls" | "hurried"): number {
+  return Math.round((100 * sum(threads, ({ shares }) => shares?.[share] ?? 0)) / Math.max(1, threads.length));
 }

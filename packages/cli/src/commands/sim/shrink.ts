@@ -30,7 +30,7 @@ export default command({
   summary: "reduce a violation to the smallest case that still fails",
   description: [
     "The command removes faults, operations, liars, replicas and clients, as long as the same check still fails. It writes random delays and losses into the script, and removes those that the violation does not need. It reports the resulting counterexample, and saves it as a transcript, a text file that you can read, replay, or keep as a test.",
-    "With --replace, the smaller run takes the place of a finding that bft test has saved, provided that it has the same id. The file keeps its route and your comment lines. If the id differs, the file stays as it is, and the smaller run is saved as a copy.",
+    "With --replace, the smaller run takes the place of a finding that bft test has saved, provided that it has the same id. The file keeps its route and your comment lines, but no trace. If the id differs, the file stays as it is, and the smaller run is saved as a copy.",
     "With --json: {name, violated, runs, minimal, interrupted, plan, file, replaced, story}.",
     "Exit codes: 0 for success; 1 if there is no violation, or if --replace has to leave the file as it is; 2 for a usage error; 130 if you interrupted it, and the smallest case so far was saved.",
   ],
@@ -88,7 +88,7 @@ export default command({
       caught.dispose();
     });
     const { plan, violation: last, runs, minimal, interrupted, smaller = null } = small;
-    const whyKept = finding && saved?.replace(finding, smaller, timetable);
+    const whyKept = finding && saved?.replace(finding, smaller);
     const replaced = whyKept === null;
     const { trace, ...kept } = keptTranscript(`${last.what} (shrunk from ${name})`, plan, last);
     const { violated } = kept;

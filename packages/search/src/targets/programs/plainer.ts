@@ -25,7 +25,7 @@ export function lastingStall(suspected: Finding, leftOut: readonly string[]): Fi
   const ofGuess = failing(guess.plan);
   if (ofGuess?.violation.checker === "liveness") return ofGuess;
   // Within the short limit, a slow recovery looks like a stall. Then only tries with the full limit can tell.
-  const whole = guess === suspected ? ofGuess : failing(suspected.plan);
+  const whole = guess === suspected ? ofGuess : (failing(suspected.plan) ?? ofGuess);
   return whole === null || isLiarsCrash(whole) ? null : plainer(whole, leftOut);
 }
 

@@ -1,7 +1,7 @@
 import type { Random } from "@bft/basics/random";
 import { distinct, truthy } from "@bft/core";
 import { isLead } from "@bft/observe";
-import { type Pins, type Plan, withBriefProgramLimit } from "@bft/sim";
+import { type Pins, type Plan, unlessCut, withBriefProgramLimit } from "@bft/sim";
 import { familyOf, type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import { doing } from "../../driver/activity.js";
 import type { Target, Try, Variant } from "../../driver/contract.js";
@@ -169,7 +169,13 @@ export class ProgramTarget implements Target<Situation> {
   /** Most slow recoveries end within the brief limit, so that one comes first. */
   #confirmStall(plan: Plan): Finding | null {
     const brief = this.#repeat(withBriefProgramLimit(plan));
-    const found = brief && lastingStall({ ...brief, plan }, this.#pins.without ?? []);
+    const leftOut = this.#pins.without ?? [];
+    if (brief !== null && brief.violation.checker !== "liveness") {
+      // The limit can shift the clients' last requests, so the violation might need the brief one.
+      const inFull = unlessCut(() => failing(plan));
+      return plainer(inFull?.violation.checker === brief.violation.checker ? inFull : brief, leftOut);
+    }
+    const found = brief && lastingStall({ ...brief, plan }, leftOut);
     if (found === null) this.#waitFactor *= 2;
     return found;
   }
