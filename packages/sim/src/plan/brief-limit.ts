@@ -17,14 +17,15 @@ export function withBriefProgramLimit(plan: Plan): Plan {
 }
 
 /** The shortest limit: a share of the real one, but as long as the faults, and a few retries of a client. */
-const SHORT = { share: 1 / 64, retries: 4 };
+const SHORT = { share: 1 / 64, retries: 3 };
 
-/** How long a program must be stuck after the faults to look stalled. In a search's run, that is about ten timeouts. */
+/** How long a program must be stuck after the faults to look stalled. In a search's run, that is 10 to 22 timeouts. */
 export function shortLimitMs({ heal, settings, network }: Plan): number {
   return Math.max(
     SHORT.share * (heal.withinMs ?? 0),
     heal.at,
-    SHORT.retries * settings.clientRetryMs,
+    // A replica that is behind gets its blocks one status interval after the faults.
+    settings.statusIntervalMs + SHORT.retries * settings.clientRetryMs,
     BRIEF.intervals * network.delayMsMax,
   );
 }

@@ -179,7 +179,7 @@ export class ProtocolSubject extends SimulatedSubject {
 }
 
 function unshrunkText(ids: readonly string[]): string {
-  return `the test has not finished shrinking ${listed(ids)}; run the command after "shrink it"`;
+  return `the test has not finished shrinking ${listed(ids)}; run bft sim shrink as shown after "shrink it"`;
 }
 
 function onStallsText(threads: readonly CampaignProgress[]): string | false {

@@ -280,8 +280,7 @@ export class Run implements Stage {
     if (stopping.length > 0) this.crashes.used.add("stops-for-good");
     const core = plan.heal.core.filter((id) => !stopping.includes(id));
     Object.assign(this.#heal, { at: now, core, withinMs: recoveryMs(habits, plan, this.#troubleMs) });
-    // A replica that is behind gets its blocks one status interval after the faults.
-    const waitMs = plan.settings.statusIntervalMs + shortLimitMs({ ...plan, heal: this.#heal });
+    const waitMs = shortLimitMs({ ...plan, heal: this.#heal });
     if (this.setting.kind === "engine") this.#suspiciousFrom = now + this.#order.waitFactor * waitMs;
     if (!isFilibuster && !this.#random.chance(this.#tuning.wholeRecovery))
       this.#enoughDecisions = this.sight.decisions + DECISIONS_OF_RECOVERY;
