@@ -55,7 +55,7 @@ export {
 export { HORIZON_MS, limitsOf, viewsMaxOf } from "./run/stalls/limits.js";
 export { situationOf } from "./run/stalls/loop.js";
 export { ONLY_REPEATS, shortTimeoutText } from "./run/stalls/witness.js";
-export { simulateVariation } from "./run/variations.js";
+export { endingSoonAfter, simulateVariation } from "./run/variations.js";
 export { isWithinFaults } from "./shrink/passes.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, type ShrinkStep, shrinkSteps, withLimitOf } from "./shrink/shrink.js";

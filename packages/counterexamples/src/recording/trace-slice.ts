@@ -99,7 +99,7 @@ export class TraceSlice {
     const { decisions, hasRounds } = recording.reports;
     const protocol = protocolNamed(plan.protocol);
     this.protocol = hasRounds
-      ? { ...protocol, words: { ...protocol.words, view: "round", seq: "height", noOp: "block without requests" } }
+      ? { ...protocol, words: { ...protocol.words, view: "round", seq: "height", noOp: "block without new requests" } }
       : protocol;
     this.violation = violation;
     this.index = new RunIndex(plan, recording);

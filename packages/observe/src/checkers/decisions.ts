@@ -46,7 +46,7 @@ export function deliveredOnce(): Checker {
       if (again !== true) return null;
       const restart = (starts.get(replica) ?? 0) > before ? " It was restarted in between, with the block on its disk." : "";
       const times = `at ${Math.round(before)} ms, and again at ${Math.round(at)} ms`;
-      const what = `replica ${replica} delivered the block of height ${height} twice: ${times}.${restart}`;
+      const what = `replica ${replica} delivered a block for height ${height} twice: ${times}.${restart}`;
       return { what, replicas: [replica], seq: null, height };
     },
   });

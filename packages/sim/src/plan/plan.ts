@@ -85,6 +85,8 @@ export interface Heal {
   readonly withinMs?: number;
   /** Only for trying changes to a known stall: without a deadline, a few views count as one. No transcript has it. */
   readonly isHasty?: true;
+  /** Ends a variation this long after the faults, so its verdict on liveness means nothing. No transcript has this. */
+  readonly cutAfterMs?: number;
   /** If true, the core resends its latest messages at once. Otherwise, each replica does when another one asks. */
   readonly resends?: true;
   /** What an adversary does from now on. */

@@ -1,4 +1,6 @@
+import { harmOf, isLead, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
+import { simProtocolNamed } from "../protocols/registry.js";
 import { type SimulationReport, simulate, type Watcher } from "./simulate.js";
 
 /** A variation may deliver this many times the messages of its original, and always `least`. */
@@ -24,4 +26,20 @@ export function simulateVariation(
     },
   });
   return report.stats.delivered < most ? report : null;
+}
+
+/** A variation gets this many times the original's time after the faults, and a few retries of a client more. */
+const RECOVERY = { factor: 2, retries: 2 };
+
+/**
+ * Without one of its faults, the fork or crash of a program often turns into a stall, which would last until the
+ * deadline. So the returned function lets a changed plan end soon after the violation was due.
+ */
+export function endingSoonAfter(original: Plan, { checker, at }: Violation): (changed: Plan) => Plan {
+  const isProgram = simProtocolNamed(original.protocol).core.hasSecretViews === true;
+  // The other rules include those that judge the end of a run.
+  const showsAtOnce = ["fork", "crash"].includes(harmOf(checker) ?? "") || isLead(checker) || checker === "delivered-once";
+  if (!isProgram || !showsAtOnce) return (changed) => changed;
+  const cutAfterMs = RECOVERY.factor * Math.max(0, at - original.heal.at) + RECOVERY.retries * original.settings.clientRetryMs;
+  return (changed) => ({ ...changed, heal: { ...changed.heal, cutAfterMs } });
 }

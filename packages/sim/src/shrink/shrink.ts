@@ -55,38 +55,63 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   return yield* reduceStall(whole, runsMax, probes);
 }
 
+/** After so many improvements with the shortest limit, the best plan is tried with the next longer one. */
+const IMPROVEMENTS_PER_CHECK = 5;
+
 /**
  * Each plan that is still stuck runs until its time is up. So this searches with a shorter limit, and tries the real
- * one only on the result. If the result recovers after all, the search has slipped from the stall to a slow recovery.
+ * one only on the result. If a plan recovers with more time, the search has slipped from the stall to a slow recovery.
  * It then goes back along its trail, and continues with the next longer limit.
  */
 function* reduceStall(whole: Shrunk, runsMax: number, probes: Probes): Search {
   const { plan, violation } = whole;
+  /** The best plans of the latest search, in their order. */
   let trail: Plan[] = [];
   let runs = 0;
+  /** One run is kept for the real limit. */
+  const hasRuns = () => runs < runsMax - 1;
+
+  function* stallIn(candidate: Plan, unproven?: Plan): Generator<ShrinkStep, Violation | null, Violation | null> {
+    const found = yield { candidate, best: plan, ...(unproven && { unproven }), runs: runs++ };
+    return found !== null && isSameViolation(violation, found) ? found : null;
+  }
 
   /** Returns the start of the next search. A plan that recovers ends early, so the failed tries are cheap. */
   function* backAlongTrail(limited: Plan): Search {
-    for (let index = trail.length >> 1; index > 0 && runs < runsMax - 1; index >>= 1) {
+    for (let index = trail.length >> 1; index > 0 && hasRuns(); index >>= 1) {
       const candidate = withLimitOf(limited, trail[index] as Plan);
-      const found = yield { candidate, best: plan, runs: runs++ };
-      if (found !== null && isSameViolation(violation, found)) return { ...whole, plan: candidate, violation: found, runs };
+      const found = yield* stallIn(candidate);
+      if (found !== null) return { ...whole, plan: candidate, violation: found, runs };
     }
     return { ...whole, plan: limited, runs };
   }
 
-  for (const limited of shorterLimits(whole)) {
-    if (runs >= runsMax) break;
+  /** Null if a check with the `longer` limit has shown a slip. */
+  function* reduceWith(limited: Plan, longer: Plan | undefined): Generator<ShrinkStep, Shrunk | null, Violation | null> {
     const start = yield* backAlongTrail(limited);
-    trail = [];
-    const small = yield* withBest(reduceAndScript(start, runsMax - 1, probes), (best) => {
-      if (best !== trail.at(-1)) trail.push(best);
-      return best === limited ? { best: plan } : { best: plan, unproven: withLimitOf(plan, best) };
-    });
+    const search = reduceAndScript(start, runsMax - 1, probes);
+    trail = [start.plan];
+    let step = search.next();
+    while (step.done !== true) {
+      const { best, candidate } = step.value;
+      const unproven = best === limited ? undefined : withLimitOf(plan, best);
+      const isNew = best !== trail.at(-1);
+      if (isNew) trail.push(best);
+      const isDue = isNew && trail.length % IMPROVEMENTS_PER_CHECK === 0 && longer !== undefined && hasRuns();
+      if (isDue && (yield* stallIn(withLimitOf(longer, best), unproven)) === null) return null;
+      if (!hasRuns()) return { ...whole, plan: best };
+      step = search.next(yield* stallIn(candidate, unproven));
+    }
+    return step.value;
+  }
+
+  const limits = shorterLimits(whole);
+  for (const [index, limited] of limits.entries()) {
+    const small = hasRuns() ? yield* reduceWith(limited, limits[index + 1]) : null;
+    if (small === null) continue;
     const candidate = withLimitOf(plan, small.plan);
-    const found = yield { candidate, best: plan, unproven: candidate, runs: small.runs };
-    runs = small.runs + 1;
-    if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
+    const found = yield* stallIn(candidate, candidate);
+    if (found !== null) return { ...small, plan: candidate, violation: found, runs };
   }
   return yield* reduceAndScript(yield* backAlongTrail(plan), runsMax, probes);
 }
@@ -113,9 +138,9 @@ function briefly(plan: Plan): Plan | null {
 }
 
 /** An interrupted search saves its `best` plan. `bestOf` replaces those that must not be saved. */
-function* withBest(search: Search, bestOf: (plan: Plan) => Pick<ShrinkStep, "best" | "unproven">): Search {
+function* withBest(search: Search, bestOf: (plan: Plan) => Plan): Search {
   let step = search.next();
-  while (step.done !== true) step = search.next(yield { ...step.value, ...bestOf(step.value.best) });
+  while (step.done !== true) step = search.next(yield { ...step.value, best: bestOf(step.value.best) });
   return step.value;
 }
 
@@ -129,7 +154,7 @@ function* reduceAndScript(whole: Shrunk, runsMax: number, probes: Probes): Searc
     if (found === null || !isSameViolation(small.violation, found)) continue;
     const search = reduce({ plan: candidate, violation: found, runs, minimal: false }, runsMax, probes);
     const isShort = ({ actions }: Plan) => actions.filter(isCarry).length <= CARRIED_MAX;
-    const result = yield* withBest(search, (best) => ({ best: isShort(best) ? best : small.plan }));
+    const result = yield* withBest(search, (best) => (isShort(best) ? best : small.plan));
     if (isShort(result.plan)) return result;
     runs = result.runs;
     break;

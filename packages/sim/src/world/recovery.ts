@@ -35,6 +35,7 @@ export function recover(world: World): void {
     if (running.includes(replica.id) || replica.joined !== world.clusters.first) world.start(replica);
     else replica.crash(0, 0, "process");
   }
+  if (plan.heal.cutAfterMs !== undefined) world.scheduler.after(plan.heal.cutAfterMs, () => world.end());
   world.beginTimely();
   finishOn(world, null, () => tryOn(world, trials));
 }

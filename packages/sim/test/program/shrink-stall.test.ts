@@ -1,4 +1,4 @@
-import { PROBES, shrinkSteps } from "@bft/sim";
+import { endingSoonAfter, PROBES, shrinkSteps, simulate } from "@bft/sim";
 import { ask, at, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { ticking } from "./ticking.js";
@@ -38,5 +38,14 @@ describe("shrinking the stall of a program", () => {
 
   it("never offers a run that recovers, however few runs it gets", () => {
     for (const runs of [1, 2, 5, 20, 40]) expect(shrink(slowWithoutG(100_000), runs).keys).to.match(/c.*g/);
+  });
+});
+
+describe("a variation of a program's crash", () => {
+  it("ends soon after the crash was due, although it stalls", () => {
+    const plan = worldOf(ticking({ isSpeaking: () => false }).protocol.core.name, 1, { withinMs: FULL_MS });
+    const shortened = endingSoonAfter(plan, { ...STALL, checker: "broke", at: 2_000 });
+    expect(simulate(shortened(plan)).stats.simulatedMs).to.be.within(3_000, 5_000);
+    expect(endingSoonAfter(plan, STALL)(plan)).to.equal(plan);
   });
 });

@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { chmodSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
@@ -37,7 +37,7 @@ export class SavedFinding {
     const provisional = idOf({ checker, symptom: NOT_EXAMINED, needs: [] });
     const hasItsId = named === id || named === provisional;
     if (hasItsId && this.#transcript.violated === checker) return finding;
-    const why = hasItsId ? `it doesn't expect that ${checker} is violated` : `its run shows ${id} instead of ${named}`;
+    const why = hasItsId ? `its run shows ${id}, unlike its line "expect"` : `its run shows ${id} instead of ${named}`;
     throw new CliError("other-finding", `${this.#file} stays as it is, because ${why}; for a smaller copy, omit --replace`);
   }
 
@@ -48,7 +48,9 @@ export class SavedFinding {
     if (JSON.stringify(smaller.plan) === JSON.stringify(this.#transcript.plan)) return null;
     const text = this.#textFor(whole, smaller);
     if (orNull(() => readBounded(this.#file, FILE_BYTES_MAX)) !== this.#text) return "it has changed in the meantime";
+    const { mode } = statSync(this.#file);
     writeWhole(realpathSync(this.#file), text);
+    chmodSync(this.#file, mode);
     return null;
   }
 

@@ -1,10 +1,11 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
-import { getOrCreate, listed } from "@bft/core";
-import { symptomOf } from "@bft/counterexamples";
+import { getOrCreate, listed, sameItems } from "@bft/core";
+import { signatureOf, symptomOf } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
 import {
+  endingSoonAfter,
   isStallOfProgram,
   type Plan,
   PROBES,
@@ -86,7 +87,8 @@ export type ShrunkFinding = ShrunkPlan & Readonly<{ smaller: SimulatedFinding | 
 
 /**
  * A smaller plan can break the same rule because of another bug, so each candidate must keep the symptom. The faults
- * that it needs take several runs to find, so only the last one gets an id.
+ * that it needs take several runs to find, so only the last one gets an id. If that id differs, a second, slower search
+ * checks those faults for each candidate.
  */
 export async function shrunkFinding(
   finding: SimulatedFinding,
@@ -95,19 +97,29 @@ export async function shrunkFinding(
 ): Promise<ShrunkFinding> {
   const { plan, violation, route } = finding;
   const sameIn = isStallOfProgram(plan, violation) ? stallsLike(finding) : violationsLike(finding);
-  const small = await shrunk(plan, violation, runsMax, listener, (candidate) => unlessRefused(() => sameIn(candidate)));
-  const run = { plan: small.plan, violation: small.violation, route };
-  return { ...small, smaller: small.plan === plan ? finding : listener.checking(() => identified(run)) };
+  async function searchWith(judge: CandidateJudge): Promise<ShrunkFinding> {
+    const small = await shrunk(plan, violation, runsMax, listener, (candidate) => unlessRefused(() => judge(candidate)));
+    const run = { plan: small.plan, violation: small.violation, route };
+    return { ...small, smaller: small.plan === plan ? finding : listener.checking(() => identified(run)) };
+  }
+
+  const first = await searchWith(sameIn);
+  if (first.smaller === null || first.smaller.id === finding.id || listener.stopped()) return first;
+  return searchWith((candidate) => {
+    const found = sameIn(candidate);
+    return found && sameItems(signatureOf(candidate, found, latestCrashIn).needs, finding.needs) ? found : null;
+  });
 }
 
 /** Runs a candidate, and returns its violation if that counts. */
 type CandidateJudge = (candidate: Plan) => Violation | null;
 
-function violationsLike({ plan, symptom }: SimulatedFinding): CandidateJudge {
+function violationsLike({ plan, violation, symptom }: SimulatedFinding): CandidateJudge {
+  const shortened = endingSoonAfter(plan, violation);
   let delivered: number | undefined;
   return (candidate) => {
     delivered ??= simulate(plan).stats.delivered;
-    const other = symptomOf(candidate, latestCrashIn, delivered);
+    const other = symptomOf(shortened(candidate), latestCrashIn, delivered);
     return other?.symptom === symptom ? other.violation : null;
   };
 }
@@ -132,10 +144,11 @@ function stallsLike({ plan, symptom }: SimulatedFinding): CandidateJudge {
 function violationsNear(whole: Plan, violation: Violation): CandidateJudge {
   // The stall of a program is as long as a run gets, and to measure it would take as long as many candidates.
   let delivered = isStallOfProgram(whole, violation) ? Number.POSITIVE_INFINITY : undefined;
+  const shortened = endingSoonAfter(whole, violation);
   return (plan) => {
     const original = delivered ?? simulate(whole).stats.delivered;
     delivered = original;
-    return unlessRefused(() => simulateVariation(plan, original)?.violation ?? null);
+    return unlessRefused(() => simulateVariation(shortened(plan), original)?.violation ?? null);
   };
 }
 
@@ -150,7 +163,7 @@ export function sizeText({ actions, replicas, liars, twins, clients }: Plan): st
   return listed([
     counted(actions.length, "action"),
     counted(replicas, "replica"),
-    counted(liars.length + twins.length, "liar"),
+    counted(new Set([...liars.map(({ replica }) => replica), ...twins]).size, "liar"),
     counted(clients, "client"),
   ]);
 }

@@ -141,7 +141,7 @@ export class ProtocolSubject extends SimulatedSubject {
           checking: (work) => timetable.within("reporting", work, endMs),
           onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
         });
-        if (smaller === null || !minimal) onUnfinished();
+        if (smaller?.id !== finding.id || !minimal) onUnfinished();
         if (smaller?.id === finding.id) findings.replace(smaller);
       }
     });

@@ -14,6 +14,7 @@ import { absenceOf } from "./turn.js";
 /** A report has room for so many views in which replicas have got stuck, and for so many groups of them. */
 export const SHOWN_MAX = 3;
 const OPEN_VIEWS = 4;
+const LATE_SHARE = 1 / 4;
 
 /** The last scene of a report about a stall. */
 export type StallSection = Omit<LastSection, "label">;
@@ -75,7 +76,9 @@ export function absentOf(slice: TraceSlice, core: readonly number[], leaderMatte
 function silenceText(slice: TraceSlice, names: ReportNames, core: readonly number[]): string {
   const sent = [...slice.sayings].filter(([{ from }]) => core.includes(from));
   const { tick = 0, at = 0 } = sent.at(-1)?.[0] ?? {};
-  const repeated = distinct(sent.flatMap(([{ lastSent }, { kind }]) => (lastSent > tick ? kind : [])));
+  // A program whose last repetitions came at the beginning of a long wait is silent, and not in a loop.
+  const since = slice.protocol.hasSecretViews ? tick + LATE_SHARE * (slice.end - tick) : tick;
+  const repeated = distinct(sent.flatMap(([{ lastSent }, { kind }]) => (lastSent > since ? kind : [])));
   const repeats = repeated.length === 0 ? "" : `, apart from repeating ${listed(repeated)}`;
   return `${names.subject(core, "send")} nothing new in the last ${timeText(slice.violation.at - at)}${repeats}.`;
 }

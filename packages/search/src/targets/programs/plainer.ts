@@ -1,4 +1,4 @@
-import { type Action, type Plan, unlessCut, withShortLimit } from "@bft/sim";
+import { type Action, endingSoonAfter, type Plan, unlessCut, withBriefProgramLimit, withShortLimit } from "@bft/sim";
 import { isInvented } from "@bft/sim/program";
 import { doing } from "../../driver/activity.js";
 import { type Finding, failing } from "../../driver/finding.js";
@@ -8,12 +8,13 @@ export function isLiarsCrash({ plan, violation }: Finding): boolean {
   return violation.checker === "broke" && violation.replicas.some((id) => plan.twins.includes(id));
 }
 
-const asItIs = (plan: Plan) => plan;
-
 /** Leaves out each kind of fault that the finding doesn't need, so that its story blames no bystander. */
 export function plainer(whole: Finding, leftOut: readonly string[]): Finding {
   const isEarly = whole.violation.at < whole.plan.heal.at;
-  return unlessCut(() => withFewerFaults(whole, leftOut, isEarly ? withoutRecovery : asItIs)) ?? whole;
+  return (
+    unlessCut(() => withFewerFaults(whole, leftOut, isEarly ? withoutRecovery : endingSoonAfter(whole.plan, whole.violation))) ??
+    whole
+  );
 }
 
 /**
@@ -21,12 +22,16 @@ export function plainer(whole: Finding, leftOut: readonly string[]): Finding {
  * faults first, so that usually only one run has to wait that long.
  */
 export function lastingStall(suspected: Finding, leftOut: readonly string[]): Finding | null {
-  const guess = withFewerFaults(suspected, leftOut, withShortLimit);
-  const ofGuess = failing(guess.plan);
-  if (ofGuess?.violation.checker === "liveness") return ofGuess;
-  // Within the short limit, a slow recovery looks like a stall. Then only tries with the full limit can tell.
-  const whole = guess === suspected ? ofGuess : (failing(suspected.plan) ?? ofGuess);
-  return whole === null || isLiarsCrash(whole) ? null : plainer(whole, leftOut);
+  let other: Finding | null = null;
+  // Within a short limit, a slow recovery looks like a stall. So if the result recovers, a longer limit gets its turn.
+  for (const shortened of [withShortLimit, withBriefProgramLimit, null]) {
+    const guess = shortened === null ? suspected : withFewerFaults(suspected, leftOut, shortened);
+    const found = failing(guess.plan);
+    if (found?.violation.checker === "liveness") return found;
+    if (found !== null && !isLiarsCrash(found)) other = found;
+    if (guess === suspected) break;
+  }
+  return other && plainer(other, leftOut);
 }
 
 /** @param shortened gives the plan that is run to try a change */
