@@ -35,10 +35,10 @@ async function bft<Json>({ checkout, folder }: Bench, ...args: readonly string[]
 
 async function shrunkStall(bench: Bench, seed: number): Promise<string> {
   const engine = ["--protocol", "./replica"];
-  const found = await bft<{ file: string | null }>(bench, "sim", "explore", ...engine, "--jobs=1", `--seed=${seed}`);
-  if (!found.json.file) return `nothing in ${found.seconds.toFixed(0)} s`;
+  const found = await bft<{ transcript: string | null }>(bench, "sim", "explore", ...engine, "--jobs=1", `--seed=${seed}`);
+  if (found.json.transcript === null) return `nothing in ${found.seconds.toFixed(0)} s`;
   type Shrunk = Readonly<{ violated: string; plan: { actions: readonly unknown[] } }>;
-  const { json, seconds } = await bft<Shrunk>(bench, "sim", "shrink", found.json.file, ...engine, "--runs=2000");
+  const { json, seconds } = await bft<Shrunk>(bench, "sim", "shrink", found.json.transcript, ...engine, "--runs=2000");
   const times = `${found.seconds.toFixed(1)} s to find, ${seconds.toFixed(1)} s to shrink`;
   return `${json.violated} violated by ${json.plan.actions.length} actions: ${times}`;
 }
