@@ -93,7 +93,6 @@ export const PAGES = {
   "client-types": "reference/client-types.md",
 
   engines: "results/engines.md",
-  "stall-results": "results/stalls.md",
   performance: "results/performance.md",
   "search-results": "results/search.md",
   "node-results": "results/nodes.md",
