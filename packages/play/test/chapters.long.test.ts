@@ -147,7 +147,30 @@ function orderOf(protocol: string): Arbitrary<Order> {
   );
 }
 
+function expectTrueStory(protocol: string, story: readonly Readonly<{ order: Order; frames: number }>[]): void {
+  const lesson = new Lesson({ protocol, faults: 1, seed: 1 }, null);
+  const { player } = lesson;
+  for (const { order, frames } of story) {
+    player.act([order]);
+    const watched = watch(lesson);
+    for (let frame = 0; frame < frames && player.tick(50); frame++) if (frame % 5 === 0) expectTrue(lesson, watched);
+    if (frames % 3 > 0) player.finish();
+    expectTrue(lesson, watched);
+  }
+}
+
 describe("the reader's own story", () => {
+  for (const [protocol, bookingFrames, readingFrames] of [
+    ["multipaxos", 261, 0],
+    ["raft", 205, 135],
+  ] as const)
+    it(`does not say that all replicas agree while an execution waits for the disk (${protocol})`, () => {
+      expectTrueStory(protocol, [
+        { order: { kind: "submit", client: 0, operations: ["cas seat free Alice"] }, frames: bookingFrames },
+        { order: { kind: "submit", client: 3, operations: ["get seat"] }, frames: readingFrames },
+      ]);
+    });
+
   for (const protocol of PROTOCOL_NAMES)
     it(`contains only true sentences, whatever the reader does and when (${protocol})`, () => {
       const moves = array(record({ order: orderOf(protocol), frames: integer({ min: 0, max: 400 }) }), {
@@ -155,17 +178,7 @@ describe("the reader's own story", () => {
         maxLength: 6,
       });
       void assert(
-        property(moves, (story) => {
-          const lesson = new Lesson({ protocol, faults: 1, seed: 1 }, null);
-          const { player } = lesson;
-          for (const { order, frames } of story) {
-            player.act([order]);
-            const watched = watch(lesson);
-            for (let frame = 0; frame < frames && player.tick(50); frame++) if (frame % 5 === 0) expectTrue(lesson, watched);
-            if (frames % 3 > 0) player.finish();
-            expectTrue(lesson, watched);
-          }
-        }),
+        property(moves, (story) => expectTrueStory(protocol, story)),
         { numRuns: scaled(3, 16) },
       );
     });

@@ -72,6 +72,11 @@ export class Simulation {
   /** By receiver: the highest sequence number that a drawn message has announced as decided. */
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
+  /**
+   * How far each replica has executed, according to its events. Its status is ahead of them while the disk is busy,
+   * and a crash can still undo that part.
+   */
+  readonly #executedTo = new Map<number, number>();
   #lastArrival = 0;
 
   /** @param isShown false if only the outcome counts; `run` then has no messages and no slots */
@@ -219,7 +224,8 @@ export class Simulation {
     const before = this.run.stateAt(replica, at);
     const status = this.cluster.status(replica);
     if (status === null) return { ...before, at, up: false };
-    const { primary, viewChange, lastExecuted } = status;
+    const { primary, viewChange } = status;
+    const lastExecuted = this.#executedTo.get(replica) ?? 0;
     const slots = this.#isShown ? status.slots : [];
     // In HotStuff, empty blocks follow each block with requests. Skip them.
     const slot = slots.findLast(({ prePrepared, requests }) => !prePrepared || requests > 0) ?? before.slot;
@@ -328,10 +334,16 @@ export class Simulation {
     this.run.endings.push({ at: event.at, seq: event.seq, text: ending?.why ?? ending?.text ?? null });
   }
 
+  #noteExecuted(event: TraceEvent): void {
+    if (event.kind === "started") this.#executedTo.set(event.replica, event.lastExecuted);
+    if (event.kind === "executed" || event.kind === "state-installed") this.#executedTo.set(event.replica, event.seq);
+  }
+
   #follow(event: TraceEvent): void {
     const { run } = this;
     const { at } = event;
     this.#account(event);
+    this.#noteExecuted(event);
     if ("replica" in event && event.kind !== "took" && event.kind !== "timer-fired") this.#changed.add(event.replica);
     if (event.kind === "behaves") this.#lies.set(event.replica, event.behaviour);
     else if (event.kind === "evidence") {
