@@ -1,8 +1,7 @@
 import { requestKey } from "@bft/cluster/account/request-key";
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
-import { gistOf, hasGist, placeInRound } from "@bft/observe/account";
+import { gistOf, hasGist, placeInRound, SHORT_NEW_VIEW } from "@bft/observe/account";
 import type { Chart, Phase } from "@bft/observe/chart";
-import { SHORT_NEW_VIEW } from "./short-new-views.js";
 
 export type Selection =
   | { readonly kind: "seq"; readonly seq: number }

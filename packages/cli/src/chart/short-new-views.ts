@@ -1,6 +1,5 @@
 import { getOrCreate, type TraceEvent } from "@bft/core";
-
-export const SHORT_NEW_VIEW = "short-new-view";
+import { SHORT_NEW_VIEW } from "@bft/observe/account";
 
 /**
  * PBFT sends a large new-view in a short form, whose events name no view. The returned function adds the view of the

@@ -11,6 +11,7 @@ import { facts, isDown, isPaused, runs, START_MS, status } from "../../../cluste
 import { stepped } from "../../src/dashboard/figure/replay.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import { initialState } from "../../src/dashboard/state.js";
+import { noteShortForm } from "./random-run.js";
 import { reportOf } from "./watched.js";
 
 const EVENTS_MAX = 20_000;
@@ -26,6 +27,7 @@ export class Lecture {
   /** The trace, with the events about links that real replicas write. */
   events = [];
   contents = new Map();
+  shortForms = new Map();
   /** What was really done to each replica, and when: `{at, kind, replica}`. */
   deeds = [];
   /** The steps so far, as a user would type them. */
@@ -45,6 +47,7 @@ export class Lecture {
         detail: true,
         happened: (event) => this.#note(event),
         sent: ({ signed }) => {
+          noteShortForm(this.shortForms, signed);
           for (const { digest, operations } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
             this.contents.set(digest, operations);
         },

@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import { clientId, clientPrincipal, range, type TraceEvent } from "@bft/core";
+import { clientId, clientPrincipal, messageIdOf, range, type Signed, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf, simPorts } from "@bft/lies";
 import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
@@ -17,12 +17,24 @@ const LIES = [
 ];
 const HASHING = simPorts(clientPrincipal(clientId(0)));
 
+type Proposal = Readonly<{ view: number; seq: number; digest: string }>;
+
+/** Notes the proposals in a short new-view, which its events omit. */
+export function noteShortForm(shortForms: Map<string, readonly Proposal[]>, signed: Signed): void {
+  if (signed.kind !== "short-new-view") return;
+  const { prePrepares } = signed.message as unknown as { prePrepares: readonly { message: Proposal }[] };
+  const proposals = prePrepares.map(({ message }) => message);
+  shortForms.set(messageIdOf(signed), proposals);
+}
+
 export interface RandomRun {
   readonly protocol: string;
   readonly replicas: number;
   readonly events: readonly TraceEvent[];
   /** The operations in each batch, read from the bytes on the network. */
   readonly contents: ReadonlyMap<string, readonly string[]>;
+  /** By message id: the proposals in each short new-view, also read from the network. */
+  readonly shortForms?: ReadonlyMap<string, readonly Proposal[]>;
   /** By replica and number: the voters that the machine itself has in its quorums. */
   readonly quorums: ReadonlyMap<string, { view: number; digest: string | null; commits: readonly number[] }>;
 }
@@ -63,9 +75,11 @@ export function randomRun(protocol: string, seed: number, script?: readonly (rea
   const quiet = quietPlan({ protocol, faults: 1, service: "kv", seed });
   const plan = { ...quiet, settings: { ...quiet.settings, statusIntervalMs: 700 }, network: { ...quiet.network, delayMsMax: 9 } };
   const contents = new Map<string, readonly string[]>();
+  const shortForms = new Map<string, readonly Proposal[]>();
   const cluster = new SimulatedCluster(plan, {
     detail: true,
     sent({ signed }) {
+      noteShortForm(shortForms, signed);
       for (const { digest, operations } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
         contents.set(digest, operations);
     },
@@ -98,5 +112,5 @@ export function randomRun(protocol: string, seed: number, script?: readonly (rea
       for (const slot of cluster.status(id)?.slots ?? [])
         if (slot.committed && slot.prepared) quorums.set(`${id} ${slot.seq}`, slot);
   }
-  return { protocol, replicas: plan.replicas, events: cluster.events, contents, quorums };
+  return { protocol, replicas: plan.replicas, events: cluster.events, contents, shortForms, quorums };
 }

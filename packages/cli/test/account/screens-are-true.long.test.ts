@@ -1,4 +1,4 @@
-import { range, type TraceEvent } from "@bft/core";
+import { range, type TraceEvent, without } from "@bft/core";
 import {
   type Account,
   type AccountStep,
@@ -21,10 +21,10 @@ import { lineText } from "../../src/terminal/line.js";
 import { dashboard } from "../support/screens.js";
 import { falseCells } from "./cell-claims.js";
 import { falseSentences, used } from "./claims.js";
-import { eventsAfter, killing } from "./examples.js";
+import { eventsAfter, killing, lying } from "./examples.js";
 import { falseHistory } from "./history-claims.js";
 import { type RandomRun, randomRun, SCRIPTS } from "./random-run.js";
-import { Truth } from "./truth.js";
+import { type Said, Truth } from "./truth.js";
 
 const RUNS = { pbft: 130, raft: 40, multipaxos: 30, hotstuff: 25, tendermint: 25 };
 
@@ -206,13 +206,26 @@ function falseChart(run: RandomRun, truth: Truth, place: Parameters<typeof false
   ];
 }
 
-/** The votes that the figure has shown as counted. */
-function countedIn({ acts }: Account): readonly string[] {
+/** The votes that the figure has shown with this fate. */
+function votesIn({ acts }: Account, wanted: "counted" | "refused"): readonly string[] {
   return acts.flatMap(({ kind, view, phases }) =>
     phases.flatMap(({ name, messages }) =>
-      messages.flatMap(({ from, to, says, fate }) => (fate === "counted" ? `${kind} ${view} ${name} ${from}>${to} ${says}` : [])),
+      messages.flatMap(({ from, to, says, fate }) => (fate === wanted ? `${kind} ${view} ${name} ${from}>${to} ${says}` : [])),
     ),
   );
+}
+
+/** A PBFT backup holds a proposal while it waits for vouchers. If it then finds a forged request, it drops the proposal. */
+function droppedAsForged(truth: Truth, events: readonly TraceEvent[]): readonly string[] {
+  return events.flatMap((event) => {
+    if (event.kind !== "dropped" || event.id !== null || event.reason !== "request-signature-invalid") return [];
+    const hasVoted = ({ view, digest }: Said) =>
+      truth.messages(1, view).some((vote) => vote.from === event.replica && vote.digest === digest);
+    const held = truth.messages(0, null).filter((each) => event.from === `replica ${each.from}` && !hasVoted(each));
+    return held.flatMap(({ view, from, digest }) =>
+      ["pre-prepare", "prepare"].map((name) => `round ${view} ${name} ${from}>${event.replica} ${digest}`),
+    );
+  });
 }
 
 function falseSummary(account: Account, truth: Truth): readonly string[] {
@@ -239,11 +252,13 @@ function problemsIn(run: RandomRun): readonly string[] {
           found.push(...falseLights(account, step, truth), ...falseCells(account, step, truth));
       }
       found.push(...falseSummary(account, truth));
-      const counted = countedIn(account);
-      // Only a restart of its receiver since the first look takes a vote away.
+      const counted = votesIn(account, "counted");
+      const forged = droppedAsForged(truth, events.slice(middle));
+      const refused = votesIn(account, "refused").filter((vote) => forged.includes(vote));
+      // Otherwise, only a restart of its receiver since the first look takes a vote away.
       const restarted = events.slice(middle).flatMap((event) => (event.kind === "started" ? `>${event.replica} ` : []));
       const lasting = (shown.get(account.seq) ?? []).filter((vote) => !restarted.some((receiver) => vote.includes(receiver)));
-      found.push(...lasting.filter((vote) => !counted.includes(vote)).map((vote) => `${vote} has disappeared`));
+      found.push(...without(lasting, ...counted, ...refused).map((vote) => `${vote} has disappeared`));
       shown.set(account.seq, counted);
       if (events === run.events && (account.liars.size > 0 || truth.all("link-fault").length > 0))
         found.push(...falseChart(run, truth, { ...rules, truth, view: null, place: 1 }));
@@ -276,6 +291,21 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
       );
       expect(problems.slice(0, 12)).to.deep.equal([]);
     });
+
+  it("show only what is true if backups hold a forged proposal before they refuse it", () => {
+    expect([1224613, 1224809, 1224811].flatMap((seed) => problemsIn(randomRun("pbft", seed)))).to.deep.equal([]);
+  });
+
+  it("show only what is true if proposals arrive in a short new-view", () => {
+    const run = randomRun("pbft", 37687, SCRIPTS["a dead replica beside a liar"]);
+    expect([...(run.shortForms?.values() ?? [])].flat()).to.have.length.above(0);
+    expect(problemsIn(run)).to.deep.equal([]);
+  });
+
+  it("show only what is true if a liar's short new-view differs from its whole one", () => {
+    const script = [[killing(0), lying("equivocate", 1), lying("new-view-altered", 3)]];
+    expect(problemsIn(randomRun("pbft", 63, script))).to.deep.equal([]);
+  });
 
   it("show only what is true just before the next primary sends its new-view", () => {
     const events = eventsAfter([killing(0), "set x 1"], "pbft", 1, 5000);

@@ -6,6 +6,7 @@ type Of<Kind> = Extract<TraceEvent, { kind: Kind }>;
 /** One proposal or vote that a replica signed. `place` is 0 for a proposal, and 1 or 2 for a vote. */
 export interface Said {
   readonly id: string;
+  readonly at: number;
   readonly from: number;
   readonly to: readonly number[];
   readonly place: number;
@@ -29,12 +30,14 @@ export class Truth {
     this.executed = this.all("executed").filter((event) => event.seq === seq);
     for (const { id, at, replica: from, to, statement: s } of this.all("sent")) {
       const add = (place: number, view: number, digest: string) => {
-        this.said.push({ id, from, to, place, view, digest });
+        this.said.push({ id, at, from, to, place, view, digest });
         // A proposal is the leader's vote, except where the leader also sends one.
-        if (place === 0 && !/hotstuff|tendermint/.test(run.protocol)) this.said.push({ id, from, to, place: 1, view, digest });
+        if (place === 0 && !/hotstuff|tendermint/.test(run.protocol))
+          this.said.push({ id, at, from, to, place: 1, view, digest });
       };
       const values = s.kind === "accept" ? s.values : s.kind === "new-view" ? s.prePrepares : [];
       for (const value of values) if (value.seq === seq && "view" in s) add(0, s.view, value.digest);
+      for (const value of run.shortForms?.get(id) ?? []) if (value.seq === seq) add(0, value.view, value.digest);
       if (!("digest" in s)) continue;
       if (s.seq === seq) add({ "pre-prepare": 0, prepare: 1, accepted: 1, commit: 2 }[s.kind], s.view, s.digest);
       const earlier = this.said.find((each) => each.place === 0 && each.view === s.view && each.to.includes(from));
@@ -83,7 +86,11 @@ export class Truth {
   }
 
   hasTaken(replica: number, { id, from }: Pick<Said, "id" | "from">): boolean {
-    return from === replica || this.all("took").some((event) => event.id === id && event.replica === replica);
+    if (from === replica) return true;
+    // A short new-view is of no use until the replica has rebuilt the whole one.
+    const [short] = this.run.shortForms?.get(id) ?? [];
+    if (short && !this.all("view-entered").some((event) => event.replica === replica && event.view === short.view)) return false;
+    return this.all("took").some((event) => event.id === id && event.replica === replica);
   }
 
   /** The replicas whose votes have reached `replica`. */

@@ -9,6 +9,7 @@ export { hiddenLiesIn } from "./hidden-lies.js";
 export { internalName } from "./internal.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
+export { SHORT_NEW_VIEW } from "./post.js";
 export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { neededIn, type Rules, rulesOf } from "./rules.js";

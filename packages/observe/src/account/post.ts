@@ -26,6 +26,21 @@ interface Claim {
   readonly says: string | null;
 }
 
+/**
+ * PBFT sends a large new-view whole to one replica, and then in a short form to all. The events of the short form name
+ * neither its view nor its proposals. A correct primary says the same in both forms, and a backup counts the proposals
+ * once it has rebuilt the new-view and enters the view. A liar's two forms can differ, so only a backup's vote shows
+ * what the liar has proposed to that backup.
+ */
+export const SHORT_NEW_VIEW = "short-new-view";
+
+/** A new-view, with the id of its whole form. */
+interface Announcement {
+  readonly id: string;
+  readonly view: number;
+  shortForm: "none" | "same" | "unknown";
+}
+
 const MESSAGES_MAX = 1 << 15;
 const VIEWS_MAX = 64;
 
@@ -36,6 +51,8 @@ export class Post {
   readonly #entries: Entries;
   readonly #claims = new LatestMap<string, readonly Claim[]>(MESSAGES_MAX, MESSAGES_MAX / 2);
   readonly #changes = new LatestMap<number, Attempt>(VIEWS_MAX);
+  /** The latest new-view of each replica. */
+  readonly #announcements = new Map<number, Announcement>();
   /** Links as `from>to`. */
   readonly #cut = new Set<string>();
   readonly #faulty = new Set<string>();
@@ -58,6 +75,7 @@ export class Post {
   forget(): void {
     this.#claims.clear();
     this.#changes.clear();
+    this.#announcements.clear();
   }
 
   observe(event: TraceEvent): void {
@@ -76,6 +94,7 @@ export class Post {
       case "timer-fired":
         return void (event.timer === "status" ? this.#timedOut.delete(event.replica) : this.#timedOut.add(event.replica));
       case "view-entered":
+        this.#countShortForm(event);
         return this.#onEntered(event);
       case "link-fault":
         return this.#onLinks(event);
@@ -86,9 +105,49 @@ export class Post {
   }
 
   #onSent({ id, at, replica, to, statement }: EventOf<"sent">): void {
+    if (statement.kind === "other" && statement.message === SHORT_NEW_VIEW && !this.#protocol.usesRuntime)
+      return this.#sendShortForm(replica, to);
+    if (statement.kind === "new-view" && this.#announcements.get(replica)?.view !== statement.view)
+      this.#announcements.set(replica, { id, view: statement.view, shortForm: "none" });
+    if (statement.kind === "prepare") this.#inferShortForm(replica, at, statement);
     const claims = this.#claimsOf(statement, replica, at).filter(({ attempt }) => !attempt.entry.absent.has(replica));
     if (claims.length > 0) this.#claims.set(id, claims);
     for (const claim of claims) this.#send(claim, to);
+  }
+
+  #sendShortForm(primary: number, to: readonly number[]): void {
+    const announcement = this.#announcements.get(primary);
+    if (announcement === undefined) return;
+    announcement.shortForm = this.#entries.lieOf(primary) === undefined ? "same" : "unknown";
+    if (announcement.shortForm === "unknown") return;
+    for (const claim of this.#claims.get(announcement.id) ?? []) this.#send(claim, to);
+  }
+
+  #countShortForm({ replica, view, primary }: EventOf<"view-entered">): void {
+    const announcement = this.#announcements.get(primary);
+    if (announcement?.view !== view || announcement.shortForm !== "same") return;
+    for (const { exchange, message } of this.#underWay(announcement.id, replica)) exchange.arrive(message);
+  }
+
+  #inferShortForm(
+    voter: number,
+    at: number,
+    { view, seq, digest }: Readonly<{ view: number; seq: number; digest: string }>,
+  ): void {
+    const found = [...this.#announcements].find(([, each]) => each.view === view && each.shortForm === "unknown");
+    if (found === undefined) return;
+    const [primary] = found;
+    if (voter === primary) return;
+    const isLiar = this.#entries.lieOf(voter) !== undefined;
+    for (const claim of this.#inRound(primary, at, view, seq, 0, digest)) {
+      // A lying backup also votes for digests that it has made up, or that it was not told.
+      const isProposed = claim.attempt.entry.digests.get(digest) === true;
+      const isToldNothing = claim.exchange.find(primary, voter) === undefined;
+      if (isLiar && !(isProposed && isToldNothing)) continue;
+      this.#send(claim, [voter]);
+      const message = claim.exchange.find(primary, voter, digest);
+      if (message?.fate === "sent") claim.exchange.arrive(message);
+    }
   }
 
   #send({ attempt, exchange, from, says }: Claim, to: readonly number[]): void {
