@@ -76,8 +76,14 @@ function hasChanged(truth: Truth, from: string, to: string, what: string): boole
   );
 }
 
-const isEmptyAt = ({ run, events }: Truth, seq: number) =>
-  new Truth(run, seq, events).said.every(({ place, digest }) => place > 0 || digest === EMPTY_DIGEST);
+/** All executions are empty, and so are all proposals, except those that came after the decision in a view of their own. */
+function isEmptyAt({ run, events }: Truth, seq: number): boolean {
+  const truth = new Truth(run, seq, events);
+  const decidedAt = truth.executed[0]?.at ?? Number.POSITIVE_INFINITY;
+  const views = truth.said.filter(({ at }) => at <= decidedAt).map(({ view }) => view);
+  const proposals = truth.messages(0, null).filter(({ view }) => views.includes(view));
+  return [...proposals, ...truth.executed].every(({ digest }) => digest === EMPTY_DIGEST);
+}
 
 const CLAIMS: readonly HistoryClaim[] = [
   [

@@ -20,6 +20,14 @@ function firstUntruths(protocol, faults, seed) {
 }
 
 describe("the dashboard, after each step of a random lecture", () => {
+  it("puts a pause before the decision of a request that was already waiting", () => {
+    expect(firstUntruths("pbft", 1, 282658)).to.deep.equal([]);
+  });
+
+  it("stays true if a liar proposes a request for a height that was decided as empty", () => {
+    expect(firstUntruths("hotstuff", 1, 282618)).to.deep.equal([]);
+  });
+
   for (const protocol of ALL_PROTOCOL_NAMES)
     for (const faults of [1, 2])
       it(`agrees with what has happened (${protocol}, f = ${faults})`, () => {

@@ -90,7 +90,10 @@ function beforeFirst(effectsMs: readonly number[], afterMs: number, noticedMs: n
   return Math.min(noticedMs, ...between.map((atMs) => atMs - 1));
 }
 
-/** A pause came before the requests in which the replica has taken no part, and before a timeout. */
+/**
+ * A pause came before the requests in which the replica has taken no part, and before a timeout or a new view of the
+ * others. If a request was already waiting at the last look, the pause came before a decision that the replica missed.
+ */
 function pauses(state: DashboardState): readonly FaultEvent[] {
   const { cluster, accounts, clockBeganMs } = state;
   return reportsOf(cluster, "paused").map(({ replica, afterMs, atMs: noticedMs }) => {
@@ -102,7 +105,15 @@ function pauses(state: DashboardState): readonly FaultEvent[] {
     const recent = accounts.filter((account) => begunAtMs(state, account) > afterMs && begunAtMs(state, account) <= noticedMs);
     const missed = recent.filter((account) => !hasExecuted(account) && !hasHelped(account));
     const timeouts = reportsOf(cluster, "asks-for-view").filter(({ replicas }) => !replicas.includes(replica));
-    const effectsMs = [...missed.map((account) => begunAtMs(state, account)), ...timeouts.map(({ atMs }) => atMs)];
+    const views = reportsOf(cluster, "enters-view").filter(
+      ({ replicas, primary }) => primary !== replica && !replicas.includes(replica),
+    );
+    const waiting = accounts.filter((account) => begunAtMs(state, account) <= afterMs && !hasExecuted(account));
+    const effectsMs = [
+      ...missed.map((account) => begunAtMs(state, account)),
+      ...waiting.flatMap((account) => decidedAtMs(state, account) ?? []),
+      ...[...timeouts, ...views].map(({ atMs }) => atMs),
+    ];
     return { kind: "paused", replica, atMs: beforeFirst(effectsMs, afterMs, noticedMs) };
   });
 }
