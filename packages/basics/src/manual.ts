@@ -94,6 +94,7 @@ export const PAGES = {
 
   engines: "results/engines.md",
   performance: "results/performance.md",
+  "two-hosts": "results/two-hosts.md",
   "search-results": "results/search.md",
   "node-results": "results/nodes.md",
   "dag-results": "results/dag.md",

@@ -1,0 +1,21 @@
+import { readFileSync } from "node:fs";
+import { expect } from "chai";
+import { Lab } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+
+describe("the report in README.md", function () {
+  this.timeout(300_000);
+  let lab: Lab;
+  before(async () => {
+    lab = await Lab.open();
+  });
+  after(() => lab.close());
+
+  it("is what the flags below it print", async () => {
+    const readme = readFileSync(inProject("README.md"), "utf8");
+    const [, report, flags] = /^```\n(A fork .*?)\n```\n\n[^`]*`(--work [^`]*)`/ms.exec(readme);
+    await lab.ok("new", "protocol", "mine.ts", "--like", "dbft");
+    const { stdout } = await lab.run("test", "./mine.ts", ...flags.split(" "));
+    for (const part of report.split("\n…\n")) expect(stdout).to.include(part);
+  });
+});
