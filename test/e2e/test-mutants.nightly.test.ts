@@ -30,7 +30,9 @@ describe("bft test --mutants, with longer searches", () => {
       "the certificate commit",
       "faults → faults - 1 in power(replica.heard({ height, round: other",
     );
-    expect(await verdictOf(0, ...chosen, "--work", "60")).to.include({ caught: 2, of: 2 });
+    // With seed 1, a lie makes the second copy throw before the search has reached its livelock.
+    const args = chosen.with(chosen.indexOf("--seed") + 1, "2");
+    expect(await verdictOf(0, ...args, "--work", "60")).to.include({ caught: 2, of: 2 });
   });
 
   it("stops at a finding of the unchanged file, which catches no copy once it is known", async () => {
@@ -40,15 +42,9 @@ describe("bft test --mutants, with longer searches", () => {
     expect(baseline.findings).to.not.have.length(0);
     expect(caught).to.equal(0);
 
-    const known: string[] = [];
-    function markAsKnown(findings: typeof baseline.findings): void {
-      for (const { id, file } of findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
-      known.push(...findings.map(({ id }) => `${id} planted\n`));
-      write("bft-test/flawed.ts/known.txt", known.join(""));
-    }
-    markAsKnown(baseline.findings);
-    // The bug has forks with other ids too. This much work reaches one of them; a budget in time could reach more.
-    markAsKnown((await verdictOf(1, ...args, "--work", "1")).baseline.findings);
+    for (const { id, file } of baseline.findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
+    write("bft-test/flawed.ts/known.txt", baseline.findings.map(({ id }) => `${id} planted\n`).join(""));
+    // The bug has forks with other ids too, which more work would reach.
     const [copy] = (await verdictOf(0, ...args, "--work", "1")).mutants;
     expect(copy?.state).to.equal("survived");
     expect(copy?.searched.excused).to.be.above(0);

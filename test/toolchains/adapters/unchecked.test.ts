@@ -52,8 +52,9 @@ for (const [name, { flags, fields }] of Object.entries(SKELETONS))
         // The lab's commands share a process, which knows a program by its name.
         const program = `mine/${field.replaceAll(".", "-")}`;
         renameSync(join(lab.dir, "mine/replica"), join(lab.dir, program));
-        // The stand-in for an engine has no lock, and its fork would end the search.
-        const search = ["--without=liveness,agreement", "--work=120", `--seed=${SEED}`, "--jobs=1", "--json"];
+        // The stand-in for an engine has no lock, and its fork or the wrong answers after it would end the search.
+        const ofFork = "agreement,exactly-once,answered,client-order,linearizability";
+        const search = [`--without=liveness,${ofFork}`, "--work=120", `--seed=${SEED}`, "--jobs=1", "--json"];
         const { stdout } = await lab.run("sim", "explore", "--protocol", program, ...search);
         rmSync(join(lab.dir, program));
         expect(JSON.parse(stdout).violation?.what, stdout).to.include(`the planted crash behind ${field}\n`);
