@@ -43,5 +43,5 @@ function valuesOf({ options }: Word): readonly string[] {
   return options ?? ["<value>"];
 }
 
-// Prints the list for a new release: node build/test/test/support/command-words.js > test/releases/<format>/commands.txt
+// Prints the list for a new release (docs/maintainers/release.md).
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(commandWords().join("\n"));

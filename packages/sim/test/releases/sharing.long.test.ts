@@ -7,9 +7,12 @@ import { simulate } from "../../src/run/simulate.js";
 import { adapted, protocolIn, RELEASES } from "./releases.js";
 
 describe("shared requests in a cluster that is half upgraded", () => {
-  const release = RELEASES.at(-1) as string;
+  const sharing = RELEASES.slice(RELEASES.indexOf("0.7.0"));
 
-  for (const protocol of ["pbft", "raft"])
+  for (const [release, protocol] of sharing.flatMap((each) => [
+    [each, "pbft"],
+    [each, "raft"],
+  ]))
     it(`give the same results and states in ${protocol} of ${release} as today`, () => {
       const simulated = simProtocolNamed(protocol);
       const [today, earlier] = [simulated.core, protocolIn(release, protocol, release)];
