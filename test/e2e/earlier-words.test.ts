@@ -92,6 +92,18 @@ describe("what people wrote for an earlier release", () => {
       expect(findings.map(({ id }: { id: string }) => id)).to.have.members(["stall-56848c98", "stall-89b8a5e1"]);
     });
 
+    it("so do those of release 0.10.0", async () => {
+      rmSync(join(lab.dir, "bft-test"), { recursive: true, force: true });
+      execFileSync("tar", ["xzf", "048d-modules.tgz"], { cwd: lab.dir });
+      for (const [subject, ...ids] of [
+        ["./mine.ts", "fork-85537999", "fork-9b2e820c", "fork-d7c123d1"],
+        ["./stalls.ts", "stall-56848c98"],
+      ]) {
+        const { findings } = JSON.parse(await lab.ok("test", subject, "--replay-only", "--json"));
+        expect(findings.map(({ id }) => id)).to.have.members(ids);
+      }
+    });
+
     for (const file of ["paxos.js", "mine.js", "chained.js"])
       it(`${file} still runs with fields that bft doesn't know, with a warning`, async () => {
         const own = `./own-${file}`;

@@ -284,6 +284,16 @@ describe("a cluster of an earlier release", () => {
         expect(JSON.parse(readFileSync(join(lab.cluster, file), "utf8")), file).to.include(mark);
     });
 
+  it("keeps the fork and the timeout that release 0.11.0 has saved", async () => {
+    unpack(lab.dir, "3/0.11-forked");
+    await onFreePorts(join(lab.cluster, "cluster.json"));
+    // One replica alone can't show the fork anew.
+    await lab.restart(2);
+    const { verdict, viewTimeoutMs } = JSON.parse((await lab.run("status", "--json")).stdout);
+    expect(verdict.cause).to.deep.include({ kind: "fork", seq: 2, replicas: [2, 3] });
+    expect(viewTimeoutMs).to.equal(5_000);
+  });
+
   it("is judged by the records of release 0.7.0", async () => {
     unpack(lab.dir, "3/f8cd-lie-traced");
     const checked = JSON.parse((await lab.run("check", "--json")).stdout) as CheckReport;
