@@ -114,6 +114,9 @@ describe("the commands that search a classic", () => {
       "ben-or --f 3": /needs 16 replicas, but the search takes at most 11/,
       "pbft --phases 2": /only for a single-shot protocol/,
       "pbft --replicas 4 --f 1": /omit one of the two flags/,
+      "pbft --f 0": /with 1 replica and 1 liar, no correct replica is left/,
+      "hotstuff --replicas 2 --liars 3": /use more replicas, or --liars 1/,
+      "raft --liars 3": /with 3 replicas and 3 liars/,
       "pbft --replicas 8": /at most 7 replicas/,
     };
     for (const [args, sentence] of Object.entries(REFUSALS)) {

@@ -16,7 +16,7 @@ const FIRST_STEPS: readonly Row[] = [
   ["kill 0", "crash replica 0"],
   ["restart 0", "bring it back"],
   ["byzantine 1", "make replica 1 lie"],
-  ["test pbft", "search a protocol, such as your own, for bugs"],
+  ["test pbft", "search a protocol, an engine or real nodes for bugs"],
 ];
 const FIRST = FIRST_STEPS.map(([words]) => words.replace(/ .*/, ""));
 
@@ -26,11 +26,11 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "judge a run": ["check", "evidence"],
   "break it, or stop it": ["pause", "resume", "partition", "link", "heal", "down"],
   "learn and teach": ["play", "compare", "scenario", "flaws", "grade"],
-  "test your own code": ["new", "sim"],
+  "write and simulate": ["new", "sim"],
   measure: ["bench", "experiment"],
   "run a service": ["gateway", "service", "client", "backup", "restore"],
   "change the replicas": ["grow", "shrink", "replace", "init", "run"],
-  "set up your account": ["complete", "allow"],
+  "set up this host": ["complete", "allow"],
 };
 
 const heading = (text: string): Line => [span(text, "strong")];

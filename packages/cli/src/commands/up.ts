@@ -61,8 +61,8 @@ export default folderCommand({
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
     ...flagsFor("single-shot protocols", {
-      replicas: numberFlag("for a single-shot protocol: the number of replicas, even if it needs more", 2, CLASSIC_REPLICAS_MAX),
-      round: durationFlag("for a single-shot protocol: the time that each round can take (default: 500ms)"),
+      replicas: numberFlag("the number of replicas, even if it needs more", 2, CLASSIC_REPLICAS_MAX),
+      round: durationFlag("the time that each round can take (default: 500ms)"),
     }),
     ...flagsFor("nodes of other systems", nodeFlags),
     ...flagsFor("tuning and measuring", {

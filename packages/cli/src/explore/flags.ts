@@ -1,5 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
-import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { counted } from "@bft/cluster/base/text";
+import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";
 import type { SearchedCluster } from "@bft/testing/simulated/searches";
@@ -15,9 +16,13 @@ export const CLASSIC_REPLICAS_MAX = 11;
 
 /** The flags that narrow a search. */
 export const clusterFlags = {
-  liars: numberFlag("number of replicas that lie (default: 1 if the protocol tolerates lies; in samples, f)", 0, 3),
+  liars: numberFlag(
+    "number of replicas that lie (default, if the protocol tolerates lies: up to f, but 1 in the exhaustive search of views)",
+    0,
+    3,
+  ),
   crashes: numberFlag(
-    "number of correct replicas that can stop for good (default: f and the protocol's crashes, less the liars); for a program, 0 also means no restarts",
+    "number of correct replicas that can stop for good (default: f and the protocol's crashes, less the liars); for an engine, 0 also means no restarts",
     0,
     3,
   ),
@@ -33,7 +38,10 @@ export const clusterFlags = {
     100,
   ),
   without: withoutFlag,
-  behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
+  behaviour: textFlag(
+    "for an engine: the only lie that its liars tell; with twin, they run twice, but falsify no message",
+    "<name>",
+  ),
   f: pinFlags.f,
   stakes: pinFlags.stakes,
 };
@@ -45,6 +53,13 @@ export type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "
   readonly protocol: string | undefined;
 };
 
+function requireCorrectReplica(protocol: string, replicas: number, liars = Number(protocolNamed(protocol).toleratesLies)): void {
+  // The adversary of engines always spares one replica.
+  if (liars < replicas || programNamed(protocol)?.core.toleratesLies === true) return;
+  const cluster = `${counted(replicas, "replica")} and ${counted(liars, "liar")}`;
+  throw misuse(`with ${cluster}, no correct replica is left to check; use more replicas, or --liars ${replicas - 1}`);
+}
+
 /** Loads the protocol. The `texts` have neither `liars` nor `crashes`. @throws CliError if the flags are invalid */
 export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly texts: PinTexts; readonly mayGrow: boolean }> {
   const { f, replicas, stakes, behaviour, without } = flags;
@@ -53,10 +68,11 @@ export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly t
   if (replicas !== undefined && replicas > REPLICAS_MAX)
     throw misuse(`the search takes at most ${REPLICAS_MAX} replicas; for more, use: bft sim run`);
   const texts = pinTextsOf({ protocol: flags.protocol, f, stakes, behaviour, without });
-  const { protocol = DEFAULT_PROTOCOL, stakes: given = [] } = await pinsOf(texts);
+  const { protocol = DEFAULT_PROTOCOL, stakes: given = [], f: faults = 1 } = await pinsOf(texts);
   if (given.length > REPLICAS_MAX) throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: bft sim run`);
   if (behaviour !== undefined && programNamed(protocol)?.core.toleratesLies !== true)
     throw misuse("--behaviour is only for a program that tolerates lies; for other protocols, use it with: bft sim run");
+  requireCorrectReplica(protocol, replicas ?? (given.length || protocolNamed(protocol).replicasFor(faults)), flags.liars);
   if (replicas === undefined) return { texts, mayGrow: f === undefined && stakes === undefined };
   // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.
   return { texts: { ...texts, replicas: String(replicas), f: String(faultsOf(protocol, replicas)) }, mayGrow: false };

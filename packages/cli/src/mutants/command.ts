@@ -29,9 +29,9 @@ export const mutantFlags = {
   mutants: switchFlag("search mutants of your file, each with one planted bug, to see how much a pass is worth", {
     exclusive: ["replay-only"],
   }),
-  list: switchFlag("with --mutants: list the mutants, and search none", { dependsOn }),
-  only: textFlag("with --mutants: only these mutants, such as check-3fa9,120-140,memory", "<id|lines|kind>", { dependsOn }),
-  show: textFlag("with --mutants: print the code of this mutant", "<id>", { dependsOn, exclusive: ["list", "only"] }),
+  list: switchFlag("list the mutants, and search none", { dependsOn }),
+  only: textFlag("only these mutants, such as check-3fa9,120-140,memory", "<id|lines|kind>", { dependsOn }),
+  show: textFlag("print the code of this mutant", "<id>", { dependsOn, exclusive: ["list", "only"] }),
   "min-caught": minCaughtFlag,
 };
 

@@ -16,7 +16,9 @@ export const systemFlags = {
 export const liveFlags = {
   ...loadFlags,
   faults: listFlag(`draw only these faults; --without leaves some out (${FAULT_NAMES.join(", ")})`, "<a,b,…>"),
-  "power-failures": switchFlag("also draw power failures, which lose what was not synced"),
+  "power-failures": switchFlag(
+    "also draw power failures, which lose what was not synced (default for etcd and the built-in protocols)",
+  ),
   "restart-parts": switchFlag("with --node: also restart the engine alone, and the application alone"),
   within: durationFlag("a standstill of this length is a stall (default: 40s, and more on a busy host)"),
   "next-app": textFlag("with --node: upgrade replicas to this application, one by one", "<command>", { dependsOn: ["node"] }),

@@ -19,18 +19,22 @@ const LIVE_BUDGET_MS = 300_000;
 
 const { f, stakes, without, ...simulatorFlags } = clusterFlags;
 
+function withNote<Flag extends { summary?: string }>(flag: Flag, note: string): Flag {
+  return { ...flag, summary: `${flag.summary}; ${note}` };
+}
+
 export default command({
   summary: "search a protocol, an engine or real nodes for bugs, and save each finding",
   description: [
-    `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}).`,
+    `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}). Replays don't count against the budget. Nor do shrinking and explaining, which in the simulator take at most 30s, or half as long as a longer search.`,
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so (${manualPage("classics-search")}).`,
     "A finding fails the test until you fix it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, inconclusive, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story, suspects: [{file, line, why, lines}]}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion, unjudged}], notes, notTried, fields: [{kind, field, changed, received}], notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null. unjudged is stall or run if the simulator has reached no verdict.",
     `With --json, a single-shot protocol adds the key classic (${manualPage("classics-search")}).`,
     "With --json, real processes add live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, spared, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
-    "Exit codes: 0 if nothing new was found, even if the test is inconclusive, because a run got no verdict; 1 for a finding that is not marked as known; 2 if it could not test, if the replay of a saved stall is unconfirmed, or with --fail-if-short if it has searched too little or is inconclusive; 130 if you interrupted it before any such finding.",
-    `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. The default budget is then 5m. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}).`,
-    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. Survivors fail the test only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
+    "Exit codes: 0 if nothing new was found, even if the test is inconclusive (a run got no verdict); 1 for a finding that is not marked as known; 2 if it could not test, if the replay of a saved stall is unconfirmed, or with --fail-if-short if it has searched too little or is inconclusive; 130 if you interrupted it before any such finding.",
+    `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}).`,
+    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
@@ -46,13 +50,12 @@ export default command({
   givesVerdict: true,
   args: {
     protocol: optionalArg(
-      'your own module, a program such as ./replica or "python3 replica.py", or a built-in name; omit it with --node',
+      'your own module, the program of an engine, such as ./replica or "python3 replica.py", or a built-in name; omit it with --node',
     ),
   },
   flags: {
-    budget: durationFlag(
-      "search for this wall-clock time; replays don't count against it, nor do shrinking and explaining, which take at most 30s, or half as long as a longer search (default: 1m; with --mutants, it is for all mutants, and by default 20s for each mutant of a job)",
-    ),
+    budget: durationFlag("search for this wall-clock time (default: 1m; on real processes, 5m; with --mutants, see below)"),
+    work: workFlag,
     "replay-only": switchFlag("replay the saved findings, and search for no new ones"),
     jobs: numberFlag(
       "number of threads (default: one per core; with --work, 1), or of real clusters at a time (default: 1)",
@@ -65,17 +68,17 @@ export default command({
       Number.MAX_SAFE_INTEGER,
     ),
     folder: textFlag("where findings are saved (default: bft-test/<name>, beside the protocol)", "<folder>"),
-    without,
-    ...flagsFor("any cluster", { f, stakes }),
+    without: withNote(without, "on real processes, leave out a fault instead"),
+    ...flagsFor("the cluster", {
+      f,
+      stakes: withNote(stakes, "not for single-shot protocols, or nodes without voting power"),
+    }),
     ...flagsFor("CI", {
       "fail-if-short": { ...failIfShortFlag, exclusive: ["replay-only"] },
       junit: junitFlag,
       shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
     }),
-    ...flagsFor("protocols and engines in the simulator", {
-      work: workFlag,
-      ...simulatorFlags,
-    }),
+    ...flagsFor("protocols and engines in the simulator", simulatorFlags),
     ...flagsFor("real processes", {
       ...systemFlags,
       ...liveFlags,
