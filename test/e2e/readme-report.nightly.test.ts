@@ -11,9 +11,9 @@ describe("the report in README.md", function () {
   });
   after(() => lab.close());
 
-  it("is what the flags below it print", async () => {
+  it("is what the command above it prints", async () => {
     const readme = readFileSync(inProject("README.md"), "utf8");
-    const [, report, flags] = /^```\n(A fork .*?)\n```\n\n[^`]*`(--work [^`]*)`/ms.exec(readme);
+    const [, flags, report] = /mine\.ts (--work .*?) +#.*?^```\n(A fork .*?)\n```/ms.exec(readme);
     await lab.ok("new", "protocol", "mine.ts", "--like", "dbft");
     const { stdout } = await lab.run("test", "./mine.ts", ...flags.split(" "));
     for (const part of report.split("\n…\n")) expect(stdout).to.include(part);
