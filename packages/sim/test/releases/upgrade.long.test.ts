@@ -33,11 +33,19 @@ describe("a cluster in which lies were told under an earlier release", () => {
         for (const [index, before] of liesFor(protocol, release).entries())
           for (const seed of seeds(1, 3)) {
             const lies = { protocol, before, after: "silent", seed: seed + index };
-            // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
-            const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
-            if (!isLost) survives({ ...lies, releases: [release, TODAY] });
+            try {
+              survives({ ...lies, releases: [release, TODAY] });
+            } catch (error) {
+              // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
+              const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
+              if (!isLost) throw error;
+            }
           }
       });
+
+  it("passes on a certificate with a vote of 5 MiB, which release 0.4.0 has stored", () => {
+    survives({ protocol: "hotstuff", before: "huge-vote", after: "silent", seed: 14_179, releases: ["0.4.0", TODAY] });
+  });
 
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
 

@@ -1,10 +1,11 @@
 import { Random } from "@bft/basics/random";
-import { range, type TraceEvent, without } from "@bft/core";
+import { PAYLOAD_BYTES_MAX, range, type TraceEvent, without } from "@bft/core";
 import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
 import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
+import type { Breach } from "../../src/world/limits.js";
 import { FORM_LIES } from "./forms.js";
 import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
 
@@ -55,6 +56,15 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
     at(since, cut([victim], others), { kind: "lose", message: lastPhase, from: all, to: all }),
     at(since, { kind: "lose", message: lastPhase, from: all, to: others }),
   ]);
+}
+
+/**
+ * Under release 0.4.0, a liar could pad its vote until a certificate filled a frame. Correct replicas must still pass
+ * that certificate on, and store it (ADR 91). A liar that is silent from the upgrade on can't add to that.
+ */
+function isInheritedPadding({ releases, before, after }: Upgrade, { checker, what }: Breach): boolean {
+  const wasPadded = releases[0] === "0.4.0" && ["huge-vote", "full-frame"].includes(before) && after === "silent";
+  return wasPadded && checker === "log-bytes" && Number(/(\d+) bytes/.exec(what)?.[1]) <= PAYLOAD_BYTES_MAX;
 }
 
 /** @param onEvent makes the run slower */
@@ -117,7 +127,8 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       now = () => world.scheduler.now;
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
-      world.violated = (id, breach) => (releaseOf(id) === TODAY ? violated(id, breach) : undefined);
+      world.violated = (id, breach) =>
+        releaseOf(id) === TODAY && !isInheritedPadding(upgrade, breach) ? violated(id, breach) : undefined;
     },
   });
 }
