@@ -59,12 +59,13 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
 }
 
 /**
- * Under release 0.4.0, a liar could pad its vote until a certificate filled a frame. Correct replicas must still pass
- * that certificate on, and store it (ADR 91). A liar that is silent from the upgrade on can't add to that.
+ * Under release 0.4.0, a liar could pad its vote until a certificate filled a frame. Correct replicas must still store
+ * that certificate, and a message with it can be too large to send (ADR 91). The cluster must go on nevertheless.
  */
 function isInheritedPadding({ releases, before, after }: Upgrade, { checker, what }: Breach): boolean {
-  const wasPadded = releases[0] === "0.4.0" && ["huge-vote", "full-frame"].includes(before) && after === "silent";
-  return wasPadded && checker === "log-bytes" && Number(/(\d+) bytes/.exec(what)?.[1]) <= PAYLOAD_BYTES_MAX;
+  const wasPadded = releases[0] === "0.4.0" && ["pad", "huge-vote", "full-frame"].includes(before) && after === "silent";
+  const isOneFrame = Number(/(\d+) bytes/.exec(what)?.[1]) <= PAYLOAD_BYTES_MAX;
+  return wasPadded && (checker === "frame-limit" || (checker === "log-bytes" && isOneFrame));
 }
 
 /** @param onEvent makes the run slower */
