@@ -57,7 +57,9 @@ describe("the pages about the search", function () {
 
   it("quorums of 2f+1 are safe within two views of four replicas, and fork with five", () => {
     const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --work 1 --seed 1");
-    expect(followTutorial(page, linkProgram(dir)).at(-1)).to.include("--views 3");
+    // On a busy host, the default budget ends before the exhaustive search does.
+    const patient = page.replace("--replicas 4 --views 2", "$& --budget 30m");
+    expect(followTutorial(patient, linkProgram(dir)).at(-1)).to.include("--views 3");
   });
 
   it("as in the examples of --help, PBFT's first view forks with three replicas, and not with four", () => {

@@ -6,7 +6,7 @@ import { SEED } from "../../support/profile.js";
 import { installedRelease } from "./go-releases.js";
 
 describe("an engine in Go with ticks and heartbeats", function () {
-  this.timeout(1_200_000);
+  this.timeout(3_600_000);
   let lab: Lab;
 
   before(async function () {

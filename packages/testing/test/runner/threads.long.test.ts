@@ -88,7 +88,7 @@ describe("the runner", () => {
   });
 
   it("waits for a worker that is still busy at the end of the budget", async () => {
-    expect(await search([{}, {}], { budget: { unit: "clock", ms: 0 } })).to.deep.include({ progress: [1, 1], isStuck: false });
+    expect(await search([{}, {}], { budget: { unit: "work", ms: 0 } })).to.deep.include({ progress: [1, 1], isStuck: false });
   });
 
   it("reports a worker that blocks, or that ends without a word", async () => {
