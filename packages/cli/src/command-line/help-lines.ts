@@ -30,7 +30,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   measure: ["bench", "experiment"],
   "run a service": ["gateway", "service", "client", "backup", "restore"],
   "change the replicas": ["grow", "shrink", "replace", "init", "run"],
-  "set up this host": ["complete", "allow"],
+  "set up bft for you": ["complete", "allow"],
 };
 
 const heading = (text: string): Line => [span(text, "strong")];

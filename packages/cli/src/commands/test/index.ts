@@ -26,7 +26,7 @@ function withNote<Flag extends { summary?: string }>(flag: Flag, note: string): 
 export default command({
   summary: "search a protocol, an engine or real nodes for bugs, and save each finding",
   description: [
-    `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}). Replays don't count against the budget. Nor do shrinking and explaining, which in the simulator take at most 30s, or half as long as a longer search.`,
+    `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}). Replays don't count against the budget. Nor do shrinking and explaining, which in the simulator take at most 30s, or half as long as a longer search, up to 3m.`,
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so (${manualPage("classics-search")}).`,
     "A finding fails the test until you fix it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, inconclusive, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story, suspects: [{file, line, why, lines}]}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion, unjudged}], notes, notTried, fields: [{kind, field, changed, received}], notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null. unjudged is stall or run if the simulator has reached no verdict.",
@@ -55,7 +55,7 @@ export default command({
   },
   flags: {
     budget: durationFlag("search for this wall-clock time (default: 1m; on real processes, 5m; with --mutants, see below)"),
-    work: workFlag,
+    work: withNote(workFlag, "not for real processes"),
     "replay-only": switchFlag("replay the saved findings, and search for no new ones"),
     jobs: numberFlag(
       "number of threads (default: one per core; with --work, 1), or of real clusters at a time (default: 1)",
