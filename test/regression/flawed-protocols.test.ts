@@ -29,9 +29,6 @@ const CASES = [
   ["cordial-asks-the-final-leader", "a DAG that asks the wrong later leader", false],
 ] as const;
 
-/** Only about half of the seeds find this flaw within the usual limit. */
-const VIEWS_MAX = { "jolteon-volatile-timeout": 40_000 };
-
 const showsStall = ({ violation }: Finding) => violation.checker === "liveness";
 
 function findingIn(name: string, isStall: boolean, mayGrow = true): Finding {
@@ -44,7 +41,7 @@ function findingIn(name: string, isStall: boolean, mayGrow = true): Finding {
       { protocol, f: 1, without, ...(replicas && { replicas }) },
       { seed: 1, mayGrow: mayGrow && !replicas },
     );
-    while (search.views < (VIEWS_MAX[name] ?? 10_000)) {
+    while (search.views < 10_000) {
       const found = search.next();
       // A flaw that forks can also stall.
       if (found !== null && showsStall(found) === isStall) return found;

@@ -43,14 +43,6 @@ describe("a cluster in which lies were told under an earlier release", () => {
           }
       });
 
-  it("passes on a certificate with a vote of 5 MiB, which release 0.4.0 has stored", () => {
-    survives({ protocol: "hotstuff", before: "huge-vote", after: "silent", seed: 14_179, releases: ["0.4.0", TODAY] });
-  });
-
-  it("goes on although a certificate of release 0.4.0 makes a block too large for a frame", () => {
-    survives({ protocol: "hotstuff", before: "pad", after: "silent", seed: 14_162, releases: ["0.4.0", TODAY] });
-  });
-
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
 
   it("is stranded by release 0.5.0, which the simulator finds", () => {

@@ -1,11 +1,10 @@
 import { Random } from "@bft/basics/random";
-import { PAYLOAD_BYTES_MAX, range, type TraceEvent, without } from "@bft/core";
+import { range, type TraceEvent, without } from "@bft/core";
 import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
 import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
-import type { Breach } from "../../src/world/limits.js";
 import { FORM_LIES } from "./forms.js";
 import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
 
@@ -56,16 +55,6 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
     at(since, cut([victim], others), { kind: "lose", message: lastPhase, from: all, to: all }),
     at(since, { kind: "lose", message: lastPhase, from: all, to: others }),
   ]);
-}
-
-/**
- * Under release 0.4.0, a liar could pad its vote until a certificate filled a frame. Correct replicas must still store
- * that certificate, and a message with it can be too large to send (ADR 91). The cluster must go on nevertheless.
- */
-function isInheritedPadding({ releases, before, after }: Upgrade, { checker, what }: Breach): boolean {
-  const wasPadded = releases[0] === "0.4.0" && ["pad", "huge-vote", "full-frame"].includes(before) && after === "silent";
-  const isOneFrame = Number(/(\d+) bytes/.exec(what)?.[1]) <= PAYLOAD_BYTES_MAX;
-  return wasPadded && (checker === "frame-limit" || (checker === "log-bytes" && isOneFrame));
 }
 
 /** @param onEvent makes the run slower */
@@ -128,8 +117,7 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       now = () => world.scheduler.now;
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
-      world.violated = (id, breach) =>
-        releaseOf(id) === TODAY && !isInheritedPadding(upgrade, breach) ? violated(id, breach) : undefined;
+      world.violated = (id, breach) => (releaseOf(id) === TODAY ? violated(id, breach) : undefined);
     },
   });
 }
