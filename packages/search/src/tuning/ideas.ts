@@ -41,6 +41,7 @@ export const IDEAS = {
     overturn: { rewoundViews: 0 },
   },
   swings: { ...NO_OTHERS, adversaries: { swings: OFF } },
+  latecomers: { ...NO_OTHERS, overturn: { hasLatecomers: false } },
   "false-memory": { ...NO_OTHERS, overturn: { falseMemories: [0] }, liars: { falseMemory: 0 } },
   "link-faults": {
     smallSteps: { splits: [[]] },

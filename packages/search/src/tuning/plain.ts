@@ -129,6 +129,8 @@ export const overturn = {
   hideOnlyBatch: 0.12,
   /** That replicas in a swing time out before each vote that they would still cast afterwards. */
   impatient: ANY,
+  /** Whether all but the leader then also enter each view by timeouts (latecomers.ts). */
+  hasLatecomers: false,
   /** That the liars answer each vote for the batch with one against it. */
   liarsDissent: ANY,
   swings: {

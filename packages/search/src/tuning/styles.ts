@@ -41,3 +41,6 @@ export const FOCUSED_PARTITIONS: Changes = {
 
 /** The numbers of a swing that brings about the decision of the favourite. */
 export const SUPPORTING: Changes = { overturn: { swings: { support: 1 } } };
+
+/** The numbers of a swing that tests whether a restart erases a timeout. */
+export const WITH_LATECOMERS: Changes = { overturn: { impatient: 1, hasLatecomers: true } };

@@ -17,7 +17,7 @@ import { afterSweep, falseProposals } from "./false-fields/sweep.js";
 import { UntriedFields } from "./false-fields/untried.js";
 import { countViews, Judge } from "./judge.js";
 import { offer } from "./offer.js";
-import { ForkTries } from "./overturn/tries.js";
+import { ForkTries, LATE_SWINGS } from "./overturn/tries.js";
 import type { Roles } from "./setting.js";
 import { SmallSteps } from "./small-steps/small-steps.js";
 import { StallTries } from "./timely/tries.js";
@@ -59,6 +59,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly #unsilenced: Roles[];
   #nextInspection: number;
   #views = 0;
+  #swingsWithRestarts = 0;
   /** The checkers see the first such run at once, because the way from there to a fork can be long. */
   #hasShownDoubleVote = false;
 
@@ -96,8 +97,12 @@ export class PlainTarget implements Target<Snapshot> {
     return { fields: this.#fields.rows };
   }
 
-  /** A sweep goes on with small steps, so those lose little if it takes their try. */
   adversaryFor(from: Snapshot, scheduled: string | undefined): string | undefined {
+    if (scheduled === "swings" && from.roles.restarts === true) {
+      this.#swingsWithRestarts += 1;
+      return this.#swingsWithRestarts % 2 === 0 ? LATE_SWINGS : scheduled;
+    }
+    // A sweep goes on with small steps, so those lose little if it takes their try.
     const canSweep = scheduled === "smallSteps" && from.isRewound !== true && canFalsifyFields(from.roles);
     return canSweep && this.#untried.claim(from) ? "falseFields" : scheduled;
   }
@@ -125,6 +130,7 @@ export class PlainTarget implements Target<Snapshot> {
 
   /** @param isNew whether nothing has happened yet at the height that the variant is about */
   #playAdversary(attempt: Try<Snapshot>, from: Snapshot, isNew: boolean): Finding | null {
+    if (attempt.adversary === LATE_SWINGS) return this.#forks.begin(attempt, from, isNew);
     const names = Object.keys(this.adversaries);
     // A route that names no adversary is older than `falseFields`, and must draw what it drew then.
     const name = names.find((each) => each === attempt.adversary) ?? attempt.random.pick(without(names, "falseFields"));

@@ -11,6 +11,7 @@ import { Censor, type Delivery } from "./censor.js";
 import type { Goal } from "./goal.js";
 import { timeOutBefore } from "./impatience.js";
 import { impostorsOf } from "./impostors.js";
+import { Latecomers } from "./latecomers.js";
 import type { Stances } from "./stance.js";
 import { Tempter } from "./tempter.js";
 
@@ -58,6 +59,7 @@ export class Overturn {
   readonly #censor: Censor;
   readonly #accomplices: Accomplices;
   readonly #tempter: Tempter;
+  readonly #latecomers: Latecomers | null;
   readonly #furtherLies: FurtherLies | undefined;
   /** Of the replicas that take part: the correct ones that lack the decision, and all of them. */
   readonly #undecided: readonly number[];
@@ -93,6 +95,7 @@ export class Overturn {
     this.#censor = new Censor(strategy, goal, setting.phases);
     this.#accomplices = new Accomplices(cluster, strategy, stances, forger);
     this.#tempter = new Tempter(cluster, strategy, stances, forger);
+    this.#latecomers = this.#isImpatient && strategy.tuning.overturn.hasLatecomers ? new Latecomers(cluster, stances) : null;
     this.#furtherLies = furtherLies;
     this.#undecided = present.filter((id) => cluster.node(id).executed < stances.seq);
     this.#everybody = [...liars, ...present];
@@ -110,7 +113,7 @@ export class Overturn {
     if (!isHopeless) this.#begin();
     for (let event = 0; !isHopeless && event < EVENTS_MAX && cluster.ending === null && !this.#hasWon; event++) {
       const ballots = this.#ballots.size;
-      if (!this.#deliver(this.#censor.next()) && !this.#push()) break;
+      if (!this.#deliver(this.#censor.next() ?? this.#latecomers?.release()) && !this.#push()) break;
       if (this.#ballots.size > ballots && cluster.ending === null) onState?.(cluster.snapshot());
     }
     const next = cluster.snapshot();
@@ -220,7 +223,7 @@ export class Overturn {
       for (const liar of this.#cluster.roles.liars)
         if (!this.#cluster.node(liar).hasHeard(envelope)) this.#apply({ kind: "message", envelope, to: liar, at: 0 });
     }
-    if (!this.#cluster.isCorrect(to)) return true;
+    if (!this.#cluster.isCorrect(to) || this.#latecomers?.holdsBack(delivery)) return true;
     if (this.#isImpatient) this.#timeOutBefore(envelope, to);
     this.#apply({ kind: "message", envelope, to, at: 0 });
     return true;

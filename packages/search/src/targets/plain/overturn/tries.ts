@@ -1,7 +1,7 @@
 import type { Try } from "../../../driver/contract.js";
 import type { Finding } from "../../../driver/finding.js";
 import { Strategy } from "../../../driver/strategy.js";
-import { SUPPORTING } from "../../../tuning/styles.js";
+import { SUPPORTING, WITH_LATECOMERS } from "../../../tuning/styles.js";
 import type { Changes } from "../../../tuning/table.js";
 import { countOf } from "../ballots.js";
 import { executedIn, type Snapshot } from "../cluster.js";
@@ -11,6 +11,9 @@ import { againstBallot, againstDecision, againstFavourite, type Goal } from "./g
 import { type FurtherLies, Overturn } from "./overturn.js";
 import { rewound, rewoundToVotes } from "./rewind.js";
 import { weaknessOf } from "./weakness.js";
+
+/** The adversary of swings with latecomers. It has its own name, so that the saved routes of `swings` stay valid. */
+export const LATE_SWINGS = "lateSwings";
 
 /** The tries that aim at a fork: swing the votes until one replica decides, rewind, and overturn that decision. */
 export class ForkTries {
@@ -90,7 +93,8 @@ export class ForkTries {
     afterWin: (next: Snapshot) => Finding | null,
     furtherLies?: FurtherLies,
   ): Finding | null {
-    const strategy = new Strategy(attempt.random, undefined, attempt.tuning());
+    const style = attempt.adversary === LATE_SWINGS ? WITH_LATECOMERS : undefined;
+    const strategy = new Strategy(attempt.random, undefined, attempt.tuning(style));
     const onState = from.isRewound === true ? undefined : (state: Snapshot) => offer(attempt, state, false);
     const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal, furtherLies).play(onState);
     countViews(attempt, next, used, views);
