@@ -43,6 +43,10 @@ describe("a cluster in which lies were told under an earlier release", () => {
           }
       });
 
+  it("does not resend a stored block that a padded vote has made too large for a frame", () => {
+    survives({ protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "pad", after: "silent", seed: 14_162 });
+  });
+
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
 
   it("is stranded by release 0.5.0, which the simulator finds", () => {
