@@ -28,6 +28,13 @@ function afterFirstRound() {
   return { cluster, latecomers, deliverAll };
 }
 
+function afterTimeouts() {
+  const { cluster, latecomers, deliverAll } = afterFirstRound();
+  for (const to of FOLLOWERS) cluster.apply({ kind: "timer", timer: cluster.node(to).nextTimer.name, to, at: 0 });
+  deliverAll();
+  return { cluster, latecomers, deliverAll };
+}
+
 describe("the search's latecomers", () => {
   before(async () => addProtocol(PROTOCOL, (await import(inProject("test", "fixtures", "protocols", "jolteon.js"))).default));
 
@@ -37,10 +44,18 @@ describe("the search's latecomers", () => {
     expect(latecomers.release()).to.equal(undefined);
   });
 
-  it("follow by timeouts, and then get the proposal before the votes that they have missed", () => {
-    const { cluster, latecomers, deliverAll } = afterFirstRound();
-    for (const to of FOLLOWERS) cluster.apply({ kind: "timer", timer: cluster.node(to).nextTimer.name, to, at: 0 });
+  it("get the vote that decides a batch, although it takes them to another leader's view", () => {
+    const { cluster, latecomers, deliverAll } = afterTimeouts();
+    for (const _ of FOLLOWERS) cluster.apply({ kind: "message", ...latecomers.release(), at: 0 });
     deliverAll();
+    expect(
+      ALL.map((id) => cluster.node(id).executed),
+      "both requests",
+    ).to.deep.equal([2, 2, 2, 2]);
+  });
+
+  it("follow by timeouts, and then get the proposal before the votes that they have missed", () => {
+    const { latecomers } = afterTimeouts();
     const released = ALL.map(() => latecomers.release().envelope.message);
     expect(released.map(({ kind, round }) => `${kind} ${round}`)).to.deep.equal([
       "propose 2",

@@ -91,7 +91,7 @@ function resend(r: Running, to: ReplicaId, executed: number): void {
   const isNear = (seq: number) => seq > executed && executed >= r.stable.seq;
   for (const told of r.instance.told.values()) {
     const isNeeded = (told.seq === undefined || isNear(told.seq)) && !r.instance.hasShown(to, told);
-    // Release 0.4.0 has stored even messages that it could not send (earlier-forms.ts).
+    // Release 0.4.0 stored even messages that it could not send (earlier-forms.ts).
     const fits = told.signed.payload.length <= PAYLOAD_BYTES_MAX;
     if ((told.to === null || told.to === to) && isNeeded && fits) r.send(to, told.signed);
   }
