@@ -39,7 +39,6 @@ export class Player {
   readonly steps: Step[] = [];
   /** As far as it was played, and with the moments that its kills were aimed at. */
   readonly plan = { loadSeed: 0, episodes: [] as Episode[] };
-  readonly caused: FaultName[] = [];
   /** The latest reason for which the cluster has refused each fault. */
   readonly refusals = new Map<FaultName, string>();
   /** The episodes that were judged, and those of them in which replicas stayed down. */
@@ -51,6 +50,9 @@ export class Player {
   discardedBytes = 0;
   /** The files that a power failure has left alone. A star stands for a number. */
   readonly spared = new Set<string>();
+  readonly #caused: FaultName[] = [];
+  /** The names of each power failure before which no request has got through. */
+  readonly #idlePowerFailures: (readonly FaultName[])[] = [];
   readonly #cluster: RunningCluster;
   readonly #load: Load;
   readonly #limits: Pick<Circumstances, "startMs" | "withinMs">;
@@ -61,7 +63,7 @@ export class Player {
   #workedMs = 0;
   /** The files that a block has needed during the present move. */
   #writes: readonly KillPoint[] = [];
-  /** Whether the latest wait for an answer was in vain. A power failure can then lose no acknowledged write. */
+  /** Whether the latest wait for an answer was in vain. */
   #lacksAnswer = false;
 
   /** If `signal` is aborted, the methods throw. */
@@ -70,6 +72,15 @@ export class Player {
     this.#load = load;
     this.#limits = limits;
     this.#signal = signal;
+  }
+
+  /**
+   * A pass says little about a power failure without new writes, so it counts as a kill. But it can still damage the
+   * files that a node rewrites at its start, so it counts in full in a run with a violation.
+   */
+  get caused(): readonly FaultName[] {
+    const isViolated = this.ruling.kind === "violated";
+    return [...this.#caused, ...this.#idlePowerFailures.flatMap((names) => (isViolated ? names : ["kill" as const]))];
   }
 
   /** Once `isOver`, it causes no further fault, but still repairs and checks. It tries to cause at least one. */
@@ -139,7 +150,7 @@ export class Player {
   async #outage(blocks: number): Promise<void> {
     const [least] = RATES.outageBlocks;
     const isLong = await this.#waitFor(async () => (await awaitBlocks(this.#cluster, blocks, this.#signal)) >= least);
-    if (isLong) this.caused.push("outage");
+    if (isLong) this.#caused.push("outage");
     else this.refusals.set("outage", `the other replicas made fewer than ${least} blocks meanwhile`);
   }
 
@@ -215,14 +226,16 @@ export class Player {
           this.discardedBytes += discarded?.bytes ?? 0;
           for (const file of discarded?.spared ?? []) this.spared.add(seriesOf(file));
         }
-        if (this.#lacksAnswer) this.refusals.set("power-failure", "no request got through while the writes were tracked");
-        this.caused.push(...(this.#lacksAnswer ? ["kill" as const] : names));
+        if (this.#lacksAnswer) {
+          this.refusals.set("power-failure", "no request got through while the writes were tracked");
+          this.#idlePowerFailures.push(names);
+        } else this.#caused.push(...names);
       } else if (fault.kind === "kill" && fault.at !== undefined) {
         const hasHit = (await this.#cluster.cause<"kill">(fault)).some(({ moment }) => moment !== null);
-        this.caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
+        this.#caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
       } else {
         await this.#cluster.cause(fault);
-        this.caused.push(...names);
+        this.#caused.push(...names);
       }
       return true;
     } catch (error) {
