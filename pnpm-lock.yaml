@@ -82,6 +82,15 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@humanwhocodes/momoa':
+        specifier: 3.3.13
+        version: 3.3.13
+      fast-string-width:
+        specifier: 3.0.2
+        version: 3.0.2
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
 
   packages/cli:
     dependencies:
@@ -207,9 +216,6 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
-      fast-string-width:
-        specifier: 3.0.2
-        version: 3.0.2
 
   packages/core:
     dependencies:
@@ -240,9 +246,6 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
-      '@bft/modules':
-        specifier: workspace:*
-        version: link:../modules
       '@bft/net':
         specifier: workspace:*
         version: link:../net
@@ -294,9 +297,6 @@ importers:
       '@bft/net':
         specifier: workspace:*
         version: link:../net
-      '@humanwhocodes/momoa':
-        specifier: 3.3.13
-        version: 3.3.13
       acorn:
         specifier: 8.19.0
         version: 8.19.0
@@ -309,12 +309,12 @@ importers:
       magic-string:
         specifier: 1.4.5
         version: 1.4.5
-      valibot:
-        specifier: 1.5.0
-        version: 1.5.0(typescript@7.0.2)
 
   packages/net:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core

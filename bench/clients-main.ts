@@ -7,8 +7,7 @@ import { type Address, type Clients, usageOf, type Write } from "./servers.js";
 
 // The process with all clients of one contender. It answers each `TurnRequest` with a `Turn`.
 
-const KEYS = 1_000;
-const VALUE_BYTES = 100;
+const SMALL_VALUES = { keys: 1_000, valueBytes: 100 };
 /** Each turn begins with writes that don't count. After a pause, etcd's members must connect to each other again. */
 const LEAD_IN_MS = { bft: 150, etcd: 600, cometbft: 300 };
 
@@ -23,18 +22,18 @@ async function connected(address: Address, count: number): Promise<Clients> {
   return address.system === "etcd" ? etcdClients(address.ports, count) : cometClients(address.ports, count);
 }
 
-function nextPair() {
+function nextPair({ keys, valueBytes } = SMALL_VALUES) {
   written += 1;
-  return [`key-${written % KEYS}`, `${written}`.padStart(VALUE_BYTES, "v")] as const;
+  return [`key-${written % keys}`, `${written}`.padStart(valueBytes, "v")] as const;
 }
 
 /** Returns the latency of each call, once all have their answers. */
-async function writeFor({ writes }: Clients, { outstanding, writesPerCall }: Load, durationMs: number): Promise<number[]> {
+async function writeFor({ writes }: Clients, { outstanding, writesPerCall, data }: Load, durationMs: number): Promise<number[]> {
   const latencies: number[] = [];
   const end = performance.now() + durationMs;
   const keepWriting = async (write: Write) => {
     do {
-      const pairs = range(writesPerCall).map(nextPair);
+      const pairs = range(writesPerCall).map(() => nextPair(data));
       const sent = performance.now();
       await write(pairs);
       latencies.push(performance.now() - sent);
@@ -56,14 +55,18 @@ async function turnOf({ address, pids, load, durationMs }: TurnRequest): Promise
   const seconds = (performance.now() - began) / 1000;
   const { user, system } = process.cpuUsage(own);
   const after = pids.map(usageOf);
-  const serversMs = sum(after, ({ cpuMs }) => cpuMs) - sum(before, ({ cpuMs }) => cpuMs);
+  const usedUs = after.map(({ cpuMs }, server) => 1000 * (cpuMs - (before[server]?.cpuMs ?? 0)));
+  const serversUs = sum(usedUs, (us) => us);
   const writes = latencies.length * load.writesPerCall;
   return {
     perSecond: writes / seconds,
     medianMs: quantile(latencies, 0.5) ?? Number.NaN,
-    serverUs: (1000 * serversMs) / pids.length / writes,
+    serverUs: serversUs / pids.length / writes,
+    busiestUs: Math.max(...usedUs) / writes,
     clientsUs: (user + system) / writes,
+    totalUs: (serversUs + user + system) / writes,
     serverMb: sum(after, ({ residentBytes }) => residentBytes) / pids.length / 1e6,
+    largestMb: Math.max(...after.map(({ residentBytes }) => residentBytes)) / 1e6,
   };
 }
 

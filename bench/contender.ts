@@ -10,16 +10,22 @@ export interface Load {
   /** How many calls each client keeps open. */
   readonly outstanding: number;
   readonly writesPerCall: number;
+  /** By default, values of 100 bytes go to 1,000 keys. */
+  readonly data?: Readonly<{ keys: number; valueBytes: number }>;
 }
 
-/** What a contender did in one turn. The processor times are per write, and the figures for a server are means. */
+/** What a contender did in one turn. The CPU times are per write. `serverUs` and `serverMb` are means. */
 export interface Turn {
   readonly perSecond: number;
   readonly medianMs: number;
   readonly serverUs: number;
+  readonly busiestUs: number;
   readonly clientsUs: number;
+  /** All servers and the clients together. */
+  readonly totalUs: number;
   /** Resident memory at the end of the turn. */
   readonly serverMb: number;
+  readonly largestMb: number;
 }
 
 /** The message that starts a turn in the clients' process. */
@@ -36,15 +42,12 @@ process.on("exit", () => {
 /** A cluster and the process of its clients. Both are paused between their turns, so they take no time from others. */
 export class Contender {
   readonly title: string;
-  /** True if V8 must first compile the servers' code. */
-  readonly warmsUpSlowly: boolean;
   readonly #servers: Servers;
   readonly #clients: ChildProcess = fork(new URL("clients-main.js", import.meta.url), { execArgv: [] });
   readonly #ended = once(this.#clients, "exit");
 
   constructor(title: string, servers: Servers) {
     this.title = title;
-    this.warmsUpSlowly = servers.address.system === "bft";
     this.#servers = servers;
     for (const pid of this.#pids) unclosed.add(pid);
   }

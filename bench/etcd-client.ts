@@ -10,13 +10,15 @@ const [END_STREAM, ACK, END_HEADERS] = [1, 1, 4];
 /** Lets etcd send answers for much longer than a benchmark runs. */
 const WINDOW = Buffer.of(0x7f, 0, 0, 0);
 
-/** HPACK and Protocol Buffers both write a length of up to this many bytes as one byte. */
-const SHORT_BYTES_MAX = 126;
+/** What every server accepts at first: in one frame (§4.2), and on a stream or a whole connection (§6.9.2). */
+const [FRAME_BYTES_MAX, FIRST_WINDOW_BYTES] = [16_384, 65_535];
 
+/** The length is a varint of Protocol Buffers. Up to 126 bytes, HPACK writes a length in the same way. */
 function withLength(text: string): string {
-  if (text.length > SHORT_BYTES_MAX)
-    throw new RangeError(`this client can send only ${SHORT_BYTES_MAX} characters, got ${text.length}`);
-  return String.fromCharCode(text.length) + text;
+  const bytes: number[] = [];
+  let rest = text.length;
+  for (; rest >= 0x80; rest >>= 7) bytes.push(0x80 | (rest & 0x7f));
+  return String.fromCharCode(...bytes, rest) + text;
 }
 
 const FIELDS = { ":path": "/etcdserverpb.KV/Put", ":authority": "etcd", "content-type": "application/grpc", te: "trailers" };
@@ -32,13 +34,16 @@ interface Call {
   hasResponse: boolean;
 }
 
-/** Ignores etcd's window, which has room for the requests of a few hundred clients. etcd would end the connection otherwise. */
+/** Follows only the window of the connection, so each call must fit into the first window of its stream. */
 export class EtcdClient {
   readonly #socket: Socket;
   readonly #calls = new Map<number, Call>();
   #stream = 1;
   #unread: Buffer = Buffer.alloc(0);
   readonly #unsent: Buffer[] = [];
+  #windowBytes = FIRST_WINDOW_BYTES;
+  /** The data frames that wait for room in the window. */
+  readonly #blocked: Readonly<{ flags: number; stream: number; payload: Buffer }>[] = [];
 
   constructor(port: number) {
     this.#socket = connect({ host: "127.0.0.1", port, noDelay: true });
@@ -56,16 +61,29 @@ export class EtcdClient {
     if (this.#socket.destroyed) return Promise.reject(new Error("the connection to etcd has ended"));
     // No compression, the length of the message, then the key as field 1 and the value as field 2.
     const body = Buffer.from(`\0\0\0\0\0\x0a${withLength(key)}\x12${withLength(value)}`, "latin1");
+    if (body.length > FIRST_WINDOW_BYTES) throw new RangeError(`a call can have ${FIRST_WINDOW_BYTES} bytes, got ${body.length}`);
     body.writeUInt32BE(body.length - 5, 1);
     const stream = this.#stream;
     this.#stream += 2;
     this.#send(FRAME.headers, END_HEADERS, stream, stream === 1 ? FIRST_HEADERS : LATER_HEADERS);
-    this.#send(FRAME.data, END_STREAM, stream, body);
+    for (let start = 0; start < body.length; start += FRAME_BYTES_MAX) {
+      const end = start + FRAME_BYTES_MAX;
+      this.#blocked.push({ flags: end >= body.length ? END_STREAM : 0, stream, payload: body.subarray(start, end) });
+    }
+    this.#sendData();
     return new Promise((resolve, reject) => this.#calls.set(stream, { resolve, reject, hasResponse: false }));
   }
 
   close(): void {
     this.#socket.destroy();
+  }
+
+  #sendData(): void {
+    for (let next = this.#blocked[0]; next !== undefined && next.payload.length <= this.#windowBytes; next = this.#blocked[0]) {
+      this.#blocked.shift();
+      this.#windowBytes -= next.payload.length;
+      this.#send(FRAME.data, next.flags, next.stream, next.payload);
+    }
   }
 
   #send(type: number, flags: number, stream: number, payload: Buffer): void {
@@ -91,6 +109,10 @@ export class EtcdClient {
   #onFrame(type: number, flags: number, stream: number, payload: Buffer): void {
     if (type === FRAME.settings && flags !== ACK) this.#send(type, ACK, 0, Buffer.alloc(0));
     if (type === FRAME.ping && flags !== ACK) this.#send(type, ACK, 0, payload);
+    if (type === FRAME.windowUpdate && stream === 0) {
+      this.#windowBytes += payload.readUInt32BE(0);
+      this.#sendData();
+    }
     const call = this.#calls.get(stream);
     if (call === undefined) return;
     if (type === FRAME.data) call.hasResponse = true;

@@ -1,11 +1,10 @@
 // @ts-check
-// `npm run flaws` measures the search of `bft sim explore` for docs/learn/flaws.md. For each published flaw and seed, it prints the
+// `npm run bench -- flaws` measures the search of `bft sim explore` for docs/learn/flaws.md. For each published flaw and seed, it prints the
 // processor time until the finding. `--repairs 5m` searches each repaired protocol instead. Names choose some of the flaws.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { buildProgram } from "../scripts/build.mjs";
 import { run } from "../scripts/lib/child.mjs";
 import { inRoot } from "../scripts/lib/paths.mjs";
 import { runMain, UserError } from "../scripts/lib/say.mjs";
@@ -55,7 +54,6 @@ async function repairOf(name) {
 
 await runMain(async () => {
   try {
-    await buildProgram();
     const all = (await flaws()).flaws.map((/** @type {{ name: string }} */ { name }) => name);
     let failures = 0;
     for (const name of positionals.length > 0 ? positionals : all) {

@@ -1,5 +1,5 @@
 // @ts-check
-// `npm run idle -- --against <built clone>` measures what an idle cluster costs, and how soon it recovers after its
+// `npm run bench -- idle --against <built clone>` measures what an idle cluster costs, and how soon it recovers after its
 // rest. It runs the first block of README.md on the way. `--f 1,3` and `--protocol raft` choose other clusters.
 // A recovery depends on the moment of the fault, so `--rounds` repeats the faults.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -8,7 +8,6 @@ import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { buildProgram } from "../scripts/build.mjs";
 import { run } from "../scripts/lib/child.mjs";
 import "../scripts/lib/leftovers.mjs";
 import { inRoot, root } from "../scripts/lib/paths.mjs";
@@ -228,7 +227,6 @@ await runMain(async () => {
   if (!existsSync("/proc/self/schedstat")) throw new UserError("this script needs Linux, because it reads /proc");
   if (against !== undefined && !existsSync(programIn(against))) throw new UserError(`${against} is not a clone of bft`);
   if (!Number.isInteger(rounds) || rounds < 1) throw new UserError(`--rounds must be 1 or more, not ${values.rounds}`);
-  await buildProgram();
   let code = 0;
   for (const f of values.f.split(",")) {
     const ours = await measure(root, f);

@@ -1,18 +1,21 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { isCustomModule, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { findFilesWith } from "@bft/testing/base/bundled";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
+import { bundled } from "../packages/cli/src/command-line/bundled.js";
 import { inProject } from "../test/support/project.js";
 import { page } from "./page.js";
 import { type Section, sectionText } from "./report.js";
 import { experiments } from "./sections/experiments.js";
 import { floods } from "./sections/floods.js";
 import { liars } from "./sections/liars.js";
+import { overload } from "./sections/overload.js";
 import { peers } from "./sections/peers.js";
 import { protocols } from "./sections/protocols.js";
 import { recovery } from "./sections/recovery.js";
@@ -29,19 +32,22 @@ interface Benchmark {
 
 /** These run by default, and docs/results/performance.md shows them. */
 const USUAL: Readonly<Record<string, Benchmark>> = {
-  peers: { measure: peers, minutes: 5.5, question: "how do our protocols compare with etcd and CometBFT?" },
+  peers: { measure: peers, minutes: 8, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
   waits: { measure: waits, minutes: 0.6, question: "how long does a user wait for commands?" },
 };
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   ...USUAL,
+  overload: { measure: overload, minutes: 18, question: "does a cluster keep working under too much load?" },
   state: { measure: state, minutes: 5, question: "does a large state slow a cluster down?" },
   recovery: { measure: recovery, minutes: 3, question: "how soon does a replica with a large state recover?" },
   liars: { measure: liars, minutes: 9, question: "which lie slows PBFT down most?" },
   floods: { measure: floods, minutes: 4, question: "can one member starve a client?" },
   experiments: { measure: experiments, minutes: 3, question: "do simulated clusters scale like real ones?" },
 };
+
+const { HARNESSES, namesText } = await import(inProject("scripts", "lib", "harnesses.mjs"));
 
 const HELP = `usage: npm run bench -- [benchmark ...] [flags]
 
@@ -50,17 +56,21 @@ ${Object.entries(BENCHMARKS)
   .join("\n")}
 
 Without a name, these run: ${Object.keys(USUAL).join(", ")}. The times are rough, and for two idle cores.
-For the speed of the search: npm run bench:search
 
   --all               run all benchmarks
   --before <folder>   measure another built clone in turns, to judge a change (peers, protocols);
-                      with --markdown, only peers does that, and the page leaves it out
+                      with --markdown, only peers does that, and the page leaves it out;
+                      overload also runs that clone's clients against our replicas, and its failovers
   --etcd <program>    etcd's server, if it is not on the PATH (peers)
   --cometbft <file>   the program of CometBFT 0.38, if it is not on the PATH (peers)
-  --protocol <name>   measure this protocol instead of pbft (waits, recovery, floods)
-  --quick             measure briefly, to see whether a benchmark works (peers, protocols)
+  --protocol <name>   measure this protocol instead of pbft (waits, overload, recovery, floods)
+  --quick             measure briefly, to see whether a benchmark works (peers, protocols, overload)
   --markdown <file>   write the results as a page, such as docs/results/performance.md
   --json              print the results as JSON
+
+Each of the following runs alone, and has its own arguments: npm run bench -- <name> [arguments]
+
+${namesText("bench")}
 `;
 
 function refuse(why: unknown): never {
@@ -90,22 +100,25 @@ async function isBusy(): Promise<boolean> {
 }
 
 const [flag, text] = [{ type: "boolean", default: false }, { type: "string" }] as const;
-const switches = { all: flag, quick: flag, json: flag, help: flag };
+const switches = { all: flag, quick: flag, json: flag, help: flag, list: flag };
 const options = { ...switches, before: text, etcd: text, cometbft: text, protocol: text, markdown: text };
 const { values, positionals } = orRefuse(() => parseArgs({ allowPositionals: true, options }));
-if (values.help) {
+if (values.help || values.list) {
   process.stdout.write(HELP);
   process.exit();
 }
 
 const names = positionals.length > 0 ? positionals : Object.keys(values.all ? BENCHMARKS : USUAL);
 const wanted = names.map((name) => {
+  const others = Object.keys(HARNESSES.bench.named);
+  if (others.includes(name)) refuse(`${name} runs alone, and must come first: npm run bench -- ${name}`);
   if (!Object.hasOwn(BENCHMARKS, name))
-    refuse(`there is no benchmark "${name}"; choose from: ${Object.keys(BENCHMARKS).join(", ")}`);
+    refuse(`there is no benchmark "${name}"; choose from: ${[...Object.keys(BENCHMARKS), ...others].join(", ")}`);
   return { name, ...(BENCHMARKS[name] as Benchmark) };
 });
 const { protocol: named = "pbft", etcd = "etcd", cometbft = "cometbft", quick: isQuick } = values;
 const protocol = isCustomModule(named) ? resolve(named) : named;
+findFilesWith(bundled);
 allowCustomModules();
 orRefuse(() => protocolNamed(protocol));
 const before = values.before === undefined ? null : resolve(values.before);
@@ -116,7 +129,11 @@ const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), ${Math.rou
 // The page names no folders of this machine.
 const shown = [...positionals, values.all && "--all", isQuick && "--quick", values.protocol && `--protocol ${named}`];
 const origin = {
-  command: truthy(["npm run bench --", ...shown, "--markdown docs/results/performance.md"]).join(" "),
+  command: truthy([
+    "npm run bench --",
+    ...shown,
+    `--markdown docs/results/${basename(values.markdown ?? "performance.md")}`,
+  ]).join(" "),
   date: new Date().toISOString().slice(0, 10),
   commit: commitOf(inProject()),
   before: before && commitOf(before),
@@ -129,7 +146,7 @@ const sections: Section[] = [];
 for (const { name, measure, minutes } of wanted) {
   process.stderr.write(`\nmeasuring ${name}${isQuick ? "" : `, for about ${minutes} min`}\n`);
   const progress = (step: number, steps: number, what: string) => void process.stderr.write(`  ${step}/${steps} ${what}\n`);
-  const compares = values.markdown === undefined || name === "peers";
+  const compares = values.markdown === undefined || name !== "protocols";
   const section = await measure({ protocol, before: compares ? before : null, etcd, cometbft, isQuick, progress });
   sections.push(section);
   if (!values.json) process.stdout.write(`\n${sectionText(section)}`);

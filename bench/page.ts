@@ -11,7 +11,7 @@ export interface Origin {
   readonly isQuick: boolean;
 }
 
-/** Returns the text of docs/results/performance.md. All its figures come from one run. */
+/** Returns the text of a page such as docs/results/performance.md. All its figures come from one run. */
 export function page(origin: Origin, sections: readonly Section[]): string {
   const { command, date, commit, machine, wasBusy, isQuick } = origin;
   const sentences = [
@@ -21,7 +21,7 @@ export function page(origin: Origin, sections: readonly Section[]): string {
     ...(wasBusy ? ["**Other programs kept the machine busy, so only CPU times mean something.**"] : []),
     ...(isQuick ? ["**This was a quick run, with a few short measurements.**"] : []),
   ];
-  return `# Performance
+  return `# Performance${sections.length === 1 ? (sections[0]?.topic ?? "") : ""}
 
 This page shows the latency, throughput and CPU time of real clusters. The following command measures them, and writes the page:
 

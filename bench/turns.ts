@@ -9,9 +9,6 @@ export interface Schedule {
   readonly turnMs: number;
 }
 
-/** Enough for a program that is already compiled. */
-const SHORT_WARM_UP_MS = 1_000;
-
 /**
  * The speed of a machine varies from minute to minute. So the contenders take short turns.
  * Returns the turns of each contender.
@@ -22,9 +19,10 @@ export async function inTurns(
   { warmUpMs, rounds, turnMs }: Schedule,
   onRound: (what: string) => void,
 ): Promise<ReadonlyMap<Contender, readonly Turn[]>> {
-  onRound(`${load.title}: warming up`);
-  for (const contender of contenders)
-    await contender.turn(load, contender.warmsUpSlowly ? warmUpMs : Math.min(warmUpMs, SHORT_WARM_UP_MS));
+  if (warmUpMs > 0) {
+    onRound(`${load.title}: warming up`);
+    for (const contender of contenders) await contender.turn(load, warmUpMs);
+  }
   const turns = new Map(contenders.map((contender): [Contender, Turn[]] => [contender, []]));
   for (const round of range(rounds, 1)) {
     onRound(`${load.title}: round ${round} of ${rounds}`);

@@ -53,6 +53,7 @@ const checks = {
       "observe",
       "sim",
       "counterexamples",
+      "search",
       "cluster",
       "testing",
       "cli",

@@ -1,11 +1,10 @@
 // @ts-check
-// `npm run examples` runs commands on a real cluster and writes their output to docs/examples. `npm run film` makes README's film.
+// `npm run examples` runs commands on a real cluster and writes their output to docs/examples. `npm run examples -- film` makes README's film.
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { build } from "./build.mjs";
 import { run } from "./lib/child.mjs";
 import "./lib/leftovers.mjs";
 import { compiledPath, inRoot } from "./lib/paths.mjs";
@@ -15,7 +14,7 @@ const home = mkdtempSync(path.join(tmpdir(), "bft-examples-"));
 const folder = inRoot("docs", "examples");
 const bin = inRoot("packages", "cli", "bin", "bft.js");
 /** BFT_DIR is a relative path, so the examples contain no path of this machine. */
-const env = { ...process.env, NO_COLOR: "1", BFT_DIR: ".bft" };
+const env = { ...process.env, NO_COLOR: "1", COLUMNS: "", BFT_DIR: ".bft" };
 
 /** @param {readonly string[]} args */
 async function bft(...args) {
@@ -96,7 +95,6 @@ async function plotOfMessages() {
 }
 
 await runMain(async () => {
-  await build();
   mkdirSync(folder, { recursive: true });
   await plotOfMessages();
   await pictureOfPlay();

@@ -1,18 +1,30 @@
 // @ts-check
-// Builds everything, and then runs one of the harnesses (test/README.md): `launch.mjs [options of Node.js] file.ts [arguments]`.
+// Builds everything, and then runs one of the programs in lib/harnesses.mjs: `launch.mjs script [name] [arguments]`.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { build, keepThisBuild } from "./build.mjs";
 import { exitCodeOf } from "./lib/child.mjs";
+import { HARNESSES, namesText } from "./lib/harnesses.mjs";
 import { compiledPath } from "./lib/paths.mjs";
-import { runMain } from "./lib/say.mjs";
+import { runMain, UserError } from "./lib/say.mjs";
 
 await runMain(async () => {
+  const [script = "", ...typed] = process.argv.slice(2);
+  const { usual, takesArguments, named } = HARNESSES[script] ?? { named: {} };
+  const [name = "--list"] = typed;
+  const fallback = typed.length === 0 || takesArguments ? usual : undefined;
+  const isNamed = Object.hasOwn(named, name);
+  const harness = isNamed ? named[name] : fallback;
+  if (harness === undefined) {
+    if (!["--list", "--help", "-h"].includes(name))
+      throw new UserError(`there is no ${script} "${name}"; choose from: ${Object.keys(named).join(", ")}`);
+    console.log(`usage: npm run ${script} -- <name> [arguments]\n\n${namesText(script)}`);
+    return 0;
+  }
   await build();
   keepThisBuild();
-  const args = process.argv.slice(2);
-  const harness = args.findIndex((arg) => arg.endsWith(".ts"));
-  const child = spawn(process.execPath, args.with(harness, compiledPath(args[harness] ?? "")), { stdio: "inherit" });
+  const file = harness.file.endsWith(".ts") ? compiledPath(harness.file) : harness.file;
+  const child = spawn(process.execPath, [...harness.nodeOptions, file, ...typed.slice(isNamed ? 1 : 0)], { stdio: "inherit" });
   for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) process.on(signal, () => child.kill(signal));
   const [code, signal] = await once(child, "exit");
   return exitCodeOf(code, signal);

@@ -28,5 +28,5 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
-      # Root can install what some tests need, and mount a small disk.
-      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH"' || '' }} bash .ci/run --same-node
+      # Root can install what some tests need, and mount a small disk. Rust is in the home folder of the runner's user.
+      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup"' || '' }} bash .ci/run --same-node

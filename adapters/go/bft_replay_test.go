@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,8 @@ var bftLinked func()
 func TestSavedInputs(t *testing.T) {
 	bftLinked = main
 	files, _ := filepath.Glob("testdata/*.jsonl")
+	// macOS leaves files such as ._fork.jsonl in archives and on foreign disks.
+	files = slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(filepath.Base(file), "._") })
 	if len(files) == 0 {
 		t.Skip("there are no inputs; write some with bft sim replay --save-inputs testdata/NAME.jsonl")
 	}

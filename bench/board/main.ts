@@ -1,4 +1,4 @@
-// `npm run bench:board` measures the time from a click on the board to its new picture, in Chromium.
+// `npm run bench -- board` measures the time from a click on the board to its new picture, in Chromium.
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -1,11 +1,10 @@
 // @ts-check
-// `npm run etcd-adapter` builds docs/examples/etcd-raft with Debian's etcd, and runs it in the simulator: first as it is,
+// `npm run bench -- etcd-adapter` builds docs/examples/etcd-raft with Debian's etcd, and runs it in the simulator: first as it is,
 // then with mistakes. A number limits the seeds of each run.
-// `npm run etcd-adapter -- skeleton` runs the tests of the skeleton in Go.
+// `npm run bench -- etcd-adapter skeleton` runs the tests of the skeleton in Go.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { build } from "../../scripts/build.mjs";
 import { run } from "../../scripts/lib/child.mjs";
 import "../../scripts/lib/leftovers.mjs";
 import { inRoot } from "../../scripts/lib/paths.mjs";
@@ -37,7 +36,6 @@ await runMain(async () => {
     return (await run(process.execPath, ["scripts/test.mjs", "test/toolchains/adapters/go.test.ts"])).code;
   if (!existsSync(path.join(SOURCES, "src", ENGINE)))
     throw new UserError("Go or the engine is missing; on Debian: apt-get install golang-go golang-etcd-server-dev");
-  await build();
   const folder = mkdtempSync(path.join(tmpdir(), "bft-engine-"));
   let failed = 0;
   try {

@@ -1,10 +1,9 @@
 // @ts-check
-// `npm run engines` builds, lints and searches the engines in `adapters`, and prints the table of docs/results/engines.md.
+// `npm run bench -- engines` builds, lints and searches the engines in `adapters`, and prints the table of docs/results/engines.md.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { buildProgram } from "../../scripts/build.mjs";
 import { engines } from "../../scripts/lib/adapters.mjs";
 import { inRoot, root } from "../../scripts/lib/paths.mjs";
 import { runMain, say, UserError } from "../../scripts/lib/say.mjs";
@@ -13,7 +12,7 @@ import { tableOf, verdictOf } from "./table.mjs";
 
 const STEPS = ["lint", "pinned", "before", "after"];
 const BUDGET = "10m";
-const USAGE = `npm run engines -- [engine or bug ...] [--only ${STEPS.join(",")}] [--budget 10m,before=2m] [--seed 1] [--jobs 1]`;
+const USAGE = `npm run bench -- engines [engine or bug ...] [--only ${STEPS.join(",")}] [--budget 10m,before=2m] [--seed 1] [--jobs 1]`;
 
 function parseWords() {
   const text = (/** @type {string} */ value) => /** @type {const} */ ({ type: "string", default: value });
@@ -99,7 +98,6 @@ function searchIn(folder, flags, fixed) {
 
 await runMain(async () => {
   const { names, steps, budgets, flags } = readOptions();
-  await buildProgram();
   const results = [];
   let surprises = 0;
   for (const engine of engines()) {

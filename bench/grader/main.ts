@@ -11,7 +11,7 @@ import { Original } from "./original.js";
 import { hashOf, plainRunner, type Runner, runnerOf } from "./runner.js";
 import { type Variant, variantsOf } from "./variants.js";
 
-const HELP = `npm run mistakes -- replica.py [--sample 100] [--survivors] [--results file] [--run "java {}"]
+const HELP = `npm run bench -- mistakes replica.py [--sample 100] [--survivors] [--results file] [--run "java {}"]
 
 Leaves out or weakens one thing at a time in a program that gets all points, and grades the result. Whatever still gets all points either
 does no harm, or a world is missing. Run it again to continue.`;

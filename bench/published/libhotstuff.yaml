@@ -7,6 +7,5 @@ jitter: 0%
 bandwidth: 10 Gbit/s
 costs: free
 batch: 400
-# The published runs have 175 open requests for each client, which is more than the request pool of a replica holds.
-load: { clients: 16, outstanding: 150, payload: 1 KiB }
+load: { clients: 16, outstanding: 175, payload: 1 KiB }
 duration: 500 ms

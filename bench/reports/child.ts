@@ -9,8 +9,17 @@ import { REPORT_CASES, type ReportCase, writeCase } from "./cases.js";
 /** Each entry of `without` asks for one report, with these techniques switched off. */
 export type ReportTrial = Readonly<{ name: string; checkout: string; without: readonly (readonly Technique[])[] }>;
 
-/** `lines` is the report as `bft test` prints it, and `ms` the CPU time of explaining. */
-export type ReportScore = Readonly<{ isQuoted: boolean; isTop: boolean; ms: number; lines: readonly string[] }>;
+export interface ReportScore {
+  readonly isQuoted: boolean;
+  readonly isTop: boolean;
+  readonly hasPicture: boolean;
+  /** How many statements the report quotes. */
+  readonly quotes: number;
+  /** The CPU time of explaining. */
+  readonly ms: number;
+  /** The report as `bft test` prints it. */
+  readonly lines: readonly string[];
+}
 
 const COLUMNS = 100;
 
@@ -25,6 +34,9 @@ const sim = await load<typeof import("@bft/sim")>("sim/dist/index.js");
 const reports = await load<typeof import("@bft/counterexamples")>("counterexamples/dist/index.js");
 const code = await load<typeof import("@bft/testing/user-code/custom-code")>("testing/dist/user-code/custom-code.js");
 const { storyLines } = await load<typeof import("../../packages/cli/src/sim/story.js")>("cli/dist/sim/story.js");
+const files = await load<Partial<typeof import("@bft/testing/base/bundled")>>("testing/dist/base/bundled.js");
+// Up to release 0.11.0, the package finds these files by itself.
+files.findFilesWith?.((file) => join(checkout, "packages", "cli", "bundle", file));
 
 /** The quote of a statement goes on into its further lines. */
 function isFaulty(quote: Quote): boolean {
@@ -33,13 +45,24 @@ function isFaulty(quote: Quote): boolean {
   return subject.faulty.some((line) => line === quote.line || (line > quote.line && reaches(line)));
 }
 
-/** The main line of each suspect has rank 0. Release 0.10.0 has no suspects, so its three best lines count. */
+/** The main line of each suspect has rank 0. */
 function scoreOf(report: Counterexample, ms: number): ReportScore {
   const lines = storyLines(report, COLUMNS).map(lineText);
-  const isPrinted = ({ line }: Quote) => lines.some((text) => new RegExp(`^[ >]+(\\S+:)?${line}  `).test(text));
+  const isPrinted = ({ line }: Quote) => lines.some((text) => new RegExp(`^[ >]+(\\S+:)?${line} [ |]`).test(text));
   const quotes = report.scenes.flatMap(({ beats }) => beats.flatMap(({ quote }) => quote ?? []));
-  const best = quotes.toSorted((a, b) => a.rank - b.rank).slice(0, 3);
-  return { isQuoted: quotes.filter(isPrinted).some(isFaulty), isTop: best.filter(isPrinted).some(isFaulty), ms, lines };
+  const best = quotes.filter(({ rank }) => rank === 0);
+  const printed = quotes.filter(isPrinted);
+  // The heading of a picture has the titles of its columns, and nothing else.
+  const titles = report.grid.columns.map(({ title }) => title).join("");
+  const hasPicture = titles !== "" && lines.some((text) => text.replaceAll(" ", "") === titles.replaceAll(" ", ""));
+  return {
+    isQuoted: printed.some(isFaulty),
+    isTop: best.filter(isPrinted).some(isFaulty),
+    hasPicture,
+    quotes: printed.length,
+    ms,
+    lines,
+  };
 }
 
 const { protocol, transcript } = writeCase(subject, process.cwd());

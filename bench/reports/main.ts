@@ -1,4 +1,4 @@
-// `npm run bench:reports` measures how often a report leads to a known mistake (docs/results/reports.md).
+// `npm run bench -- reports` measures how often a report leads to a known mistake (docs/results/reports.md).
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -90,8 +90,16 @@ for (const [title, some] of [...groups].sort(([a], [b]) => a.localeCompare(b))) 
     totals(({ isQuoted }) => Number(isQuoted)),
   );
   printRow(
-    "  among the first three suspects",
+    "  a suspect itself",
     totals(({ isTop }) => Number(isTop)),
+  );
+  printRow(
+    "  with a picture",
+    totals(({ hasPicture }) => Number(hasPicture)),
+  );
+  printRow(
+    "  quoted statements",
+    totals(({ quotes }) => quotes),
   );
   printRow(
     "  lines of all reports",

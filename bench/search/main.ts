@@ -1,4 +1,4 @@
-// `npm run bench:search` measures the search of `bft test` (docs/maintainers/search-benchmark.md).
+// `npm run bench -- search` measures the search of `bft test` (docs/maintainers/search-benchmark.md).
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";

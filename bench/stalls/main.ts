@@ -1,4 +1,4 @@
-// `npm run bench:stalls` measures what a stall costs in an engine with ticks (docs/maintainers/search-benchmark.md).
+// `npm run bench -- stalls` measures what a stall costs in an engine with ticks (docs/maintainers/search-benchmark.md).
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

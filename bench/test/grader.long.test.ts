@@ -13,7 +13,7 @@ const ECHO = `require("node:readline").createInterface({ input: process.stdin })
   console.log(line);
 });`;
 
-describe("npm run mistakes", () => {
+describe("npm run bench -- mistakes", () => {
   it("gives the same change in two places of a line two names", () => {
     const names = variantsOf("x = a[i + 1] + b[i + 1];", false).map(({ name }) => name);
     expect(names).to.include.members(["1:8: + 1 -> nothing", "1:19: + 1 -> nothing"]);

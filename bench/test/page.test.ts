@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { page } from "../page.js";
 import { row, sectionText } from "../report.js";
-import { LONE, OPEN_CALLS, peersSection, SEPARATE } from "../sections/peers.js";
+import { LARGE, LONE, OPEN_CALLS, peersSection, SEPARATE } from "../sections/peers.js";
 
 const SECTIONS = [{ title: "A", about: "why", rows: [row("it", 3, "ms", 2)] }];
 const ORIGIN = {
@@ -28,14 +28,25 @@ describe("docs/results/performance.md", () => {
 
 describe("the comparison with etcd and CometBFT", () => {
   function cluster(name: string, ...times: number[]) {
-    const turns = times.map((ms) => ({ medianMs: ms, perSecond: 1_000 / ms, serverUs: 10 * ms, clientsUs: 1, serverMb: 60 }));
+    const turns = times.map((ms) => ({
+      medianMs: ms,
+      perSecond: 1_000 / ms,
+      serverUs: 10 * ms,
+      clientsUs: 1,
+      serverMb: 60,
+      busiestUs: 20 * ms,
+      totalUs: 40 * ms,
+      largestMb: 70,
+    }));
     return [LONE, OPEN_CALLS].map((load) => ({ name, load, turns }));
   }
   const withEtcd = [...cluster("etcd", 2, 1, 6), ...cluster("Raft", 9, 4, 3), ...cluster("PBFT", 10, 10, 10)];
 
   it("says how much faster each cluster is than the peer for the same faults and load, and begins with those of PBFT", () => {
     const text = page(ORIGIN, [peersSection([...withEtcd, ...cluster("CometBFT", 40, 40, 40)])]);
-    expect(text).to.contain("| a lone write: Raft | 4 ms | × 0.5 | each server 40 µs, clients 1 µs; 60 MB |");
+    expect(text).to.contain(
+      "| a lone write: Raft | 4 ms | × 0.5 | busiest server 80 µs (× 2), mean 40 µs, clients 1 µs; 70 MB (× 1) |",
+    );
     expect(text).to.contain("| 200 open calls: PBFT | 100 writes/s | × 4 |");
     expect(text).to.contain("PBFT: 10 ms for a lone write, 100 writes/s for 200 open calls").and.not.contain("not found");
   });
@@ -45,6 +56,13 @@ describe("the comparison with etcd and CometBFT", () => {
     const text = page(ORIGIN, [peersSection([separate("CometBFT", 2), separate("PBFT", 4), separate("PBFT --auth none", 1)])]);
     expect(text).to.contain("| 200 clients: PBFT --auth none | 1,000 writes/s | × 2 |");
     expect(text).to.contain("**PBFT: 250 writes/s for 200 clients.**");
+  });
+
+  it("states the warm-up, the floor of a large write, and the distance from that floor", () => {
+    const large = { name: "PBFT", load: LARGE, turns: cluster("PBFT", 100)[0]?.turns ?? [] };
+    const text = sectionText(peersSection([large], { sign: 20, check: 60, signValue: 300, checkValue: 100, hashValue: 50 }));
+    expect(text).to.contain("warms up for 15 s with 200 clients, and for 2 s with each later load");
+    expect(text).to.contain("a floor of 1,000 µs").and.contain("use 4,000 µs, or 4 times the floor");
   });
 
   it("names a missing peer, and gives no ratio to it", () => {

@@ -7,7 +7,7 @@ import { inRoot } from "./paths.mjs";
 export const rarelyNeeded = {
   certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
   "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
-  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/modules/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
+  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/basics/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
 };
 
 /**

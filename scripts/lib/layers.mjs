@@ -11,7 +11,8 @@ import { filesIn, inRoot } from "./paths.mjs";
  */
 export function wrongImports(name) {
   const readme = readFileSync(inRoot("packages", name, "README.md"), "utf8");
-  const layers = Array.from(readme.matchAll(/^\| `([\w.*-]+)` \|/gm), ([, folder]) => folder);
+  const [table = ""] = /^\| folder\b.*\n(?:\|.*\n)+/m.exec(readme) ?? [];
+  const layers = Array.from(table.matchAll(/^\| `([\w.*-]+)` \|/gm), ([, folder]) => folder);
   const layerOf = (/** @type {string} */ file) => {
     const top = file.split(path.sep)[0]?.replace(/\.js$/, ".ts") ?? "";
     const isLoose = top.endsWith(".ts") && top !== "index.ts" && !layers.includes(top);

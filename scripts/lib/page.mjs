@@ -81,10 +81,18 @@ const LEFT_OUT = {
   "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
 };
 
+/** cbor-x only encodes (docs/adr/0020), but its encoder extends its decoder, which only stores the options. */
+const NO_DECODER = `
+  export class Decoder { constructor(options) { Object.assign(this, options); } }
+  export class Tag {}
+  export let FLOAT32_OPTIONS = {}, mult10, typedArrays, addExtension, decode, decodeMultiple, clearSource;
+  export let _stream = {}, roundFloat32, isNativeAccelerationEnabled, setSizeLimits;`;
+
 /** @type {import("esbuild").Plugin} */
 const leavingOut = {
   name: "leaving-out",
   setup({ onLoad }) {
+    onLoad({ filter: /cbor-x.decode\.js$/ }, () => ({ contents: NO_DECODER }));
     onLoad({ filter: /dist.*\.js$/ }, (file) => {
       const contents = LEFT_OUT[path.relative(inRoot("packages"), file.path).replaceAll(path.sep, "/")];
       return contents === undefined ? undefined : { contents };

@@ -42,6 +42,18 @@ export default class Reporter extends Spec {
     this.#print(`${passes} passed, ${failures} failed${pending > 0 ? `, ${pending} skipped` : ""}`);
   }
 
+  /**
+   * Makes a run without any test fail.
+   * @override
+   * @param {number} failures
+   * @param {(failures: number) => void} [end]
+   */
+  done(failures, end) {
+    const isEmpty = failures === 0 && this.stats.tests === 0;
+    if (isEmpty) say("error: no test of this tier matches");
+    end?.(isEmpty ? 1 : failures);
+  }
+
   #listSlowest() {
     say("the files whose tests took longest:");
     const slowest = [...this.#msByFile].sort(([, a], [, b]) => b - a).slice(0, SLOWEST_FILES);

@@ -30,7 +30,10 @@ export function select(args) {
   const options = args.filter((arg, index) => !isPlace(arg, index) && !OWN_FLAGS.includes(arg));
   const tier = /** @type {const} */ (["nightly", "long"]).find((name) => args.includes(`--${name}`)) ?? "quick";
   const extent = extentOf(places);
-  const showsTitles = extent === "files" || args.some((arg) => /^(?:--verbose|-[fg]|--f?grep)(?:=|$)/.test(arg));
+  const isFiltered = args.some((arg) => /^(?:-[fg]|--f?grep)(?:=|$)/.test(arg));
+  const showsTitles = extent === "files" || isFiltered || args.includes("--verbose");
+  // In parallel, each file without a match would count as a failure (mochajs/mocha#4969). Our reporter judges the total.
+  if (isFiltered) options.unshift("--no-fail-zero");
   const reporter = ["--reporter", inRoot("scripts", "lib", "reporter.mjs"), ...(showsTitles ? ["--reporter-option=titles"] : [])];
   return { tier, extent, mochaArgs: [...filesFor(tier, extent, places), ...reporter, ...options] };
 }

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ADAPTERS, adaptersAffectedBy, filesChangedSince, lastRelease } from "../support/changed-adapters.js";
+import { ADAPTERS, adaptersAffectedBy, filesChangedSince, isOwnTest, lastRelease } from "../support/changed-adapters.js";
 import { scaled } from "../support/profile.js";
 import { inProject } from "../support/project.js";
 
@@ -12,10 +12,12 @@ const runs = (command: string, ...args: readonly string[]) => spawnSync(command,
 const hasTools = (language: string) =>
   language === "go" ? runs("go", "version") : ["clippy", "fmt"].every((tool) => runs("cargo", tool, "--version"));
 
-const changed = adaptersAffectedBy(filesChangedSince(lastRelease()));
+const files = filesChangedSince(lastRelease());
+const changed = adaptersAffectedBy(files);
+const rebuilt = adaptersAffectedBy(files?.filter((file) => !isOwnTest(file)) ?? null);
 
 // A change to a skeleton can bring one of its known bugs back, so CI then adds its tests. The nightly tier has them anyway.
-const changedSkeletons = ["go", "rust"].filter((name) => changed.includes(name) || changed.includes(`${name}-chained`));
+const changedSkeletons = ["go", "rust"].filter((name) => rebuilt.includes(name) || rebuilt.includes(`${name}-chained`));
 for (const name of scaled(changedSkeletons, [])) await import(`../toolchains/adapters/${name}.test.js`);
 
 describe("the adapters, which need Go or Rust", function () {
@@ -26,6 +28,7 @@ describe("the adapters, which need Go or Rust", function () {
     expect(adaptersAffectedBy(["adapters/cometbft/README.md"])).to.deep.equal([]);
     expect(adaptersAffectedBy(["adapters/cometbft/lies.go"])).to.deep.equal(["cometbft"]);
     expect(adaptersAffectedBy(["adapters/go/bft.go"])).to.have.members(["cometbft", "go", "go-chained", "go-ibft"]);
+    expect(adaptersAffectedBy(["adapters/go/bft_replay_test.go"])).to.deep.equal(["go"]);
     expect(adaptersAffectedBy(filesChangedSince("0000000"))).to.deep.equal(ADAPTERS);
   });
 

@@ -39,7 +39,7 @@ const offences: readonly Offence[] = [
   imports("replica imports cli", "bft-cli", "replica"),
   imports("replica imports nodes", "@bft/nodes", "replica", "noUndeclaredDependencies"),
   imports("modules imports replica", "@bft/replica", "modules", "noUndeclaredDependencies"),
-  imports("nodes imports cluster", "@bft/cluster/base/text", "nodes", "noUndeclaredDependencies"),
+  imports("nodes imports cluster", "@bft/cluster/model/verdict", "nodes", "noUndeclaredDependencies"),
   imports("cluster imports the library for flags", "@oclif/core", "cluster", "noUndeclaredDependencies"),
   imports("cluster imports the library for colours", "chalk", "cluster", "noUndeclaredDependencies"),
   imports("cluster imports testing", "@bft/testing/report/verdict", "cluster", "noUndeclaredDependencies"),

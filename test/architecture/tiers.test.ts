@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { expect } from "chai";
@@ -41,10 +41,23 @@ describe("the tiers of tests", () => {
     expect(part.flatMap((folders: string) => filesOf("--nightly", ...folders.split(" ")))).to.have.members(all);
   });
 
+  it("find the Rust of the runner's user if a workflow runs them as root", () => {
+    const texts = ["test", "nightly"].map((name) => readFileSync(inProject(`.github/workflows/${name}.yml`), "utf8"));
+    for (const text of texts) for (const line of text.match(/sudo .*/g)) expect(line).to.match(/--preserve-env |RUSTUP_HOME=/);
+  });
+
   it("take a folder, and refuse one that doesn't exist", () => {
     const quick = testsIn("packages/sim").filter((file) => !/\.(?:long|nightly)\./.test(file));
     expect(filesOf("./packages/sim/")).to.have.members(quick);
     expect(() => select(["packages/nte"])).to.throw("packages/nte does not exist");
+  });
+
+  it("pass with a pattern that only one of several files matches, and fail if none does", () => {
+    const exitCodeOf = (pattern: string) => {
+      const { mochaArgs } = select(["packages/basics", "--jobs", "2", "--grep", pattern]);
+      return spawnSync(process.execPath, ["node_modules/mocha/bin/mocha.js", ...mochaArgs], { cwd: inProject() }).status;
+    };
+    expect(["another realm", "no such title"].map(exitCodeOf)).to.deep.equal([0, 1]);
   });
 
   it("run a named file of any tier, and pass other options to Mocha", () => {

@@ -36,6 +36,14 @@ describe("bft bench", () => {
     expect(report.perOperation?.signed).to.be.below(1);
   });
 
+  it("keeps many calls open with --rate, and says if --outstanding keeps it below that rate", async () => {
+    const open = JSON.parse(await lab.bench(["--clients", "1", "--rate", "200"]));
+    expect(open.plan.outstanding).to.be.above(1_000);
+    expect(open.offered.shortfall).not.to.equal("open-calls");
+    const limited = JSON.parse(await lab.bench(["--clients", "1", "--rate", "100000", "--outstanding", "1"]));
+    expect(limited.offered.shortfall).to.equal("open-calls");
+  });
+
   it("measures a running cluster during a fault, and writes CSV and SVG files", async () => {
     const [csv, svg] = [join(lab.dir, "run.csv"), join(lab.dir, "run.svg")];
     const args = [

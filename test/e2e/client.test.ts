@@ -8,7 +8,7 @@ import type { ClientEffect, ClientInput } from "@bft/core";
 import { ClusterClient, mightTakeEffect } from "@bft/replica";
 import { type Cluster, ClusterError, connect, type ExecutedRequest } from "bft-cli/client";
 import { expect } from "chai";
-import { prepareCluster } from "../../packages/cli/src/up/up.js";
+import { prepareCluster } from "../../packages/cli/test/support/prepare.js";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
 const program = fileURLToPath(new URL("../support/client-program.js", import.meta.url));

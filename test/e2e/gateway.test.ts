@@ -117,6 +117,7 @@ describe("bft gateway", () => {
   });
 
   it("rejects requests from web pages", async () => {
+    await redis.set("x", "2");
     const response = await fetch(`http://127.0.0.1:${gateway.http}/health`, { headers: { origin: "http://evil.example" } });
     expect(response.status).to.equal(403);
     const socket = connect(gateway.redis, "127.0.0.1");
@@ -139,6 +140,7 @@ describe("bft gateway", () => {
   });
 
   it("bft gateway --token answers only programs that know the token", async () => {
+    await redis.set("x", "2");
     const guarded = await start("--token", "secret");
     const unknown = new (ioredis().Redis)(guarded.redis, { lazyConnect: true, enableReadyCheck: false });
     unknown.on("error", () => undefined);

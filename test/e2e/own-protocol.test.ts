@@ -30,7 +30,7 @@ describe("a user's own protocol", () => {
   });
 
   it("survives a crash of its leader in a real cluster", async () => {
-    await lab.ok("up", "--detach", "--protocol", "./mine.js");
+    await lab.ok("up", "--detach", "--fresh", "--protocol", "./mine.js");
     expect(await lab.value("set x 1")).to.equal("ok");
     await lab.kill(0);
     expect(await lab.ok("submit", "--quiet", "get x")).to.equal("1\n");
@@ -140,7 +140,8 @@ describe("a user's own protocol", () => {
   });
 
   it("is refused before a process starts if one of its messages might not fit into a frame", async () => {
-    const source = readFileSync(join(lab.dir, "careful.js"), "utf8");
+    await lab.ok("new", "protocol", "small", "--tolerates", "lies");
+    const source = readFileSync(join(lab.dir, "small.js"), "utf8");
     const large = source.replace('    "new-view": {', '    all: { batches: "entry[replicas]" },\n$&');
     writeFileSync(
       join(lab.dir, "large.js"),

@@ -17,5 +17,6 @@ describe("the report in README.md", function () {
     await lab.ok("new", "protocol", "mine.ts", "--like", "dbft");
     const { stdout } = await lab.run("test", "./mine.ts", ...flags.split(" "));
     for (const part of report.split("\n…\n")) expect(stdout).to.include(part);
+    expect(stdout).not.to.include("shrink it");
   });
 });

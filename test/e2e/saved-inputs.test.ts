@@ -80,6 +80,15 @@ describe("bft sim replay --save-inputs", () => {
     expect(objectsIn(read("copy.jsonl"))[0]).to.include({ id: 3 });
   });
 
+  it("escapes the control characters of a log, in events and in errors, although the output is no terminal", async () => {
+    const { stdout } = await replay("crash.txt", "--events");
+    expect(stdout).to.match(/writes: .*read.*\\u0007 get crash/);
+    writeFileSync(join(lab.dir, "broken.sh"), String.raw`printf 'no\007 start\n' >&2; exit 1`);
+    const { stderr } = await lab.run("sim", "replay", "crash.txt", "--protocol", "sh broken.sh");
+    expect(stderr).to.include("no\\u0007 start");
+    expect((stdout + stderr).replaceAll("\n", "")).to.not.match(/\p{Cc}/u);
+  });
+
   it("refuses a file that it hasn't written, a replica that doesn't exist, and a built-in protocol", async () => {
     expect((await replay("crash.txt", "--save-inputs", "toy.cjs")).stderr).to.include("toy.cjs is in the way");
     expect(read("toy.cjs")).to.equal(TOY);

@@ -90,9 +90,9 @@ describe("calls that share a request, while a replica is down", () => {
     const three = (key: string) =>
       [{ signal }, { timeoutMs: 50 }, {}].map((options) => fateOf(cluster.submit(`incr ${key} 1`, options)));
     const sent = three("sent");
-    // With these, so many requests are unanswered that further calls wait.
+    // Further calls wait: either all of these are sent and unanswered, or the client's window is full before that.
     const others = range(4).map(() => cluster.submitAll(["get a", "get b"]));
-    await until("the requests are sent", () => requestsWith("get b").length === others.length);
+    await until("the first request is sent", () => requestsWith("incr sent 1").length > 0);
     const waiting = three("waiting");
     await waiting[1];
     aborting.abort();

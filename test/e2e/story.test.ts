@@ -123,7 +123,7 @@ describe("the story of a protocol with votes outside its phases", () => {
     return (stdout + stderr).replace(/\s+/g, " ");
   }
 
-  it("has the proofs of both decisions, all votes of their slots, and the liar's messages in its short form", async () => {
+  it("has the proofs of both decisions, all votes of their slots, and the liar's messages", async () => {
     expect(await told("sim", "replay", `${FINDINGS}/fork.txt`))
       .to.include('a quorum is 3, but "doubt" takes 2 votes.')
       .and.include(
@@ -132,14 +132,14 @@ describe("the story of a protocol with votes outside its phases", () => {
       .and.include(
         'executes "set x b". Its proof has notar for "set x b" in slot 1 from 1, 2 and 3; final in slot 1 from 1, 2 and 3.',
       )
-      .and.include("skip by 2; skip with fallback by 1; final by 0,1.")
-      .and.include('From liar 3 in slot 0: skip to 1,2; notar for "set x a" to 0,1; final to 0.')
-      .and.include("Also from liar 3: hello with note = hi to 2.")
+      .and.include("Replicas 1, 2 and 3 send skip: 2 and 3 with nothing; 1 with fallback. Replicas 0, 1 and 3 send final.")
+      .and.include('Replicas 0, 1 and 3 send notar for "set x a"')
+      .and.include("Liar 3 also sends hello with note = hi to 2.")
       .and.not.match(/is set when| 0 lies/);
   });
 
   it("draws the votes that name no batch", async () => {
-    expect(await told("sim", "replay", `${FINDINGS}/fork.txt`, "--all")).to.include("skip skip skip fallback final final final");
+    expect(await told("sim", "replay", `${FINDINGS}/fork.txt`)).to.include("skip skip skip fallback final final final");
   });
 
   it("shows the split votes of a stall, and adds up neither copies nor votes for different blocks", async () => {

@@ -88,7 +88,7 @@ describe("bft submit", () => {
       expect(stdout)
         .to.match(/^result +refused: kv has no operation /)
         .and.contain(`sequence number ${before + index + 1},`);
-      const why = typed === "op" ? "" : ", because operations are in lower case";
+      const why = typed === "op" ? "; kv also knows incr <key> <by>" : ", because operations are in lower case";
       expect([code, stderr]).to.deep.equal([1, `the replicas agreed to refuse it${why}; try: bft submit "${example}"\n`]);
     }
     expect((await lab.run("submit", "scan")).code).to.equal(0);

@@ -44,7 +44,7 @@ describe("the flags for a lecture", () => {
         { link: "0 all --drop 1 --kind successor" },
         { link: "all 1 --drop 1 --kind successor" },
         { submit: "set x 1" },
-        { link: `all all --drop 1 --kind ${kind}` },
+        { link: `all all --drop 1 --kind successor,${kind}` },
         { submit: "set x 2", answer: "none", within: "1s" },
       ];
       writeFileSync(join(lab.dir, "s.yaml"), JSON.stringify({ name: "s", about: "No votes.", protocols: [protocol], steps }));
@@ -62,6 +62,10 @@ describe("the flags for a lecture", () => {
     expect(await lab.ok("status")).to.contain(words);
     await until("the chart names the kind", async () => (await lab.run("trace", "--json")).stdout.includes(words));
     expect((await json("link", "0", "1", "--drop", "1", "--kind", "vote")).error.message).to.contain("prepare, commit");
+    const { impairment } = await json("link", "--kind", "prepare,status", "0", "1", "--drop", "1", "--kind", "commit");
+    expect(impairment.kind).to.equal("prepare,status,commit");
+    const { stderr } = await lab.run("link", "0", "1", "--drop", "1", "--kind", "checkpoint");
+    expect(stderr).to.contain("use --kind prepare,status,commit,checkpoint");
   });
 
   it("primary names a group, heal ignores a paused replica without faults, and a silent liar blocks no submit", async () => {

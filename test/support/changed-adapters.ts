@@ -19,12 +19,15 @@ export function filesChangedSince(commit = "unknown"): readonly string[] | null 
   return lists.every(({ status }) => status === 0) ? lists.flatMap(({ stdout }) => stdout.split("\n")) : null;
 }
 
+/** An adapter's own tests are no part of the program that is built from it. */
+export const isOwnTest = (file: string) => file.endsWith("_test.go") || file.includes("/tests/");
+
 /** An adapter also changes with the shared code to which it links. If the changes are unknown, all adapters count. */
 export function adaptersAffectedBy(changed: readonly string[] | null): readonly string[] {
   if (changed === null) return ADAPTERS;
   const code = changed.filter((file) => !file.endsWith(".md"));
   return ADAPTERS.filter((name) => {
     const sources = sourcesIn(inProject("adapters", name)).map(({ source }: { source: string }) => relative(inProject(), source));
-    return code.some((file) => file.startsWith(`adapters/${name}/`) || sources.includes(file));
+    return code.some((file) => file.startsWith(`adapters/${name}/`) || (sources.includes(file) && !isOwnTest(file)));
   });
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { namesIn } from "@bft/modules";
+import { namesIn } from "@bft/basics/files";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
 import { plainEnvironment } from "./environment.js";

@@ -1,16 +1,23 @@
 // Each process of Mocha loads this file before the tests (.mocharc.cjs).
+
 import { delimiter } from "node:path";
+import { findFilesWith } from "@bft/testing/base/bundled";
 import { configureGlobal } from "fast-check";
 import type { Context, RootHookObject } from "mocha";
+import { bundled } from "../../packages/cli/src/command-line/bundled.js";
 import { removeReleasedFolders, watchFailures } from "./kept-folders.js";
 import { SEED } from "./profile.js";
 import { inProject } from "./project.js";
 import { startSnapshots } from "./snapshot.js";
 
+findFilesWith(bundled);
 configureGlobal({ seed: SEED });
 
 // Snapshots contain the time of day.
 process.env["TZ"] = "UTC";
+
+// Commands fold their output to this width, even in a pipe.
+delete process.env["COLUMNS"];
 
 // .ci/setup puts some programs there.
 process.env["PATH"] += `${delimiter}${inProject("build", "tools", "bin")}`;

@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { isPresent } from "@bft/modules";
+import { isPresent } from "@bft/basics/own-files";
 
 /** All that lies below a folder, but no folders. It follows no link. */
 export function filesIn(folder: string, within = ""): string[] {

@@ -20,6 +20,8 @@ fn saved_inputs() {
     let entries = fs::read_dir("testdata").into_iter().flatten();
     let mut files: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
     files.retain(|file| file.extension().is_some_and(|ending| ending == "jsonl"));
+    // macOS leaves files such as ._fork.jsonl in archives and on foreign disks.
+    files.retain(|file| !file.to_string_lossy().starts_with("testdata/._"));
     files.sort();
     println!("files in testdata: {}", files.len());
     let mut failures = Vec::new();

@@ -1,4 +1,4 @@
-import { range, without } from "@bft/core";
+import { distinct, range, without } from "@bft/core";
 import { parseDuration } from "./duration.js";
 import { accept, type Parsed, refuse } from "./parsed.js";
 import {
@@ -27,9 +27,22 @@ const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as c
 
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
 export interface LinkImpairment extends Readonly<Record<(typeof LINK_FIELDS)[number], number>> {
-  /** The only kind of message that is affected, such as `commit`. By default, all kinds are. */
+  /** The kinds of message that are affected, such as `prepare,commit`. By default, all are. Read it with `kindsOf`. */
   readonly kind?: string;
 }
+
+/** The kinds of message that a link's fault affects, or null if it affects all kinds. */
+export function kindsOf({ kind }: Pick<LinkImpairment, "kind">): readonly string[] | null {
+  return kind === undefined ? null : kind.split(",");
+}
+
+/** Whether a link's fault affects messages of this kind. */
+export function affectsKind(fault: Pick<LinkImpairment, "kind">, kind: string): boolean {
+  return kindsOf(fault)?.includes(kind) ?? true;
+}
+
+/** In the `drops` of a trace's `link-fault` event, this stands for all kinds of message. */
+export const EVERY_KIND = "*";
 
 export const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
@@ -182,12 +195,11 @@ function parseLink<R>(all: readonly string[], replicas: ReplicaWords<R>): Parsed
 
 function parseImpairment(options: readonly string[]): Parsed<LinkImpairment> {
   const impairment = { ...SOUND };
+  const kindLists: string[] = [];
   for (let index = 0; index < options.length; index += 2) {
     const [option = "", text = ""] = options.slice(index, index + 2);
     if (option === "--kind") {
-      if (!/^\w[\w.-]{0,99}$/.test(text)) return refuse("--kind needs one kind of message, such as commit");
-      if (options.length === 2) return refuse("--kind needs a fault for these messages, such as --drop 1");
-      impairment.kind = text;
+      kindLists.push(text);
       continue;
     }
     const field = LINK_FIELDS.find((each) => optionOf(each) === option);
@@ -200,7 +212,25 @@ function parseImpairment(options: readonly string[]): Parsed<LinkImpairment> {
     if (parsed.value > LINK_DELAY_MS_MAX) return refuse(`${option}: a delay can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
     impairment[field] = parsed.value;
   }
-  return accept(impairment);
+  if (kindLists.length === 0) return accept(impairment);
+  const kind = parseKinds(kindLists);
+  if (!kind.ok) return kind;
+  const hasOnlyKinds = 2 * kindLists.length === options.length;
+  if (hasOnlyKinds) return refuse("--kind needs a fault for these messages, such as --drop 1");
+  return accept({ ...impairment, kind: kind.value });
+}
+
+const KIND = /^\w[\w. -]{0,99}$/;
+/** The admin socket of a replica accepts no longer string. */
+const KINDS_LENGTH_MAX = 1_000;
+
+/** Joins the values of all `--kind` options, each a name or a list, into the `kind` of a `LinkImpairment`. */
+export function parseKinds(lists: readonly string[]): Parsed<string> {
+  const kinds = distinct(lists.flatMap((list) => list.split(",")).map((kind) => kind.trim()));
+  if (!kinds.every((kind) => KIND.test(kind)))
+    return refuse("--kind needs a kind of message, such as commit, or a list such as prepare,commit");
+  const joined = kinds.join(",");
+  return joined.length > KINDS_LENGTH_MAX ? refuse(`--kind takes at most ${KINDS_LENGTH_MAX} characters`) : accept(joined);
 }
 
 /** Also accepts the form `1e-7`, because `faultText` writes very small numbers that way. */

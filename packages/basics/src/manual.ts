@@ -24,6 +24,7 @@ export const PAGES = {
   services: "clusters/services.md",
   client: "clusters/client.md",
   gateway: "clusters/gateway.md",
+  overload: "clusters/overload.md",
   machines: "clusters/hosts.md",
   members: "clusters/members.md",
   backups: "clusters/backups.md",
@@ -94,6 +95,7 @@ export const PAGES = {
 
   engines: "results/engines.md",
   performance: "results/performance.md",
+  "overload-results": "results/overload.md",
   "two-hosts": "results/two-hosts.md",
   "search-results": "results/search.md",
   "node-results": "results/nodes.md",

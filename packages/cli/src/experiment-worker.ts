@@ -1,11 +1,14 @@
 import { setImmediate } from "node:timers/promises";
 import { parentPort } from "node:worker_threads";
 import { measure } from "@bft/sim/perf";
+import { findFilesWith } from "@bft/testing/base/bundled";
 import { allowCustomModules, allowService } from "@bft/testing/user-code/custom-code";
 import { workloadOf } from "./bench/workload.js";
+import { bundled } from "./command-line/bundled.js";
 import type { Measured, Task } from "./experiment/pool.js";
 
 /** A worker thread of `bft experiment`. */
+findFilesWith(bundled);
 allowCustomModules();
 let isReady: Promise<void> | null = null;
 

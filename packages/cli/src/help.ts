@@ -1,10 +1,12 @@
 import { type Command, Help } from "@oclif/core";
 import { allCommandsLines, commandLines, overviewLines, topicLines } from "./command-line/help-lines.js";
 import { type Line, painter, wantsColour } from "./terminal/line.js";
-import { wantsAscii } from "./terminal/rows.js";
+import { columnsOf, wantsAscii } from "./terminal/rows.js";
 
 /** Beyond this, sentences are hard to read. */
 const COLUMNS_MAX = 120;
+/** oclif assumes as many for a narrower terminal. */
+const COLUMNS_MIN = 40;
 
 /** oclif finds the command or topic. Its own pages are three times as long as ours. */
 // biome-ignore lint/style/noDefaultExport: oclif loads a help class by its default export
@@ -33,7 +35,8 @@ export default class BftHelp extends Help {
   }
 
   #columns(): number {
-    return Math.min(this.opts.maxWidth, COLUMNS_MAX);
+    const ofPipe = process.stdout.isTTY ? null : columnsOf(process.stdout, process.env);
+    return Math.min(ofPipe === null ? this.opts.maxWidth : Math.max(ofPipe, COLUMNS_MIN), COLUMNS_MAX);
   }
 
   #print(lines: readonly Line[]): void {

@@ -1,11 +1,14 @@
 import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { acceptSupervisor } from "@bft/modules/supervised";
+import { findFilesWith } from "@bft/testing/base/bundled";
 import { compileLess } from "@bft/testing/base/compiler";
 import type { MutantFate } from "@bft/testing/mutants/report";
 import { MutantTrial, type TrialMessage, type TrialOrder } from "@bft/testing/mutants/trial";
+import { bundled } from "./command-line/bundled.js";
 
 /** A process of `bft test --mutants`. It searches one copy after the other, until the command ends it. */
+findFilesWith(bundled);
 acceptSupervisor();
 process.channel?.ref();
 compileLess();

@@ -13,6 +13,7 @@ export * from "./base/wire/link-limits.js";
 export {
   capital,
   idRanges,
+  isLongAndUnescaped,
   isWireText,
   jsonIn,
   listed,
@@ -20,6 +21,7 @@ export {
   quoted,
   replicaList,
   replicasDo,
+  SEARCHED_LENGTH_MIN,
   utf8Length,
 } from "./base/wire/text.js";
 export * from "./runtime/machine.js";
@@ -67,7 +69,7 @@ export {
 export * from "./runtime/replication/explanations.js";
 export { HeldStates } from "./runtime/replication/held-states.js";
 export { memoryBound } from "./runtime/replication/memory-bounds.js";
-export { messageKindOf, whyNoMessageKind } from "./runtime/replication/message-kinds.js";
+export { doubtAboutKinds, messageKindOf, whyNoMessageKinds } from "./runtime/replication/message-kinds.js";
 export {
   type Claimed,
   type ClientMessage,
@@ -77,6 +79,8 @@ export {
   type Request,
   WIRE_LIMITS,
 } from "./runtime/replication/messages.js";
+export { Pace } from "./runtime/replication/pace.js";
+export { PacedQueue, type TimedCall } from "./runtime/replication/paced-queue.js";
 export {
   isCustomModule,
   macRule,
@@ -103,6 +107,7 @@ export {
   isUsable,
   successorState,
 } from "./runtime/replication/replicated-state.js";
+export { fairRequests } from "./runtime/replication/request-pool.js";
 export { executedCalls, isCrowdedOut, isShared, SESSIONS, sharingSession } from "./runtime/replication/shared-request.js";
 export { estimatedTime } from "./runtime/replication/time-estimate.js";
 export * from "./runtime/start-up/first-start.js";

@@ -22,6 +22,13 @@ describe("a client that trusts a single reply", () => {
     expect(accepted(effects)[0]).to.deep.include({ agreed: [2], disagreed: [], silent: [], seq: 1 });
   });
 
+  it("reports the ballot of the accepted reply, even if another replica has asked for a higher one", () => {
+    const client = clientOfThree();
+    client.step({ kind: "link", replica: 2 as ReplicaId, up: true, hint: 5 });
+    asked(client, "a");
+    expect(accepted(client.step(reply(0, 1, 3)))[0]?.view).to.equal(3);
+  });
+
   it("is not misled by a late reply from an old leader", () => {
     const client = clientOfThree();
     asked(client, "a");

@@ -192,6 +192,18 @@ describe("§4.1: a client", () => {
     expect(client.outcome(1 as Timestamp)?.agreed).to.deep.equal([0, 1, 2, 3]);
   });
 
+  it("reports the earliest view of the agreeing replies, if f+1 of them name it", () => {
+    const viewAfter = (...views: readonly number[]) => {
+      const client = clientWith();
+      for (const replica of [2, 3]) client.step({ kind: "link", replica: replica as ReplicaId, up: true, hint: 7 });
+      submit(client, "x");
+      for (const [from, view] of views.entries()) client.step(replyOf(from, 1, { view: view as View }));
+      return client.outcome(1 as Timestamp)?.view;
+    };
+    expect([viewAfter(1, 1), viewAfter(99, 1, 1), viewAfter(1, 1, 2, 2)]).to.deep.equal([1, 1, 1]);
+    expect([viewAfter(1, 99), viewAfter(1, 1, 0)]).to.deep.equal([null, null]);
+  });
+
   describe("finding the primary", () => {
     const nextTarget = (client: Client) => targets(submit(client, "next"));
 

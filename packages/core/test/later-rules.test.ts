@@ -24,7 +24,7 @@ function cluster(hasLaterRules: boolean) {
   const pool = new RequestPool(config);
   const r = { config, state, pool, system: byzantineQuorums(4, 1), service: SERVICES.get("kv") as Service, canEnd: true };
   let seq = 0;
-  const execute = (...requests: readonly Request[]) => executeRequests(r, ++seq as SeqNum, requests).length;
+  const execute = (...requests: readonly Request[]) => executeRequests(r, ++seq as SeqNum, requests).requests.length;
   const skip = (batches: number) => {
     seq += batches;
   };

@@ -1,9 +1,13 @@
-import { decodeWire, encodeWire, fromHex, type ScanLimits, scan, type WireValue, wireInteger } from "@bft/core";
+import { decodeWire, encodeWire, fromHex, type ScanLimits, type WireValue, wireInteger } from "@bft/core";
 import { expect } from "chai";
 import fc from "fast-check";
 import { anyCharacter } from "../../../test/support/characters.js";
 
 const LIMITS: ScanLimits = { depthMax: 6, itemsMax: 1000 };
+function scan(bytes: Uint8Array, limits: ScanLimits) {
+  const decoded = decodeWire(bytes, limits);
+  return decoded.ok ? null : decoded.error;
+}
 const code = (hex: string, limits = LIMITS) => scan(fromHex(hex), limits)?.code ?? null;
 
 describe("the structural scan of a payload (RFC 8949)", () => {
@@ -95,6 +99,7 @@ describe("the structural scan of a payload (RFC 8949)", () => {
       const counted = new Proxy(bytes, {
         get: (target, key) => {
           if (typeof key === "string" && /^\d+$/.test(key)) count += 1;
+          if (key === "subarray") return target.subarray.bind(target);
           return Reflect.get(target, key, target) as unknown;
         },
       });

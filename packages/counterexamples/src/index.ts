@@ -6,7 +6,7 @@ export { RunIndex } from "./recording/run-index.js";
 export { accountFor } from "./report/account.js";
 export type * from "./report/counterexample.js";
 export { withDefinitions } from "./report/definitions.js";
-export type { Evaluation, RuleCall, Shortage } from "./report/evaluations.js";
+export type { Comparison, Evaluation, RuleCall, Shortage } from "./report/evaluations.js";
 export { explainPlan, explainRecording, REPORT_SIZE, verdictOf } from "./report/explain.js";
 export { rowsOf } from "./report/rows.js";
 export { TECHNIQUES, type Technique } from "./report/suspects/techniques.js";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
-import { CallQueue, type OperationResult, sum, utf8Length } from "@bft/core";
+import { type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
 import {
   type ClusterClient,
   type ClusterConfig,
@@ -33,6 +33,7 @@ const RECENT_MS = 50;
  */
 export const GAVE_UP_MS = 100;
 const SWEEP_BYTES = 100;
+const OVERLOADED = "overloaded: too many operations wait for the cluster, so try again later";
 
 export class NotAnsweredError extends Error {
   override readonly name = "NotAnsweredError";
@@ -64,13 +65,11 @@ export interface Call {
   readonly from?: object;
 }
 
-interface Waiting {
-  readonly operations: readonly string[];
+/** Times are from `performance.now()`. */
+interface Waiting extends TimedCall {
   readonly bytes: number;
   readonly call: Call;
-  /** When the program began to wait (`performance.now()`). */
-  readonly since: number;
-  /** When the operations joined the queue (`performance.now()`). */
+  /** When the operations joined the queue. */
   queuedAt: number;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: NotAnsweredError) => void;
@@ -98,7 +97,7 @@ export class Requests {
   readonly #options: RequestsOptions;
   readonly #open = new Set<Waiting>();
   #bytes = 0;
-  readonly #queue: CallQueue<Waiting>;
+  readonly #queue: PacedQueue<Waiting>;
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
   /** When the number of unanswered requests last rose from 0 to 1. */
@@ -118,7 +117,7 @@ export class Requests {
     this.#options = options;
     const { batchOperationsMax, batchBytesMax } = options.limits;
     const besideSweep = { batchOperationsMax: batchOperationsMax - 1, batchBytesMax: batchBytesMax - SWEEP_BYTES };
-    this.#queue = new CallQueue({ ...besideSweep, eagerRequests: SHARED_MAX, requestsMax: REQUESTS_MAX });
+    this.#queue = new PacedQueue({ ...besideSweep, eagerRequests: SHARED_MAX, requestsMax: REQUESTS_MAX });
     this.now = options.now;
     this.#expiry = expiryOf(options.isKv, () => this.#send(), this.now);
     this.#looking = setInterval(() => this.#giveUpOld(), LOOK_EVERY_MS).unref();
@@ -169,10 +168,12 @@ export class Requests {
       throw new NotAnsweredError("replaced", what, false);
     }
     if (this.#open.size >= WAITING_MAX || this.#bytes + bytes > WAITING_BYTES_MAX)
-      throw new NotAnsweredError("busy", "too many operations wait for the cluster, so try again later", false);
+      throw new NotAnsweredError("busy", OVERLOADED, false);
     return new Promise((resolve, reject) => {
       const since = performance.now();
-      const waiting: Waiting = { operations, bytes, call, since, queuedAt: since, resolve, reject };
+      const { readTimeoutMs } = call;
+      const timeoutMs = readTimeoutMs === undefined || operations.some(canWrite) ? call.timeoutMs : readTimeoutMs;
+      const waiting: Waiting = { operations, bytes, call, since, timeoutMs, queuedAt: since, resolve, reject };
       this.#open.add(waiting);
       this.#bytes += bytes;
       this.#queue.add(waiting);
@@ -204,7 +205,7 @@ export class Requests {
   async #request(accepts: (unit: Waiting) => boolean, sweeps: boolean): Promise<void> {
     if (this.#onTheWay === 0) this.#askedAt = performance.now();
     const sweep = sweeps ? this.#expiry.sweep() : null;
-    const request = this.#queue.take({ accepts, first: sweep?.operation });
+    const request = this.#queue.take({ accepts, first: sweep?.operation }, performance.now());
     for (const { call } of request.calls) if (call.deadline !== undefined) this.#expiry.expect(call.deadline);
     try {
       const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true, shared: request.shared };
@@ -215,10 +216,11 @@ export class Requests {
       for (const [i, { ok, value }] of results.entries()) if (ok) this.onExecuted(request.operations[i] ?? "", value);
       // The calls that were crowded out join the queue again.
       for (const unit of request.calls) unit.queuedAt = this.#answeredAt;
-      for (const [unit, own] of this.#queue.answered(request, results)) {
+      for (const [unit, own] of this.#queue.answered(request, { results, seq, ordered: true }, this.#answeredAt)) {
         unit.resolve({ results: own, seq });
         this.#end(unit);
       }
+      for (const unit of this.#queue.shed(this.#answeredAt)) this.#fail(unit, "busy", OVERLOADED, false);
     } catch (error) {
       sweep?.learn(undefined);
       const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
@@ -246,14 +248,11 @@ export class Requests {
   #giveUpOld(): void {
     const now = performance.now();
     for (const each of this.#open) {
-      const waitedMs = now - each.since;
-      const { timeoutMs, readTimeoutMs = timeoutMs } = each.call;
-      if (waitedMs < Math.min(timeoutMs, readTimeoutMs)) continue;
-      const limit = each.operations.some(canWrite) ? timeoutMs : readTimeoutMs;
-      if (waitedMs < limit) continue;
-      const isSent = this.#queue.giveUp(each);
-      const what = isSent ? "no answer from the cluster" : "the cluster does not answer";
-      this.#fail(each, "no-quorum", `${what} within ${limit / 1000} s`, isSent);
+      if (now - each.since < each.timeoutMs) continue;
+      const cause = this.#queue.timeOut(each);
+      const what = cause === "sent" ? "no answer from the cluster" : "the cluster does not answer";
+      if (cause === "overloaded") this.#fail(each, "busy", OVERLOADED, false);
+      else this.#fail(each, "no-quorum", `${what} within ${each.timeoutMs / 1000} s`, cause === "sent");
     }
   }
 

@@ -29,6 +29,9 @@ const SPARE = 5;
 /** Crashes are told apart by their stack traces, so those must not depend on the user's shell. */
 const STACK_TRACES = { RUST_BACKTRACE: "1", RUST_LIB_BACKTRACE: "0", GOTRACEBACK: "single", PYTHON_COLORS: "0" };
 
+/** What decides how a program answers. Python's sets keep their order only with a fixed seed. */
+export const REPEATABLE = { PYTHONHASHSEED: "0" };
+
 const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
@@ -148,8 +151,8 @@ export class Programs {
   #spawn(command: string) {
     const [input, output] = [this.#pipe(), this.#pipe()];
     // The program gets its own process group, so that everything that it starts ends with it.
-    // Python's sets keep their order only with a fixed seed. Node starts faster without extra certificates.
-    const env = { ...process.env, ...(this.hearsObstacles && STACK_TRACES), PYTHONHASHSEED: "0", NODE_EXTRA_CA_CERTS: undefined };
+    // Node starts faster without extra certificates.
+    const env = { ...process.env, ...(this.hearsObstacles && STACK_TRACES), ...REPEATABLE, NODE_EXTRA_CA_CERTS: undefined };
     const starter = ["-c", STARTER, "starter", this.#folder, SEVERAL.test(command) ? command : `exec ${command}`];
     const child = spawn("sh", starter, { detached: true, stdio: [input.read, output.write, "ignore"], env });
     child.unref();

@@ -1,26 +1,3 @@
-export { ensureFolder, holdsOnlyLitter, isLitter } from "./folders.js";
-export { beginsLike, entryAt, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
-export {
-  decodeText,
-  jsonProblem,
-  LineDecoder,
-  linkAt,
-  makeFolder,
-  namesIn,
-  natural,
-  numbersIn,
-  openFile,
-  readAs,
-  readIfThere,
-  readJson,
-  replaceFile,
-  requireUtf8,
-  sizeOfFile,
-  syncFolder,
-  TextError,
-  textIfThere,
-  unfinishedFor,
-} from "./text.js";
 export { type Bundle, builtModule, bundleOf, bundleWith, comparableCode, portableCode } from "./user-module/build.js";
 export type { Inspector } from "./user-module/differences/inspect.js";
 export type { NamedFunction } from "./user-module/functions.js";

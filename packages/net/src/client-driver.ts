@@ -31,7 +31,7 @@ interface ClientDriverOptions extends EndpointOptions<ClientDriverMessage> {
 /** A client dials every replica, and gets the replies on the same connections. */
 export class ClientDriver extends Endpoint<ClientDriverMessage, ClientDriverOptions> {
   constructor(options: ClientDriverOptions) {
-    super({ ...options, codec: withDecodeCache(options.codec) });
+    super(Object.assign({}, options, { codec: withDecodeCache(options.codec) }));
     for (const peer of options.replicas) {
       const link = new Link(this.context, peer, {
         onChange: (up, hint) => {

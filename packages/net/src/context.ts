@@ -75,7 +75,9 @@ export interface ConnectionOptions extends Pick<Self, "keyring">, Partial<Pick<N
 }
 
 export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
-  const limits = { ...DEFAULT_LIMITS, ...options.limits };
+  // On Node.js 20, an object that begins with a spread and then grows gets a hidden class of its own.
+  // That would slow down a process with many clients.
+  const limits = Object.assign({}, DEFAULT_LIMITS, options.limits);
   const traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
-  return { ...DEFAULTS, ...options, session: randomBytes(SESSION_BYTES), limits, traffic, refused };
+  return Object.assign({}, DEFAULTS, options, { session: randomBytes(SESSION_BYTES), limits, traffic, refused });
 }

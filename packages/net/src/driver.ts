@@ -242,22 +242,22 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   #release(outs: readonly Out<M>[]): void {
     for (const out of outs) {
       const frame = encodeEnvelopeFrame(out.signed);
-      const kind = messageKindOf(out.signed);
       // Every receiver would refuse such a large frame and close the connection.
       if (frame.length - FRAME_HEADER_BYTES > this.context.limits.frameBytesMax) this.refuse(this.#self, "own-frame-too-large");
-      else if (out.kind === "broadcast") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame, kind);
-      else this.#send(out.kind === "send" ? replicaPrincipal(out.to) : clientPrincipal(out.to), frame, kind);
+      else if (out.kind === "broadcast") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame, out.signed);
+      else this.#send(out.kind === "send" ? replicaPrincipal(out.to) : clientPrincipal(out.to), frame, out.signed);
     }
     this.#server.release();
   }
 
-  #send(to: Principal, frame: Uint8Array, kind: string): void {
+  #send(to: Principal, frame: Uint8Array, signed: Out<M>["signed"]): void {
     const { filter = noFaults } = this.options;
+    const isRelayedRequest = signed.signer.role === "client";
     const deliver = () => {
       if (this.isClosed) return;
-      if (to.role === "replica") this.sendTo(to.id, frame);
+      if (to.role === "replica") this.sendTo(to.id, frame, isRelayedRequest);
       else if (!this.#server.send(to, frame)) this.drop(to, "client-not-connected");
     };
-    filter(to, frame, deliver, kind);
+    filter(to, frame, deliver, messageKindOf(signed));
   }
 }

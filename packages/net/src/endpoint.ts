@@ -107,10 +107,10 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
     });
   }
 
-  protected sendTo(replica: ReplicaId, frame: Uint8Array): void {
+  protected sendTo(replica: ReplicaId, frame: Uint8Array, isRelayedRequest = false): void {
     const link = this.links.get(replica);
     if (link === undefined) this.refuse(replicaPrincipal(replica), "no-such-replica");
-    else link.send(frame);
+    else link.send(frame, isRelayedRequest);
   }
 
   protected refuse(peer: Principal | null, reason: string): void {

@@ -21,6 +21,10 @@ export class FrameParser {
     this.frameBytesMax = frameBytesMax;
   }
 
+  get isEmpty(): boolean {
+    return this.#start === this.#end;
+  }
+
   /** Don't modify `chunk` afterwards, because returned frames can share its memory. */
   push(chunk: Uint8Array): void {
     const rest = this.#buffer.subarray(this.#start, this.#end);
@@ -112,5 +116,30 @@ export class FrameQueue {
     if (next === null) this.#last = null;
     this.bytes -= frame.length;
     return frame;
+  }
+}
+
+/**
+ * The frames that wait for one replica. Clients decide how many requests a replica relays, so relayed requests leave
+ * last and are dropped first. They never cost the place of a vote or a heartbeat.
+ */
+export class LinkQueue {
+  readonly #own = new FrameQueue();
+  readonly #relayed = new FrameQueue();
+
+  get bytes(): number {
+    return this.#own.bytes + this.#relayed.bytes;
+  }
+
+  push(frame: Uint8Array, isRelayedRequest = false): void {
+    (isRelayedRequest ? this.#relayed : this.#own).push(frame);
+  }
+
+  dropOldest(bytesMax: number): number {
+    return this.#relayed.dropOldest(bytesMax - this.#own.bytes) + this.#own.dropOldest(bytesMax);
+  }
+
+  take(bytesMax: number): readonly Uint8Array[] {
+    return (this.#own.bytes > 0 ? this.#own : this.#relayed).take(bytesMax);
   }
 }

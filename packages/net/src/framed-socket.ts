@@ -1,11 +1,11 @@
 import type { Socket } from "node:net";
-import { afterAllReads } from "./after-reads.js";
+import { replyTurns, requestTurns } from "./client-turns.js";
 import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
 import type { Macs } from "./crypto/macs.js";
 import { bindingOf } from "./encryption.js";
 import { sealFrame } from "./envelope.js";
-import { encodeFrame, FrameParser, type FrameQueue } from "./frame.js";
+import { encodeFrame, FrameParser, type FrameQueue, type LinkQueue } from "./frame.js";
 import {
   type Agreed,
   HANDSHAKE_FRAME_BYTES_MAX,
@@ -77,7 +77,7 @@ export class FramedSocket {
 
   readonly #context: NetContext;
   readonly #socket: Socket;
-  readonly #queue: FrameQueue;
+  readonly #queue: FrameQueue | LinkQueue;
   readonly #onClosed: (reason: CloseReason) => void;
   readonly #parser = new FrameParser(HANDSHAKE_FRAME_BYTES_MAX);
   /** The body can be a view of a larger buffer, so copy what you keep. */
@@ -95,7 +95,7 @@ export class FramedSocket {
   #full = false;
 
   /** `queue` can outlive the socket. */
-  constructor(context: NetContext, socket: Socket, queue: FrameQueue, onClosed: (reason: CloseReason) => void) {
+  constructor(context: NetContext, socket: Socket, queue: FrameQueue | LinkQueue, onClosed: (reason: CloseReason) => void) {
     this.#context = context;
     this.#socket = socket;
     this.#queue = queue;
@@ -292,22 +292,33 @@ export class FramedSocket {
     for (const heard of this.#onHeard) heard();
     this.#parser.push(chunk);
     if (this.#cancelSleep !== null || this.#held) return;
-    // A second chunk in one turn is handled at once, so that a flood can't pile up in the parser.
-    if (!this.isOfClient || this.#isDue) return this.#handle();
+    if (!this.isOfClient) return this.#handle();
+    // A second chunk before the connection's turn pauses the socket, so that a flood can't pile up in the parser.
+    if (this.#isDue) this.#socket.pause();
+    this.#waitForTurn();
+  };
+
+  #waitForTurn(): void {
+    const turns = this.#context.keyring.self.role === "client" ? replyTurns : requestTurns;
+    if (!this.#isDue) turns.add(this.#onTurn);
     this.#isDue = true;
-    afterAllReads(this.#handleDue);
-  };
+  }
 
-  readonly #handleDue = (): void => {
+  readonly #onTurn = (shareMs: number): void => {
     this.#isDue = false;
-    if (this.#cancelSleep === null) this.#handle();
+    if (this.#cancelSleep === null) this.#handle(shareMs);
   };
 
-  #handle(): void {
+  #handle(shareMs = Number.POSITIVE_INFINITY): void {
     this.#cancelSleep = null;
     const { clock, limits, traffic } = this.#context;
-    const end = clock.now() + limits.turnMs;
-    for (let handled = 0; handled < limits.framesPerTurn && clock.now() < end; handled++) {
+    // A replica can relay as many requests as all clients send, and its votes wait behind them.
+    // So while clients keep this process busy, each replica gets as much time as they all do.
+    const turns = this.isOfClient ? 1 : Math.max(1, requestTurns.latestMs / limits.turnMs);
+    const end = clock.now() + Math.min(shareMs, turns * limits.turnMs);
+    const hasTime = (handled: number) => handled < turns * limits.framesPerTurn && clock.now() < end;
+    // Even the shortest share handles one frame. An empty parser ends the loop below, and needs no further turn.
+    for (let handled = 0; handled === 0 || this.#parser.isEmpty || hasTime(handled); handled++) {
       if (this.isClosed || this.#held) return;
       const body = this.#waiting ?? this.#parser.next();
       if (body === "frame-too-large") return this.close(body);
@@ -353,7 +364,9 @@ export class FramedSocket {
 
   #handleSoon(): void {
     if (this.isClosed) return;
-    this.#sleep(setRealImmediate(() => this.#handle()));
+    if (!this.isOfClient) return this.#sleep(setRealImmediate(() => this.#handle()));
+    this.#socket.pause();
+    this.#waitForTurn();
   }
 
   /** Pauses the socket until a timer calls `#handle`. `cancel` stops that timer. */

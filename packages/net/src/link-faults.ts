@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { affectsKind } from "@bft/basics/faults";
 import { getOrCreate, type ReplicaId } from "@bft/core";
 import { type Clock, systemClock } from "./clock.js";
 import type { OutgoingFilter } from "./driver.js";
@@ -8,7 +9,7 @@ export const LINK_DELAY_MS_MAX = 60_000;
 /** A link without faults. `drop`, `duplicate` and `reorder` are fractions of the frames, from 0 to 1. */
 export const SOUND_LINK = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 
-/** The faults of a link. With `kind`, all but `cut` affect only that kind of message. */
+/** The faults of a link. With `kind`, all but `cut` affect only the kinds of message that `kindsOf` lists. */
 export type LinkFault = Readonly<typeof SOUND_LINK & { kind?: string }>;
 export type LinkImpairment = Omit<LinkFault, "cut">;
 
@@ -48,7 +49,7 @@ export class LinkFaults {
   };
 
   /**
-   * Repairing a link, or choosing another kind of message, delivers its held frames. Cutting it discards them.
+   * Repairing a link, or choosing other kinds of message, delivers its held frames. Cutting it discards them.
    * @throws RangeError if a field is out of range
    */
   set(to: ReplicaId, fault: LinkFault | null): void {
@@ -106,10 +107,10 @@ class FaultyLink {
     this.#options = options;
   }
 
-  send(bytes: number, deliver: () => void, kind?: string): void {
-    const { cut, drop, duplicate, kind: affected = kind } = this.fault;
+  send(bytes: number, deliver: () => void, kind = ""): void {
+    const { cut, drop, duplicate } = this.fault;
     if (cut) this.counts.cut++;
-    else if (kind !== affected) deliver();
+    else if (!affectsKind(this.fault, kind)) deliver();
     else if (this.#chance(drop)) this.counts.dropped++;
     else {
       this.#pass(bytes, deliver);

@@ -2,7 +2,7 @@ import { isIP, type Socket } from "node:net";
 import { type ReplicaId, replicaPrincipal } from "@bft/core";
 import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
 import { dial } from "./encryption.js";
-import { FrameQueue } from "./frame.js";
+import { LinkQueue } from "./frame.js";
 import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.js";
 import { dialling } from "./handshake.js";
 
@@ -36,7 +36,7 @@ export class Link {
   readonly #context: NetContext;
   readonly #peer: PeerAddress;
   readonly #events: LinkEvents;
-  readonly #queue = new FrameQueue();
+  readonly #queue = new LinkQueue();
   #connection: FramedSocket | null = null;
   #upSince: number | null = null;
   #failures = 0;
@@ -81,9 +81,9 @@ export class Link {
     return this.#connection?.clockLeadMs ?? 0;
   }
 
-  send(frame: Uint8Array): void {
+  send(frame: Uint8Array, isRelayedRequest = false): void {
     if (this.#closed) return;
-    this.#queue.push(frame);
+    this.#queue.push(frame, isRelayedRequest);
     this.#keepBound();
     this.#connection?.flushSoon();
   }
@@ -158,7 +158,7 @@ export class Link {
 function connect(
   context: NetContext,
   { id, host, port }: PeerAddress,
-  queue: FrameQueue,
+  queue: LinkQueue,
   onUp: (connection: FramedSocket, hint: number) => void,
   onClosed: (reason: CloseReason) => void,
 ): FramedSocket {
@@ -201,6 +201,6 @@ function shakeHands(options: DialOptions): Promise<{ connection: FramedSocket; h
   const context = contextOf({ ...options, limits: { handshakeTimeoutMs: timeoutMs } }, () => undefined);
   return new Promise((resolve) => {
     const up = (connection: FramedSocket, hint: number) => resolve({ connection, hint });
-    const connection = connect(context, replica, new FrameQueue(), up, (reason) => resolve(connection.systemError ?? reason));
+    const connection = connect(context, replica, new LinkQueue(), up, (reason) => resolve(connection.systemError ?? reason));
   });
 }

@@ -57,7 +57,7 @@ export function receive<M extends MessageBase>(
   if (!decoded.ok) return { kind: "refused", reason: decoded.error.code };
   const { message } = decoded;
   const unproven = { from: signer, message: message.kind, signature };
-  const reason = machine.reasonToDrop?.(signer, message) ?? null;
+  const reason = machine.reasonToDrop?.(signer, message, { via: peer, payload }) ?? null;
   if (reason !== null) return { kind: "dropped", reason, unproven };
   // Only a message's own sender can deliver it with a MAC, because only the ends of a connection know the keys.
   const hasMac = !isRelayed && keyring.carriesMac?.(payload) === true;

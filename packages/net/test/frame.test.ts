@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { encodeFrame, FrameParser } from "@bft/net";
 import { expect } from "chai";
 import fc from "fast-check";
-import { FrameQueue } from "../src/frame.js";
+import { FrameQueue, LinkQueue } from "../src/frame.js";
 
 /** Feeds `chunks` to a parser one by one. Returns copies of all frames up to the first refusal. */
 function parse(
@@ -119,5 +119,18 @@ describe("FrameQueue", () => {
     setFlagsFromString("--no-expose-gc");
     expect(pushed.filter((frame) => frame.deref() !== undefined)).to.have.length(1);
     expect(queue.take(8).length).to.equal(1);
+  });
+});
+
+describe("the queue of a link", () => {
+  it("drops relayed requests before any vote, and sends them last", () => {
+    const queue = new LinkQueue();
+    const [vote, older, newer, heartbeat] = [1, 2, 3, 4].map((mark) => new Uint8Array(10).fill(mark));
+    queue.push(vote);
+    queue.push(older, true);
+    queue.push(newer, true);
+    queue.push(heartbeat);
+    expect(queue.dropOldest(30)).to.equal(1);
+    expect([...queue.take(100), ...queue.take(100)]).to.deep.equal([vote, heartbeat, newer]);
   });
 });

@@ -58,6 +58,14 @@ describe("LinkFaults", () => {
     expect(bench.arrived).to.deep.equal([2, 1]);
   });
 
+  it("affects each kind of a list, and no kind whose name is only a part of one", () => {
+    const bench = new Bench();
+    bench.set({ drop: 1, kind: "pre-prepare,commit" });
+    for (const kind of ["pre-prepare", "prepare", "commit", "committed"]) bench.send(1, 1, kind);
+    expect(bench.arrived).to.deep.equal([2, 4]);
+    expect(bench.counts.dropped).to.equal(2);
+  });
+
   it("delivers nothing over a cut link until the link is repaired", () => {
     const bench = new Bench();
     bench.set({ cut: true });

@@ -208,6 +208,22 @@ describe("host: links between replicas", () => {
     expect(again.machine.seen.slice(1)).to.deep.equal([8, 9, 10].map((n) => `relay ${n} by client 0 via replica 0`));
   });
 
+  it("lets no relayed request push the replica's own message out of a full queue", async () => {
+    const limits = { queueBytesWhileDownMax: 300, reconnectMinMs: 1, reconnectMaxMs: 20 };
+    const first = await listen(keys, 0, { limits });
+    const second = await listen(keys, 1, { limits });
+    await second.host.close();
+    first.host.start([second.address]);
+    const peer = await dialProven(first.address, keys.keyring(client(0)));
+    peer.say("speak", 5);
+    for (let n = 1; n <= 10; n++) peer.say("relay", n);
+    await until("the drops", () => first.host.stats().againstPeers["replica 1"]?.["link-queue-full"] === 8);
+    const again = await listen(keys, 1, { port: second.address.port, limits });
+    again.host.start([]);
+    await until("the queued frames", () => again.machine.seen.length === 4);
+    expect(again.machine.seen[1]).to.equal("pong 5 by replica 0 via replica 0");
+  });
+
   it("limits the queue for a replica that never reads (link-queue-full)", async () => {
     const limits = { frameBytesMax: 1 << 20, queueBytesMax: 4 << 20 };
     const stuck: RawPeer[] = [];

@@ -158,11 +158,11 @@ describe("host: effects", () => {
     const [first, ...others] = replicas;
     if (first === undefined) throw new Error("no replica");
     const peer = await dialProven(first.address, keys.keyring(client(0)));
-    peer.say("relay", 4);
     peer.say("speak", 5);
+    peer.say("relay", 4);
     for (const { machine } of others) await until("both", () => machine.seen.length === 3);
     for (const { machine } of others)
-      expect(machine.seen).to.deep.equal(["start", "relay 4 by client 0 via replica 0", "pong 5 by replica 0 via replica 0"]);
+      expect(machine.seen).to.deep.equal(["start", "pong 5 by replica 0 via replica 0", "relay 4 by client 0 via replica 0"]);
     expect(first.machine.seen).to.have.length(3);
   });
 

@@ -67,6 +67,16 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
     );
   });
 
+  it("each library makes and accepts the same signature of a long message", () => {
+    const seed = new Uint8Array(32).fill(1);
+    const message = new Uint8Array(60_000).fill(2);
+    const signature = selectScheme("auto").sign(seed, message);
+    for (const scheme of schemes) {
+      expect(toHex(scheme.sign(seed, message))).to.equal(toHex(signature));
+      expect(scheme.verify(scheme.publicKey(seed), message, signature)).to.equal(true);
+    }
+  });
+
   it("each library rejects random bytes as a signature", () => {
     const key = fc.uint8Array({ minLength: 30, maxLength: 34 });
     const signature = fc.uint8Array({ minLength: 62, maxLength: 66 });

@@ -1,4 +1,4 @@
-import { natural } from "@bft/modules";
+import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
 
 // What nodes answer is hostile, and a node's file passes it on. So all of it is bounded and checked here.

@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, reasonOf } from "@bft/basics/errors";
-import { readJson, textIfThere } from "@bft/modules";
+import { textIfThere } from "@bft/basics/files";
 import { ClusterPaths, connected, lockHolder, readJsonLines, spawnDetached, writeJsonLine } from "@bft/replica";
 import * as v from "valibot";
 import { endGroup, killLeftovers } from "./process-groups.js";

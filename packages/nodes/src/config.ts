@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { natural } from "@bft/basics/decode";
 import { ClusterError, orNull, shellWord } from "@bft/basics/errors";
+import { entryAt } from "@bft/basics/own-files";
 import { byzantineQuorums, isCustomModule, jsonIn, majorityQuorums, type QuorumSystem } from "@bft/core";
-import { entryAt, natural } from "@bft/modules";
 import { ClusterPaths, isOfNodes, VERSION_WITH_NODES } from "@bft/replica";
 import * as v from "valibot";
 import { problemOf } from "./answers.js";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
+import { makeFolder } from "@bft/basics/files";
 import { faultyStake, range, type Staked, stakesField } from "@bft/core";
-import { makeFolder } from "@bft/modules";
 import {
   ClusterPaths,
   freePorts,

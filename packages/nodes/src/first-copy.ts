@@ -1,8 +1,8 @@
 import { type BigIntStats, constants, readFileSync } from "node:fs";
 import { copyFile, lstat, mkdir, open, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
+import { textIfThere } from "@bft/basics/files";
 import { jsonIn } from "@bft/core";
-import { textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { filesBelow } from "./own-folder.js";
 import { partsToWrite } from "./power/blocks.js";

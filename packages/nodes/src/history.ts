@@ -1,5 +1,5 @@
+import { natural } from "@bft/basics/decode";
 import { ascending, range } from "@bft/core";
-import { natural } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import type { Answers } from "./answers.js";

@@ -1,5 +1,5 @@
 import { readSync } from "node:fs";
-import { openFile, sizeOfFile } from "@bft/modules";
+import { openFile, sizeOfFile } from "@bft/basics/files";
 import { oneLine } from "./answers.js";
 
 const PIECE_BYTES = 4 << 20;

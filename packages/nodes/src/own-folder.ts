@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { ClusterError, ignoring, orNull } from "@bft/basics/errors";
-import { linkAt, textIfThere } from "@bft/modules";
+import { linkAt, textIfThere } from "@bft/basics/files";
 
 // A wipe or a twin must change nothing outside the folder of its node. These functions only look, and refuse.
 

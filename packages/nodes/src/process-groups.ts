@@ -4,7 +4,8 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ClusterError, ignoring, reasonOf } from "@bft/basics/errors";
-import { beginsLike, namesIn, openFile, replaceFile } from "@bft/modules";
+import { namesIn, openFile, replaceFile } from "@bft/basics/files";
+import { beginsLike } from "@bft/basics/own-files";
 import { ClusterPaths, folderOf, isElsewhere, lockHolder, lookUpProcess } from "@bft/replica";
 import type { Command } from "./interface.js";
 

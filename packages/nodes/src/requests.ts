@@ -1,4 +1,4 @@
-import { natural } from "@bft/modules";
+import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
 
 const LATEST_MAX = 1000;

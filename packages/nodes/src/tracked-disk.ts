@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readSync, realpathSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
-import { namesIn, openFile, textIfThere } from "@bft/modules";
+import { namesIn, openFile, textIfThere } from "@bft/basics/files";
 import { copyFiles, copyIn } from "./first-copy.js";
 import { filesBelow, requireOwnFolder } from "./own-folder.js";
 import { FOLLOWED_CALLS } from "./power/follow.js";

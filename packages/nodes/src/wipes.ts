@@ -1,6 +1,6 @@
+import { natural } from "@bft/basics/decode";
 import type { RestartOptions } from "@bft/basics/faults";
 import { ascending, type QuorumSystem, stakeOf } from "@bft/core";
-import { natural } from "@bft/modules";
 import * as v from "valibot";
 import type { NodeSystem } from "./interface.js";
 

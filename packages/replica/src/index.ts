@@ -1,7 +1,14 @@
 export { AdminClient, NotOperatorError, type StatusAnswer, UnreachableError, whyUnreachable } from "./admin/client.js";
 export { type LinkChange, RIVALS_MAX, readJsonLines, writeJsonLine } from "./admin/protocol.js";
 export type { RecentBatch } from "./admin/recent-batch.js";
-export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
+export {
+  POOL_FULL,
+  poolDropsOf,
+  RECENT_DROP_MS,
+  type ReplicaEvent,
+  type ReplicaLink,
+  type ReplicaStatus,
+} from "./admin/status.js";
 export { CallError, Calls, canWrite } from "./client/calls.js";
 export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
 export { followExecuted } from "./client/executed.js";
@@ -45,6 +52,7 @@ export {
 } from "./cluster/git-ignore.js";
 export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export { keysIn } from "./cluster/keys.js";
+export { adoptLiar, keepLiar, keptLiars, type Liar } from "./cluster/liars.js";
 export * from "./cluster/new-cluster.js";
 export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.js";
 export * from "./cluster/paths.js";
@@ -118,6 +126,7 @@ export { markKind } from "./recording/format.js";
 export * from "./replay/replay.js";
 export type { Acknowledged } from "./trace/answers.js";
 export { TraceFollower } from "./trace/follower.js";
+export { showsLie } from "./trace/lies.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";
 export { measuredClock } from "./trace/replica-clock.js";
 export type { TraceWindow } from "./trace/segments.js";

@@ -171,6 +171,16 @@ describe("the choice of invented lies", () => {
     expect(untried).to.be.above(Math.max(...others));
   });
 
+  it("doesn't count a field as received if a later step of the lie has dropped it", () => {
+    const inventor = new Inventor();
+    const invention = { topic: { type: "vote" }, lie: "plus-1(qc.view)+drop(qc)" };
+    const journal = { inventionIn: () => invention, inventions: new Map([["id", invention]]) } as never;
+    inventor.noteStep({ input: { kind: "message", signed: { kind: "message" } }, honest: [] } as never, journal);
+    inventor.noteRun(journal);
+    const received = inventor.fields.rows.filter((row) => row.received > 0);
+    expect(received.map(({ field }) => field)).to.eql(["qc"]);
+  });
+
   it("prefers a change that has caused a new reaction, and avoids one that has led to a finding", () => {
     const inventor = new Inventor();
     const topic = { type: "vote" };

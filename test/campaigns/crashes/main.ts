@@ -8,7 +8,7 @@ import type { Step } from "./step.js";
 import { STEPS } from "./steps.js";
 import { type Outcome, tryOut } from "./trial.js";
 
-/** The command `npm run sweep` (docs/maintainers/sweep.md). */
+/** The command `npm run campaign -- sweep` (docs/maintainers/sweep.md). */
 const { values } = parseArgs({
   options: {
     step: { type: "string", default: Object.keys(STEPS).join(",") },
@@ -53,7 +53,7 @@ const others: Trial[] = [];
 await Promise.all(Array.from({ length: Number(values.jobs) }, work));
 
 for (const { step, kill, points, at } of failures)
-  print(`repeat: npm run sweep -- --step ${step} --kill ${kill} --at "${points[at]}"`);
+  print(`repeat: npm run campaign -- sweep --step ${step} --kill ${kill} --at "${points[at]}"`);
 if (left > 0) print(`${left} trials or steps are left; continue with --after and the file with this output`);
 print(`${passed} trials passed, ${failures.length} failed`);
 process.exit(failures.length > 0 ? 1 : 0);

@@ -18,7 +18,7 @@ interface Crash {
 /** A replica has just created the folder for its next log. */
 const FIRST_FILE_OF_LOG = "^(open|writeFile) .*/replica-\\d+/[^/]+/[^/]+$";
 
-/** The most telling crashes. `npm run sweep` tries all. Another `cut` of the same step costs least, because it needs no other rehearsal. */
+/** The most telling crashes. `npm run campaign -- sweep` tries all. Another `cut` of the same step costs least, because it needs no other rehearsal. */
 const CRASHES: readonly Crash[] = [
   { step: "replace", kill: "one", victims: "r\\d+", at: FIRST_FILE_OF_LOG, when: "one replica enters the next cluster" },
   { step: "replace", kill: "cut", victims: "r\\d+", at: "^mkdir .*/replica-\\d+/", when: "one replica enters the next cluster" },

@@ -1,4 +1,4 @@
-// `npm run soak:links -- --protocol bullshark --behaviour dangling-links --rounds 100000` shows that a DAG's memory and
+// `npm run campaign -- links --protocol bullshark --behaviour dangling-links --rounds 100000` shows that a DAG's memory and
 // disk stay flat. Four real machines run in this process, in virtual time and with cheap signatures. Nothing else keeps
 // any history, as the simulator's checkers would. Replica 3 is the liar.
 import { parseArgs } from "node:util";

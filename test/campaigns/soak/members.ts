@@ -5,7 +5,7 @@ import { ClusterClient } from "@bft/replica";
 import { Lab } from "../../support/lab.js";
 
 /**
- * Changes a cluster again and again while clients use it, one replica lies, and others are killed: `npm run soak:members`. Each client
+ * Changes a cluster again and again while clients use it, one replica lies, and others are killed: `npm run campaign -- members`. Each client
  * counts up its own number and checks every answer, so it notices a lost, repeated or wrong request.
  */
 const CHANGES = 20;

@@ -8,7 +8,7 @@ import { Lab, until } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
 
 /**
- * `npm run soak:redis` kills primaries while redis-py and ioredis increment 10,000 keys and take locks. Each answered increment must
+ * `npm run campaign -- redis` kills primaries while redis-py and ioredis increment 10,000 keys and take locks. Each answered increment must
  * count exactly once, and each uncertain one at most once. Needs Debian's package python3-redis.
  */
 const COUNT = Number(process.argv[2] ?? 10_000) / 2;

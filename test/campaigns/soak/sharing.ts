@@ -1,4 +1,4 @@
-// `npm run soak:sharing` makes 100,000 additions on one connection, while replicas are killed, lie and stall, and
+// `npm run campaign -- sharing` makes 100,000 additions on one connection, while replicas are killed, lie and stall, and
 // while the program gives up calls. Each addition has a counter of its own, which shows how often it was executed.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,14 +1,15 @@
 import { fileURLToPath } from "node:url";
 import { FAULT_WORDS, type Fault, parseFault } from "@bft/basics/faults";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { startTemporary, type TemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { createNodes } from "@bft/nodes";
 import { createCluster, DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
+import { PROGRAMS } from "../../../packages/cli/src/command-line/bundled.js";
 import { running } from "../../../packages/cli/src/running/running.js";
-import { startTemporary, type TemporaryCluster } from "../../../packages/cli/src/running/temporary-cluster.js";
 import { isAlive, until } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
 
@@ -79,11 +80,24 @@ for (const [name, subject] of Object.entries(SUBJECTS))
     }
 
     before(async () => {
-      temporary = await startTemporary(subject.create);
+      temporary = await startTemporary(PROGRAMS, subject.create);
       cluster = running(temporary.cluster);
     });
     afterEach(() => cause("heal"));
     after(() => cluster.close().finally(() => temporary.close(false)));
+
+    it("submits a stream in order, and says how far it got if its source fails", async () => {
+      const failure = new Error("the source has failed");
+      const operations = ["set a 1", "set b 2", "set c 3"];
+      function* requestsUntil() {
+        for (const operation of operations) yield [operation];
+        throw failure;
+      }
+      const reported: string[] = [];
+      const stream = { requestsUntil, timeoutMs: WITHIN_MS, readOnly: false };
+      const end = await cluster.submitAll(stream, (outcome) => reported.push(...outcome.operations));
+      expect([end, reported]).to.deep.equal([{ answered: 3, unanswered: 0, accepted: true, failure }, operations]);
+    });
 
     /** Each test leaves all replicas running. */
     const FAULT_TESTS: Readonly<Record<Fault["kind"], readonly [title: string, test: () => Promise<void>]>> = {

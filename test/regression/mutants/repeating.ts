@@ -29,9 +29,10 @@ export function itCatches(mutants: readonly Mutant[]): void {
   for (const mutant of mutants.filter(({ name, isBlind }) => isBlind !== true || recorded.has(name))) {
     const { name, section, what } = mutant;
     it(`the simulator catches the mutant ${name} (${section}), which ${what}`, async () => {
-      expect(await replay(mutant), `no recorded run catches it; look for one with: npm run mutants -- ${name}`).to.not.equal(
-        null,
-      );
+      expect(
+        await replay(mutant),
+        `no recorded run catches it; look for one with: npm run campaign -- mutants ${name}`,
+      ).to.not.equal(null);
     });
   }
 

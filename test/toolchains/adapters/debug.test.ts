@@ -124,7 +124,8 @@ describe("debugging an engine", function () {
     it("fails go test until a crash is fixed", () => {
       shell(`ENDING=panic ${REPLAY} --save-inputs testdata/crash.jsonl`, 1);
       expect(shell("ENDING=panic go test", 1)).to.include("panic: planted").and.include("ends at input 2 of 2");
-      expect(shell("go test -v")).to.include("survives input 2");
+      shell("echo litter > testdata/._crash.jsonl");
+      expect(shell("go test -v")).to.include("survives input 2").and.not.include("._crash");
     });
 
     it("writes a CPU profile of a replay", () => {
@@ -139,6 +140,7 @@ describe("debugging an engine", function () {
     await createSkeleton("rust");
     shell("./build.sh");
     shell(`${REPLAY} --save-inputs testdata/calm.jsonl --replica 0`);
+    shell("echo litter > testdata/._calm.jsonl");
     expect(shell("cargo test --release -- --nocapture")).to.include("files in testdata: 1");
     edit("src/main.rs", "Event::Request(_) => continue", "Event::Request(_) => engine.time_out()");
     expect(shell("cargo test --release", 101)).to.include("acts differently at input 2 (request");

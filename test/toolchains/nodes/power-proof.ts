@@ -1,4 +1,4 @@
-// npm run power -- <pbft|raft|etcd|nats> <synced|unsynced|late> [failures]
+// npm run campaign -- power <pbft|raft|etcd|nats> <synced|unsynced|late> [failures]
 // Cuts the power of all replicas under load, and looks for each acknowledged write (docs/adr/0183-power-failures.md).
 // The exit code is 0 if `synced` has lost none, or if `unsynced` or `late` has lost one.
 import { randomUUID } from "node:crypto";
@@ -130,7 +130,7 @@ async function losesAWrite(lab: Lab): Promise<boolean> {
 
 const modes = system === "etcd" ? ["synced", "unsynced"] : ["synced", "unsynced", "late"];
 if (!["pbft", "raft", "etcd", "nats"].includes(system) || !modes.includes(mode) || !/^[1-9]\d{0,3}$/.test(amount)) {
-  console.error(`usage: npm run power -- <pbft|raft|etcd|nats> <${modes.join("|")}> [failures]`);
+  console.error(`usage: npm run campaign -- power <pbft|raft|etcd|nats> <${modes.join("|")}> [failures]`);
   process.exit(2);
 }
 const lab = await Lab.open();

@@ -1,4 +1,4 @@
-// npm run nodes -- <evidence|fork|apps> [runs] [node]
+// npm run campaign -- nodes <evidence|fork|apps> [runs] [node]
 // Measures the figures in docs/reference/node-clusters.md, with the programs from the PATH.
 import { median } from "@bft/core";
 import { doubleSignWith } from "../../e2e/nodes/support.js";
@@ -53,5 +53,5 @@ const PROOFS: Readonly<Record<string, (amount?: number) => Promise<boolean>>> = 
 };
 
 const chosen = amount === undefined || Number(amount) > 0 ? PROOFS[proof] : undefined;
-if (chosen === undefined) console.error(`usage: npm run nodes -- <${Object.keys(PROOFS).join("|")}> [runs] [node]`);
+if (chosen === undefined) console.error(`usage: npm run campaign -- nodes <${Object.keys(PROOFS).join("|")}> [runs] [node]`);
 process.exit((await chosen?.(amount === undefined ? undefined : Number(amount))) ? 0 : 1);

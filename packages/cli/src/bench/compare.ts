@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { CliError, misuse } from "@bft/basics/cli-error";
-import { counted, exact } from "@bft/cluster/base/text";
+import { counted, exact } from "@bft/basics/format";
 import { jsonIn, median } from "@bft/core";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";

@@ -1,7 +1,7 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
-import { replicasNamed } from "@bft/cluster/base/text";
+import { replicasNamed } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { after, NOTHING } from "@bft/cluster/loop/steps";
 import type { ClusterModel } from "@bft/cluster/model/model";

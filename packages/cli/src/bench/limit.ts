@@ -1,4 +1,5 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
+import { RATE_REACHED } from "./offer.js";
 
 /** Shares are numbers from 0 to 1. */
 export interface LimitFacts {
@@ -40,7 +41,7 @@ export function limitOf(facts: LimitFacts): Bottleneck {
     return found("outage", `The cluster stopped serving ${when} (${headline}). See: bft status.`);
   }
   if (operations === 0) return found("nothing-answered", "No request was answered. See: bft status.");
-  if (offered !== null && offered.got >= 0.97 * offered.wanted)
+  if (offered !== null && offered.got >= RATE_REACHED * offered.wanted)
     return found("rate", "Limited by --rate: the cluster kept up with it. Try a higher rate.");
   // Judge the clients by their processor time.
   // Node's event loop utilization would also count the time spent waiting for a core.

@@ -30,6 +30,9 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
   await Promise.all(options.submitters.map(loop));
 }
 
+/** A loop that is behind pauses after this time. Otherwise, its clients could neither send nor read their answers. */
+const BURST_MS_MAX = 50;
+
 /**
  * Returns the number of due requests that were never sent.
  * Latency includes the wait for a free submitter.
@@ -37,27 +40,31 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
  */
 export async function openLoop(options: LoadOptions, ratePerSecond: number, sleep: (ms: number) => Promise<void>) {
   const { submitters, ended, now } = options;
-  const free = [...submitters];
+  // The free submitters take turns, so that all clients get their part of the load.
+  let free = submitters.toReversed();
+  let freed: Submit[] = [];
   const underWay = new Set<Promise<void>>();
   const everyMs = 1000 / ratePerSecond;
   const began = now();
   const dueAt = (request: number) => began + request * everyMs;
   let [due, sent] = [0, 0];
-  const sendDue = () => {
-    while (sent < due && !ended()) {
-      const submit = free.pop();
-      if (submit === undefined) return;
-      const sending: Promise<void> = send(options, submit, dueAt(sent++)).then(() => {
-        free.push(submit);
-        underWay.delete(sending);
-        sendDue();
-      });
-      underWay.add(sending);
-    }
+  const sendNext = (): boolean => {
+    if (sent === due || ended()) return false;
+    if (free.length === 0) [free, freed] = [freed.reverse(), free];
+    const submit = free.pop();
+    if (submit === undefined) return false;
+    const sending: Promise<void> = send(options, submit, dueAt(sent++)).then(() => {
+      freed.push(submit);
+      underWay.delete(sending);
+      sendNext();
+    });
+    underWay.add(sending);
+    return true;
   };
   while (!ended()) {
     while (dueAt(due) <= now()) due++;
-    sendDue();
+    const burstEndMs = now() + BURST_MS_MAX;
+    while (sendNext()) if (now() >= burstEndMs) break;
     await sleep(Math.max(1, dueAt(due) - now()));
   }
   await Promise.all(underWay);
@@ -100,14 +107,12 @@ export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs
   );
 }
 
-/** One function for each open call. Calls that wait share a request, as in `connect()`. */
-export function submittersOf(client: ClusterClient, outstanding: number, timeoutMs: () => number): readonly Submit[] {
-  if (outstanding === 1) return [submitTo(client, timeoutMs)];
+/** Takes many calls at a time. Calls that wait share a request, as in `connect()`. `signal` ends the open calls. */
+export function callsTo(client: ClusterClient, timeoutMs: () => number, signal: AbortSignal): Submit {
   const calls = new Calls(client);
-  const submit = pausing(PAUSE_MS, async ({ operations, readOnly }) => ({
-    results: await calls.make(operations, { readOnly, timeoutMs: timeoutMs(), signal: undefined }),
+  return pausing(PAUSE_MS, async ({ operations, readOnly }) => ({
+    results: await calls.make(operations, { readOnly, timeoutMs: timeoutMs(), signal }),
   }));
-  return Array<Submit>(outstanding).fill(submit);
 }
 
 function pausing(pauseMs: number, submit: Submit): Submit {

@@ -1,4 +1,4 @@
-import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "@bft/cluster/base/text";
+import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "@bft/basics/format";
 import { clamp, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../status/unauthenticated.js";
@@ -18,6 +18,8 @@ export function benchLines(report: BenchReport, columns: number): Line[] {
   const { clients, limit, faults, neverSent, interrupted, left } = report;
   const { refused, unanswered } = clients;
   const warning = (label: string, text: string) => row(label, text, "warn");
+  const busy = report.offered?.shortfall === "generator" ? "this process was busy" : "all clients were busy";
+  const overlap = report.offered?.heldBack ? " that ended during the measurement, whether sent or held back" : "";
   const undone = `the ${left.length === 0 ? "" : "other "}injected faults were undone`;
   return truthy<Line>([
     ...authWarning(report.cluster, columns),
@@ -25,15 +27,16 @@ export function benchLines(report: BenchReport, columns: number): Line[] {
     [],
     ...plotLines(clients.timeline, faults, columns),
     [],
+    ...offerLines(report, columns),
     row("throughput", `${exact(clients.operationsPerSecond)} operations per second`, "strong"),
     ...latency(report),
     ...costs(report),
     refused > 0 && warning("refused", `${counted(refused, "operation")}, by the service`),
-    unanswered > 0 && warning("unanswered", counted(unanswered, "request")),
+    unanswered > 0 && warning("unanswered", `${counted(unanswered, "request")}${overlap}`),
     ...faults.map(({ text, failed }) => failed !== null && warning("failed fault", `${text}: ${failed}`)),
-    neverSent > 0 && warning("never sent", `${counted(neverSent, "request")}, because all clients were busy`),
+    neverSent > 0 && warning("not offered", `${counted(neverSent, "request")}, because ${busy} (with the warm-up)`),
     ...left.map(({ what, undo }) => warning("still in effect", `${what}; undo it with: ${undo}`)),
-    interrupted && faults.some(({ failed }) => failed === null) && warning("interrupted", undone),
+    interrupted && warning("interrupted", faults.some(({ failed }) => failed === null) ? undone : "the benchmark ended early"),
     [],
     ...paragraph(limit.sentence, columns, BAD.has(limit.limit) ? "bad" : "good"),
   ]);
@@ -46,16 +49,35 @@ function signedWords({ auth, crypto }: BenchReport["cluster"]): string {
 
 export function whatWasRun({ plan, cluster, clients }: BenchReport): string {
   const { ratePerSecond: rate, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
-  const loop = rate === null ? "each waiting for its answer (closed loop)" : `${exact(rate)} requests per second (open loop)`;
+  const unit = plan.outstanding === 1 ? "request" : "call";
+  const loop = rate === null ? "each waiting for its answer (closed loop)" : `${exact(rate)} ${unit}s per second (open loop)`;
   const reads = readShare === 0 ? "writes" : `${Math.round(readShare * 100)}% ${plan.fastReads ? "fast " : ""}reads`;
-  const open = plan.outstanding === 1 ? "" : `, ${exact(plan.outstanding)} open calls per client`;
-  const size = `${counted(operationsPerRequest, "operation")} per ${plan.outstanding === 1 ? "request" : "call"}`;
+  const open = plan.outstanding === 1 ? "" : `, ${rate === null ? "" : "up to "}${exact(plan.outstanding)} open calls per client`;
+  const size = `${counted(operationsPerRequest, "operation")} per ${unit}`;
   const load = `${counted(plan.clients, "client")}${open}, ${loop}, ${size}, ${reads}`;
   const data = cluster.service === "kv" ? `, values of ${valueBytes} bytes, ${exact(keys)} keys (${distribution})` : "";
   const traced = cluster.trace === "off" ? ", not traced" : "";
   const { protocol, replicas, faults, service, durability } = cluster;
   const setup = `${titleOf(protocol)}, n = ${replicas}, f = ${faults}, service ${service}, ${durability}`;
   return `${setup}${traced}${signedWords(cluster)}: ${load}${data}; measured for ${timeSpan(clients.seconds * 1000)}`;
+}
+
+function offerLines({ offered, plan }: BenchReport, columns: number): Line[] {
+  if (offered === null || plan.ratePerSecond === null) return [];
+  const { callsPerSecond, shortfall, heldBack } = offered;
+  const warning = (label: string, text: string) => paragraph(text, columns, "warn", span(fit(label, LABEL), "dim"));
+  const reasons = {
+    "open-calls": `the clients reached their limit of ${counted(plan.outstanding, "open call")} each (--outstanding)`,
+    generator: "this process was too busy to make more",
+  };
+  const only = `only ${figure(callsPerSecond)} of ${exact(plan.ratePerSecond)} calls per second`;
+  const unsent = `of the offered calls, ${exact(heldBack)} never left the clients, which were waiting for the cluster`;
+  return [
+    ...(shortfall === null
+      ? [row("offered", `${figure(callsPerSecond)} calls per second`)]
+      : warning("offered", `${only}, because ${reasons[shortfall]}`)),
+    ...(heldBack === 0 ? [] : warning("held back", unsent)),
+  ];
 }
 
 function latency({ clients: { latencyMs }, plan }: BenchReport): Line[] {

@@ -1,23 +1,26 @@
+import { setMaxListeners } from "node:events";
 import { cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
-import { exact, timeSpan } from "@bft/cluster/base/text";
+import { exact, timeSpan } from "@bft/basics/format";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { type FollowedCluster, followedCluster } from "@bft/cluster/folder/followed-cluster";
 import { lookAt } from "@bft/cluster/look/look";
 import { type ClusterModel, votes } from "@bft/cluster/model/model";
 import { verdictOf } from "@bft/cluster/model/verdict";
-import { clamp, sum, truthy } from "@bft/core";
+import { clamp, range, sum, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import { type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
+import { answerTimeoutOf, type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
 import type { Output } from "../command-line/output.js";
+import { kindsWarning } from "../faults/link-faults.js";
 import { running } from "../running/running.js";
 import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
 import { type Bottleneck, type LimitFacts, limitOf } from "./limit.js";
-import { closedLoop, type LoadOptions, openLoop, submittersOf, withClients } from "./load.js";
+import { callsTo, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.js";
 import { type ClientFigures, type ClusterFigures, clusterFigures, measureFor } from "./measurement.js";
+import { type Offer, OfferTally } from "./offer.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
 /** While such a fault is still to come, a cluster that doesn't answer might recover. */
@@ -32,7 +35,6 @@ const CAN_REPAIR: Readonly<Record<Fault["kind"], boolean>> = {
   heal: true,
 };
 
-const ANSWER_TIMEOUT_MS = 10_000;
 /** At the end, open requests get this long to finish. Their answers are not measured. */
 const END_GRACE_MS = 1_000;
 const SAMPLE_MS = 500;
@@ -52,6 +54,8 @@ export interface BenchReport extends ClusterFigures {
   readonly clients: ClientFigures;
   /** In an open loop: the requests that were due, but that no client had room for. */
   readonly neverSent: number;
+  /** Null in a closed loop, and if the benchmark has ended early. */
+  readonly offered: Offer | null;
   readonly faults: readonly FaultOutcome[];
   readonly limit: Bottleneck;
   readonly interrupted: boolean;
@@ -83,6 +87,8 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
       `--fast-reads: this cluster orders its reads; run bft down${dirFlag(dir)}, then: bft up --reads fast${dirFlag(dir)}`,
     );
   checkFaults(plan.faults, cluster, plan.durationMs);
+  const faults = plan.faults.map(({ fault }) => fault);
+  output.warn(kindsWarning(config.protocol, faults));
   refuseIfStopped(cluster);
   const { kind, headline, why } = verdictOf(await lookAt(cluster));
   if (kind === "stalled")
@@ -142,10 +148,9 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   let outage = null as LimitFacts["outage"];
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= durationMs || isOver();
-  const timeoutMs = () => clamp(durationMs - now() + END_GRACE_MS, 1, ANSWER_TIMEOUT_MS);
-  const submitters = clients.flatMap((client) => submittersOf(client, plan.outstanding, timeoutMs));
-  const load: LoadOptions = { submitters, next, onAnswered: measurement.add, ended, now };
-  const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);
+  const answerTimeoutMs = answerTimeoutOf(cluster.config);
+  const timeoutMs = () => clamp(durationMs - now() + END_GRACE_MS, 1, answerTimeoutMs);
+  const finishLoad = startLoad(plan, clients, timeoutMs, { next, onAnswered: measurement.add, ended, now });
   const until = async (at: number) => {
     while (now() < at && !isOver()) await sleep(clamp(at - now(), 1, SAMPLE_MS));
   };
@@ -173,7 +178,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const { all, idle, ownMs } = processorTimes(timesBefore);
   await cluster.refresh();
   const after = await lookAt(cluster);
-  const neverSent = await Promise.race([loading, sleep(END_GRACE_MS, 0)]);
+  const { neverSent, offered } = await finishLoad(!isOver());
   const done = failIfNoLies(await Promise.all(injections), before, after);
   const windowFull = await looks;
 
@@ -188,6 +193,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
     coreCount: cpus().length,
     clients: figures,
     neverSent,
+    offered,
     ...costs,
     faults: done,
     limit: limitOf({
@@ -202,6 +208,32 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
       window: windowFull,
       operations: figures.operations,
     }),
+  };
+}
+
+/** Call the returned function once the load has ended. It gives the open calls a moment to finish. */
+function startLoad(
+  plan: BenchPlan,
+  clients: readonly ClusterClient[],
+  timeoutMs: () => number,
+  given: Omit<LoadOptions, "submitters">,
+) {
+  const { outstanding, ratePerSecond, durationMs } = plan;
+  const end = new AbortController();
+  setMaxListeners(clients.length, end.signal);
+  const tally = new OfferTally(clients.length * outstanding, given.now);
+  const perClient = clients.map((client) => {
+    const submit = outstanding === 1 ? submitTo(client, timeoutMs) : callsTo(client, timeoutMs, end.signal);
+    return ratePerSecond === null ? submit : tally.counting(submit);
+  });
+  const load = { ...given, submitters: range(outstanding).flatMap(() => perClient) };
+  const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);
+  return async (isComplete: boolean): Promise<Pick<BenchReport, "neverSent" | "offered">> => {
+    const neverSent = await Promise.race([loading, sleep(END_GRACE_MS, 0)]);
+    end.abort();
+    if (ratePerSecond === null || !isComplete) return { neverSent, offered: null };
+    // Each call has timed out or was aborted by now, so this wait is short.
+    return { neverSent: await loading, offered: tally.offer(ratePerSecond, durationMs) };
   };
 }
 

@@ -1,4 +1,16 @@
-import { ascending, type BatchName, batchNameOf, groupBy, range, replicaIn, type TraceEvent } from "@bft/core";
+import { EVERY_KIND } from "@bft/basics/faults";
+import {
+  ascending,
+  type BatchName,
+  batchNameOf,
+  groupBy,
+  type ProtocolWords,
+  range,
+  replicaIn,
+  type Statement,
+  type TraceEvent,
+} from "@bft/core";
+import { isDroppedBy, SHORT_NEW_VIEW } from "@bft/observe/account";
 import type { ReplicaState } from "@bft/observe/chart";
 import { isOfView } from "./chart.js";
 import { isNew, RepeatFilter } from "./repeats.js";
@@ -29,7 +41,7 @@ export interface Collected {
 }
 
 /** Collects a chart's events in bounded memory, during the second pass over the trace. */
-export function collect({ requests, seqs, view }: Scope, replicas: number, replay: Replay): Collected {
+export function collect({ requests, seqs, view }: Scope, replicas: number, words: ProtocolWords, replay: Replay): Collected {
   const events: TraceEvent[] = [];
   const chartedIds = new Set<string>();
   const viewMessages = new Set<string>();
@@ -37,7 +49,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   const reportedUpTo = new Map<string, number>();
   const announced = new Set<string>();
   const invoked = new Set<string>();
-  const repeatFilter = new RepeatFilter((from, to) => obstacleOn(snapshots, from, to) !== null);
+  const repeatFilter = new RepeatFilter((event, to) => obstacleOn(snapshots, event, to, words) !== null);
   let between: TraceEvent[] = [];
   const snapshots = range(replicas).map(() => UNKNOWN);
   let before: readonly ReplicaSnapshot[] | null = null;
@@ -112,7 +124,10 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (request !== null) return requests.has(request);
     if (event.kind === "sent") return ofSent(event);
     if (event.kind === "took") return ofTook(event);
-    if (event.kind === "relayed") return chartedIds.has(event.id) || (view === null && isOfView(event.message) && "between");
+    if (event.kind === "relayed") {
+      const changesView = isOfView(event.message) || event.message === SHORT_NEW_VIEW;
+      return chartedIds.has(event.id) || (view === null && changesView && "between");
+    }
     if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && chartedIds.has(event.id);
     // Only clients need `delivered` events, because an arrival at a replica also has a `took` event.
     if (event.kind === "delivered") return replicaIn(event.to) === null && chartedIds.has(event.id);
@@ -185,28 +200,39 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
 function linkFaultsIn(snapshots: readonly ReplicaSnapshot[], at: number): readonly TraceEvent[] {
   return snapshots.flatMap(({ links, up }, replica) =>
     Array.from(
-      groupBy(up === false ? [] : links, ([, fault]) => fault),
-      ([fault, some]): TraceEvent => {
-        return { at, kind: "link-fault", replica, towards: ascending(some.map(([to]) => to)), fault };
+      groupBy(up === false ? [] : links, ([, { fault }]) => fault),
+      ([, some]): TraceEvent => {
+        return { at, kind: "link-fault", replica, towards: ascending(some.map(([to]) => to)), ...some[0][1] };
       },
     ),
   );
 }
 
-/** `fault` is a link's fault as a trace has it, such as `cut` or `delayMs 50, drop 1`. */
-export function losesAll(fault: string | undefined): boolean {
-  return fault === "cut" || (fault?.split(", ").includes("drop 1") ?? false);
+/** The traces of earlier releases have only the fault's text, such as `cut` or `delayMs 50, drop 1`. */
+function dropsInText(fault: string): readonly string[] {
+  return fault === "cut" || fault.split(", ").includes("drop 1") ? [EVERY_KIND] : [];
 }
 
-/** Why a message that is sent now can't arrive. */
-export function obstacleOn(snapshots: readonly ReplicaSnapshot[], from: number, to: number): "cut" | "down" | null {
-  if (losesAll(snapshots[from]?.links.get(to))) return "cut";
+/** Why a message can't arrive: its link drops everything, its link drops that kind, or its receiver is down. */
+export type Obstacle = "cut" | "kind" | "down";
+
+/** What keeps the copy for replica `to` from arriving, if the message is sent now. */
+export function obstacleOn(
+  snapshots: readonly ReplicaSnapshot[],
+  event: EventOf<"sent" | "relayed">,
+  to: number,
+  words: ProtocolWords,
+): Obstacle | null {
+  const drops = snapshots[event.replica]?.links.get(to)?.drops;
+  if (drops?.includes(EVERY_KIND)) return "cut";
+  const statement: Statement = event.kind === "sent" ? event.statement : { kind: "other", message: event.message };
+  if (isDroppedBy(drops, statement, words)) return "kind";
   return snapshots[to]?.up === false ? "down" : null;
 }
 
 export interface ReplicaSnapshot extends Omit<ReplicaState, "slots"> {
   /** The fault of each link, by receiver. */
-  readonly links: ReadonlyMap<number, string>;
+  readonly links: ReadonlyMap<number, Readonly<{ fault: string; drops: readonly string[] }>>;
 }
 
 export const UNKNOWN: ReplicaSnapshot = {
@@ -242,7 +268,7 @@ export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): Repli
   const links = new Map(before.links);
   for (const id of event.towards) {
     if (event.fault === null) links.delete(id);
-    else links.set(id, event.fault);
+    else links.set(id, { fault: event.fault, drops: event.drops ?? dropsInText(event.fault) });
   }
   return { ...before, links };
 }

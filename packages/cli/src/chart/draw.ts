@@ -1,4 +1,5 @@
-import { counted, plural } from "@bft/cluster/base/text";
+import { EVERY_KIND } from "@bft/basics/faults";
+import { counted, plural } from "@bft/basics/format";
 import { faultWords } from "@bft/cluster/model/links";
 import {
   ascending,
@@ -24,7 +25,7 @@ import { batchName, EMPTY_NAME, proofName, proofSize, resultsText } from "@bft/o
 import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
-import { type Collected, collect, EVENTS_MAX, losesAll, type ReplicaSnapshot } from "./collect.js";
+import { type Collected, collect, EVENTS_MAX, type ReplicaSnapshot } from "./collect.js";
 import { pairMessages, type Transmission } from "./pairing.js";
 import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
 import { shortNewViewReader } from "./short-new-views.js";
@@ -45,7 +46,7 @@ export function drawChart(facts: ChartFacts, selection: Selection, replay: Repla
   };
   const { scope, known } = findScope(selection, replayValid);
   if (scope === null) return { ok: false, known } as const;
-  const collected = collect(scope, facts.replicas, replayValid);
+  const collected = collect(scope, facts.replicas, wordsOf(facts.protocol), replayValid);
   const arranged = { ...scope, ...collected, ...arrange(collected.events, scope.seqs, facts.protocol) };
   const chart = chartOfRows(facts, titleOf(scope, facts.protocol), arranged);
   return {
@@ -130,9 +131,9 @@ function isMissing({ fate, phase }: ChartMessage): boolean {
 function explainLoss(message: Transmission, lanes: readonly Lane[], snapshots: readonly ReplicaSnapshot[]): void {
   const [from, to] = [lanes[message.from], lanes[message.to]];
   if (from?.role !== "replica" || to?.role !== "replica") return;
-  const fault = snapshots[from.id]?.links.get(to.id);
+  const { fault, drops = [] } = snapshots[from.id]?.links.get(to.id) ?? {};
   if (fault === "cut") Object.assign(message, { fate: "lost", because: "its link is cut" });
-  else if (losesAll(fault)) Object.assign(message, { fate: "lost", because: "its link drops everything" });
+  else if (drops.includes(EVERY_KIND)) Object.assign(message, { fate: "lost", because: "its link drops everything" });
   else if (snapshots[to.id]?.up === false) Object.assign(message, { fate: "lost", because: `${to.name} is down` });
   else if (fault !== undefined) message.because = `its link has faults (${fault})`;
 }
@@ -207,7 +208,7 @@ const MARKS: Marks = {
 /** A trace says `delayMs 50, drop 0.1` or `drop 1 of commit`. A chart says `50 ms late, 10% dropped`. */
 function storedFaultInWords(fault: string): string {
   const fields = [...fault.matchAll(/(\w+) (\d[^, ]*)/g)].map(([, name, value]) => [name, Number(value)]);
-  const kind = / of ([^,]+)$/.exec(fault)?.[1];
+  const kind = / of ([^,]+(?:,[^, ][^,]*)*)$/.exec(fault)?.[1];
   return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields), kind });
 }
 

@@ -1,4 +1,4 @@
-import { glyphs, shorten } from "@bft/cluster/base/text";
+import { glyphs, shorten } from "@bft/basics/format";
 import type { MarkKind } from "@bft/observe/chart";
 import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
 import type { Tone } from "../terminal/line.js";

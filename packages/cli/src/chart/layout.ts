@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import type { Band, Chart } from "@bft/observe/chart";
 import { tag } from "../picture/markup.js";
 import { pointsIn } from "../picture/size.js";

@@ -1,4 +1,4 @@
-import { prefixed, printable } from "@bft/cluster/base/text";
+import { prefixed, printable } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import type { Chart, ChartMessage, Mark } from "@bft/observe/chart";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";

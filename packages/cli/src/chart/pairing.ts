@@ -1,10 +1,11 @@
 import { requestKey } from "@bft/cluster/account/request-key";
 import { getOrCreate, operationsText, type Statement, type TraceEvent, truthy } from "@bft/core";
-import { Arrivals, resultsText } from "@bft/observe/account";
-import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/observe/chart";
+import { wordsOf } from "@bft/core/protocols";
+import { Arrivals, resultsText, SHORT_NEW_VIEW } from "@bft/observe/account";
+import { type ChartMessage, type Fate, PHASES, type Phase } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import { phaseName } from "./chart.js";
-import { obstacleOn, snapshotAfter, UNKNOWN } from "./collect.js";
+import { type Obstacle, obstacleOn, snapshotAfter, UNKNOWN } from "./collect.js";
 import { type EventOf, requestIn, type Topic, topicOf } from "./selection.js";
 
 /** A message whose fate can still change. `request` names the request that it submits or answers. */
@@ -29,7 +30,7 @@ export function pairMessages(
   const invokedRows = new Map<string, number>();
   const snapshots = [...first];
   /** What was in the way of a copy when it was sent. */
-  const obstacles = new Map<Transmission, "cut" | "down">();
+  const obstacles = new Map<Transmission, Obstacle>();
   let currentRow = 0;
   const arrivals = new Arrivals((id, event) => {
     const from = event.kind === "took" ? lanes.get(event.via) : undefined;
@@ -41,29 +42,31 @@ export function pairMessages(
     "fell-back": (event, row) => invokedRows.set(requestKey(event), row),
     delivered: ({ id, to }, row) => arrive(nextCopy(id, to, row), row, "taken"),
 
-    sent({ id, replica, to, statement }, row) {
+    sent(event, row) {
+      const { id, replica, statement } = event;
       if (statement.kind !== "other") arrivals.settle(replica);
       const topic = topicOf(statement);
-      if (topic === null) return send(replica, "replica", to, row, inOwnWords(id, statement));
+      if (topic === null) return send(event, row, inOwnWords(id, statement));
       topics.set(id, topic);
       const { phase, view, seqs, detail, digest } = topic;
       const seq = seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null;
-      send(replica, "replica", to, row, { id, phase, view, seq, detail, digest });
+      send(event, row, { id, phase, view, seq, detail, digest });
     },
 
-    relayed({ id, replica, to, signer, message }, row) {
-      const phase = message === "request" ? message : phaseOf(message);
+    relayed(event, row) {
+      const { id, signer, message } = event;
+      const phase = message === "request" ? message : phaseOf(message === SHORT_NEW_VIEW ? "new-view" : message);
       if (phase === null) return;
       const { view = null, digest = null, seqs = [] } = topics.get(id) ?? {};
       const detail = `relayed for ${signer}`;
-      send(replica, "replica", to, row, { id, phase, view, seq: seqs[0] ?? null, detail, digest, relayedFor: signer });
+      send(event, row, { id, phase, view, seq: seqs[0] ?? null, detail, digest, relayedFor: signer });
     },
 
     replied(event, row) {
-      const { id, replica, client, seq, view, results } = event;
+      const { id, seq, view, results } = event;
       const detail = resultsText(results);
       const request = requestKey(event);
-      send(replica, "client", [client], row, { id, phase: "reply", view, seq, detail, digest: detail, request });
+      send(event, row, { id, phase: "reply", view, seq, detail, digest: detail, request });
     },
 
     took(event, row) {
@@ -97,6 +100,9 @@ export function pairMessages(
     currentRow = row;
     handlers[event.kind]?.(event as never, row);
   }
+  for (const [message, obstacle] of obstacles)
+    if (obstacle === "kind" && message.fate === "unknown")
+      Object.assign(message, { fate: "lost", because: "its link drops this kind of message" });
   return messages;
 
   /** The arrow for an arrival of which no copy is under way. */
@@ -128,12 +134,13 @@ export function pairMessages(
     return add(from, to, sentRow, { id, phase: "request", view: null, seq: null, detail, digest: null, request });
   }
 
-  function send(replica: number, role: Lane["role"], receivers: readonly number[], row: number, about: About): void {
-    for (const receiver of receivers) {
-      const message = add(`replica ${replica}`, `${role} ${receiver}`, row, about);
+  function send(event: EventOf<"sent" | "relayed" | "replied">, row: number, about: About): void {
+    const isReply = event.kind === "replied";
+    for (const receiver of isReply ? [event.client] : event.to) {
+      const message = add(`replica ${event.replica}`, `${isReply ? "client" : "replica"} ${receiver}`, row, about);
       if (message === undefined) continue;
       getOrCreate(copies, `${about.id} ${message.to}`, () => []).push(message);
-      const obstacle = role === "replica" ? obstacleOn(snapshots, replica, receiver) : null;
+      const obstacle = isReply ? null : obstacleOn(snapshots, event, receiver, wordsOf(protocol));
       if (obstacle !== null) obstacles.set(message, obstacle);
     }
   }
@@ -154,7 +161,7 @@ export function pairMessages(
 
   /**
    * Returns the first copy that is still under way. `from` is the sender's lane.
-   * Nothing crosses a cut link. But a link can keep a message until its receiver is up again.
+   * Nothing crosses a link that drops it. But a link can keep a message until its receiver is up again.
    */
   function nextCopy(id: string, to: string, row: number, from?: number): Transmission | undefined {
     const open = copiesBefore(row, id, to).filter(

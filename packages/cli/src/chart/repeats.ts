@@ -2,15 +2,17 @@ import { replicaIn, type TraceEvent } from "@bft/core";
 import { isTooLate } from "@bft/observe/account";
 import type { EventOf } from "./selection.js";
 
+type Sending = EventOf<"sent" | "relayed">;
+
 /** A replica that takes a message and then finds it needless does both within this time. */
 const ONE_STEP_MS = 5;
 
 /**
  * A chart shows only the first copy of a message from each sender to each receiver.
- * If a cut or a crash has blocked that copy, it also shows the first one that can arrive.
+ * If a link fault or a crash has blocked that copy, it also shows the first one that can arrive.
  */
 export class RepeatFilter {
-  readonly #isBlocked: (from: number, to: number) => boolean;
+  readonly #isBlocked: (event: Sending, to: number) => boolean;
   /** By message and receiver: how many of the shown copies are still under way. */
   readonly #underWay = new Map<string, number>();
   readonly #seen = new Set<string>();
@@ -18,13 +20,13 @@ export class RepeatFilter {
   readonly #taken = new Map<number, { readonly id: string; readonly at: number; readonly isShown: boolean }>();
   repeats = 0;
 
-  constructor(isBlocked: (from: number, to: number) => boolean) {
+  constructor(isBlocked: (event: Sending, to: number) => boolean) {
     this.#isBlocked = isBlocked;
   }
 
   newPartOf(event: TraceEvent): TraceEvent | null {
     if (event.kind === "sent" || event.kind === "relayed") {
-      const to = event.to.filter((receiver) => this.#isNewCopy(event.id, event.replica, receiver));
+      const to = event.to.filter((receiver) => this.#isNewCopy(event, receiver));
       this.repeats += event.to.length - to.length;
       return to.length === 0 && event.to.length > 0 ? null : { ...event, to };
     }
@@ -36,9 +38,10 @@ export class RepeatFilter {
     return event.kind !== "dropped" || this.#isOfShownCopy(event) ? event : null;
   }
 
-  #isNewCopy(id: string, from: number, to: number): boolean {
+  #isNewCopy(event: Sending, to: number): boolean {
+    const { id, replica: from } = event;
     const name = `${id} ${from} ${to}`;
-    if (this.#isBlocked(from, to)) return !this.#seen.has(`sent ${name}`) && isNew(this.#seen, `blocked ${name}`);
+    if (this.#isBlocked(event, to)) return !this.#seen.has(`sent ${name}`) && isNew(this.#seen, `blocked ${name}`);
     if (!isNew(this.#seen, `sent ${name}`)) return false;
     this.#underWay.set(`${id} ${to}`, (this.#underWay.get(`${id} ${to}`) ?? 0) + 1);
     return true;

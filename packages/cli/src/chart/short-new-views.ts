@@ -25,8 +25,6 @@ export function shortNewViewReader(): (event: TraceEvent) => TraceEvent {
         return event.message === SHORT_NEW_VIEW
           ? { ...event, message: "new-view", view: viewOfMessage.get(event.id) ?? null }
           : event;
-      case "relayed":
-        return event.message === SHORT_NEW_VIEW ? { ...event, message: "new-view" } : event;
       default:
         return event;
     }

@@ -1,4 +1,4 @@
-import { counted, prefixed, shorten } from "@bft/cluster/base/text";
+import { counted, prefixed, shorten } from "@bft/basics/format";
 import { clamp, distinct, EMPTY_DIGEST, getOrCreate, groupBy, range, runsOf, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/observe/chart";

@@ -1,4 +1,4 @@
-import { counted, glyphs, prefixed, printable, shorten } from "@bft/cluster/base/text";
+import { counted, glyphs, prefixed, printable, shorten } from "@bft/basics/format";
 import { clamp, distinct, groupBy, listed, runsOf, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/observe/chart";

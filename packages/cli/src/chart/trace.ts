@@ -1,6 +1,6 @@
 import { CliError } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
-import { plural } from "@bft/cluster/base/text";
+import { plural } from "@bft/basics/format";
 import { type Cluster, clusterAt, clustersIn, crashedIn } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { listed, stakesField, type TraceEvent, truthy, viewName } from "@bft/core";

@@ -1,10 +1,10 @@
-import { sparedTexts } from "@bft/cluster/base/spared-text";
-import { clockTime, cut, fit, replicasNamed } from "@bft/cluster/base/text";
+import { clockTime, cut, fit, replicasNamed } from "@bft/basics/format";
 import type { HistoryReport } from "@bft/cluster/check/history-file";
 import type { NodesReport } from "@bft/cluster/check/nodes/check";
 import { type CheckLine, type CheckReport, type CheckVerdict, NOT_TESTED, wordFor } from "@bft/cluster/check/report";
 import { titleOf } from "@bft/cluster/check/rules";
 import { beforeText } from "@bft/cluster/folder/cluster";
+import { sparedTexts } from "@bft/cluster/folder/spared-text";
 import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
 
 export const TONES: Readonly<Record<CheckVerdict, Tone>> = { holds: "good", violated: "bad", unknown: "warn" };
@@ -34,7 +34,7 @@ export function limitLines({ liars, since, before, spared }: CheckReport, width:
 
 function sinceText({ seq, time }: NonNullable<CheckReport["since"]>): string {
   const from = time === null ? `sequence number ${seq}` : `${clockTime(Date.parse(time))} (sequence number ${seq})`;
-  return `judged from ${from} on, because older traces were deleted or are from before the host was last started`;
+  return `judged from ${from} on, because older records were deleted or are from before the host was last started`;
 }
 
 function rows(check: CheckLine, nameWidth: number, wordWidth: number, width: number): readonly Line[] {

@@ -1,4 +1,4 @@
-import { counted, fit } from "@bft/cluster/base/text";
+import { counted, fit } from "@bft/basics/format";
 import { type CheckLine, type CheckReport, NOT_TESTED, wordFor } from "@bft/cluster/check/report";
 import { meaningOf, titleOf } from "@bft/cluster/check/rules";
 import { listed, truthy, without } from "@bft/core";

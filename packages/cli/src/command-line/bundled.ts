@@ -1,4 +1,5 @@
 import { fileURLToPath } from "node:url";
+import type { Programs } from "@bft/cluster/running/interface";
 
 /** This code runs from `bundle/chunks`, or in tests from `dist/command-line`. */
 export function bundled(name: string): string {
@@ -8,6 +9,4 @@ export function bundled(name: string): string {
 /** The folder of the manual, in a clone and in the installed package. */
 export const MANUAL = bundled("../../../docs");
 
-/** The arguments that make `node` start a replica process. */
-export const REPLICA_COMMAND = [bundled("replica-main.cjs")];
-export const SUPERVISOR_COMMAND = [bundled("supervisor-main.js")];
+export const PROGRAMS: Programs = { replica: [bundled("replica-main.cjs")], supervisor: [bundled("supervisor-main.js")] };

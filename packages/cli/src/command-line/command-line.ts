@@ -1,4 +1,5 @@
 import { userInfo } from "node:os";
+import { printableLines } from "@bft/basics/format";
 import { type Command, Config, Errors, run } from "@oclif/core";
 import { guardCharacterSet, rowsFor } from "../terminal/rows.js";
 import { bundled } from "./bundled.js";
@@ -27,7 +28,7 @@ function report(error: unknown, argv: readonly string[], commands: readonly stri
   const json = `${JSON.stringify({ error: { code, message } })}\n`;
   if (flagsIn(argv).includes("--json")) process.stdout.write(rowsFor(process.stdout, json));
   else writeError(message);
-  if (process.env["DEBUG"] === "1" && error instanceof Error) process.stderr.write(`${error.stack}\n`);
+  if (process.env["DEBUG"] === "1" && error instanceof Error) process.stderr.write(`${printableLines(error.stack ?? "")}\n`);
   return exitCode;
 }
 

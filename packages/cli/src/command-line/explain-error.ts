@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { whyNotUnderYarn } from "@bft/basics/errors";
-import { prefixed } from "@bft/cluster/base/text";
+import { prefixed } from "@bft/basics/format";
 import { COMMANDS, COMMANDS_FOR_REPLICAS, didYouMean, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
 
 export interface ErrorReport {

@@ -9,7 +9,7 @@ import { NODE_NAMES } from "@bft/nodes";
 import { CLIENTS_MAX, FAULTS_MAX } from "@bft/replica";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 
-type Setting = "helpValue" | "helpGroup" | "hidden" | "exclusive" | "dependsOn" | "aliases";
+type Setting = "helpValue" | "helpGroup" | "hidden" | "exclusive" | "dependsOn" | "aliases" | "multipleNonGreedy";
 type Other<Default = undefined> = Partial<Pick<Interfaces.OptionFlag<string>, Setting>> & { readonly default?: Default };
 
 type Flag<Value, Default> = Default extends undefined ? Interfaces.OptionFlag<Value | undefined> : Interfaces.OptionFlag<Value>;

@@ -1,5 +1,5 @@
+import { widthOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { widthOf } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
 import { asTyped, PROGRAM } from "../terminal/commands.js";

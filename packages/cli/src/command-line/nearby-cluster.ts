@@ -2,8 +2,8 @@
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
-import { counted } from "@bft/cluster/base/text";
-import { beginsLike } from "@bft/modules";
+import { counted } from "@bft/basics/format";
+import { beginsLike } from "@bft/basics/own-files";
 import { areNodesRunning } from "@bft/nodes";
 import { ClusterPaths, clusterExists, hasEnded, OPERATOR_FOLDER, processesOf, replicaProcess, replicasIn } from "@bft/replica";
 

@@ -1,4 +1,4 @@
-import { prefixed } from "@bft/cluster/base/text";
+import { prefixed } from "@bft/basics/format";
 import { nearest } from "@bft/core";
 
 /** Maps each of our words to the words that other tools use for the same thing. */

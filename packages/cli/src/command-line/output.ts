@@ -1,9 +1,9 @@
 import { openSync, writeFileSync } from "node:fs";
 import { writingTo } from "@bft/basics/cli-error";
-import { printable } from "@bft/cluster/base/text";
+import { printable, printableLines } from "@bft/basics/format";
 import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
-import { escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.js";
+import { columnsOf, escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.js";
 
 /**
  * Writes the answer to stdout, and notes to stderr.
@@ -63,17 +63,18 @@ function painterFor(stream: NodeJS.WriteStream) {
   return (parts: readonly (Span | string)[]) => folded(parts.map(typed), widthOfStream(stream)).map(paint).join("\n");
 }
 
-/** Files and programs get whole lines. So does a terminal that doesn't know its width. */
+/** Without a known width, the output has whole lines. */
 function widthOfStream(stream: NodeJS.WriteStream, otherwise = Number.POSITIVE_INFINITY): number {
-  return stream.isTTY && stream.columns > 0 ? stream.columns : otherwise;
+  return columnsOf(stream, process.env) ?? otherwise;
 }
 
 export function outputWidth(otherwise: number): number {
   return widthOfStream(process.stdout, otherwise);
 }
 
+/** An error can quote a program's log. A pipe gets it escaped too, because people read it in a pager or a CI log. */
 export function writeError(message: string): void {
-  const lines = rowsFor(process.stderr, `error: ${inLocale(asTyped(message))}`).split("\n");
+  const lines = rowsFor(process.stderr, `error: ${printableLines(inLocale(asTyped(message)))}`).split("\n");
   const rows = lines.flatMap((line) => folded([span(line)], widthOfStream(process.stderr)));
   process.stderr.write(`${rows.map(lineText).join("\n")}\n`);
 }

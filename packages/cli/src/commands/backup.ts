@@ -2,10 +2,11 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
-import { compact } from "@bft/cluster/base/text";
+import { compact } from "@bft/basics/format";
+import { isPresent } from "@bft/basics/own-files";
 import { type Cluster, runningReplicas } from "@bft/cluster/folder/cluster";
+import { lockCluster } from "@bft/cluster/lifecycle/lock";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
-import { isPresent } from "@bft/modules";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
@@ -13,7 +14,6 @@ import type { Output } from "../command-line/output.js";
 import { replicaIn } from "../faults/roles.js";
 import { toolsIn } from "../init/deployment.js";
 import { running } from "../running/running.js";
-import { lockCluster } from "../up/lock.js";
 
 export default clusterCommand({
   summary: "save the data of a cluster to a file",

@@ -1,14 +1,17 @@
 import { misuse } from "@bft/basics/cli-error";
+import { startTemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
 import { compareCommands } from "../bench/compare.js";
 import { parsePlannedFault } from "../bench/faults.js";
+import { outstandingThatFit } from "../bench/offer.js";
 import { benchPlot, plotFormatOf } from "../bench/plot.js";
 import { benchCsv, benchExitCode, benchLines } from "../bench/report.js";
 import { runBench } from "../bench/run.js";
 import { KEY_DISTRIBUTIONS } from "../bench/workload.js";
+import { PROGRAMS } from "../command-line/bundled.js";
 import { folderCommand } from "../command-line/command.js";
 import {
   authFlag,
@@ -28,7 +31,6 @@ import {
 import { outputWidth, saveFile } from "../command-line/output.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { plotFile } from "../picture/vega.js";
-import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { noteUnauthenticated, refuseIdleCrypto } from "../status/unauthenticated.js";
 
 function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
@@ -38,9 +40,9 @@ function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
 export default folderCommand({
   summary: "measure how fast the cluster is, and what limits it",
   description: [
-    "By default, each client waits for its answer before it sends the next request (closed loop). With --rate, requests are due at a fixed rate (open loop), and latency is measured from the moment when a request was due.",
+    "By default, each client waits for its answer before it sends the next request (closed loop). With --rate, the clients make calls at a fixed rate without waiting for answers (open loop), and latency is measured from the moment when a call was due. If the benchmark cannot offer that rate, the report says why.",
     "The benchmark runs on your cluster, or with --fresh on a temporary one. Clients and replicas share this host. A partition or a link fault from --fault lasts through a restart from --fault. At the end, the report lists the injected faults that are still in effect. If you interrupt the benchmark, it undoes its faults.",
-    "With --json: {plan, cluster, clients: {operationsPerSecond, latencyMs, timeline, ...}, replicas, perOperation, operationsPerBatch, faults, interrupted, left: [{what, undo}], limit}. With --compare: {commands, rounds, first, second, ratio: {median, min, max}}.",
+    "With --json: {plan, cluster, clients: {operationsPerSecond, latencyMs, timeline, ...}, offered: {callsPerSecond, shortfall, heldBack}, replicas, perOperation, operationsPerBatch, faults, interrupted, left: [{what, undo}], limit}. With --compare: {commands, rounds, first, second, ratio: {median, min, max}}.",
     "Exit codes: 0 for success; 1 if the cluster stopped answering before the end; 2 for a usage error, or if a fault could not be injected.",
   ],
   examples: [
@@ -50,7 +52,7 @@ export default folderCommand({
     "bft bench --clients 16 --ops-per-request 100 --reads 0.5",
     "bft bench --fresh --auth none # measure without signatures, to see what they cost",
     "bft bench --fresh --crypto noble # compute signatures in JavaScript",
-    "bft bench --rate 300 --duration 30s # send 300 requests per second (open loop)",
+    "bft bench --rate 300 --duration 30s # make 300 calls per second (open loop)",
     'bft bench --fault "kill 0 @5s" --fault "restart 0 @10s" --duration 15s --plot plot.svg # crash the primary, and plot the effect',
     'bft bench --compare "bft bench --fresh" "bft bench --fresh --trace off" # what do traces cost?',
   ],
@@ -60,10 +62,12 @@ export default folderCommand({
     fault: listFlag('fault to inject, and when, such as "kill primary @5s"; can be repeated', "<fault>"),
     ...flagsFor("the load", {
       clients: numberFlag("number of clients", 1, 1000, { default: 16 }),
-      outstanding: numberFlag("number of open calls of each client; they can share a request, as in connect()", 1, 1000, {
-        default: 1,
-      }),
-      rate: numberFlag("total requests per second from all clients (open loop)", 1, 100_000),
+      outstanding: numberFlag(
+        "number of open calls of each client; they can share a request, as in connect() (default: 1, or with --rate as many as fit into about 256 MB for all clients)",
+        1,
+        1000,
+      ),
+      rate: numberFlag("total calls per second from all clients (open loop)", 1, 100_000),
       "ops-per-request": numberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
       reads: shareFlag("share of operations that only read"),
       "fast-reads": switchFlag("do not order reads; only for clusters started with bft up --reads fast"),
@@ -110,14 +114,13 @@ export default folderCommand({
     if (running === null && isCustomModule(protocol)) loadOwnProtocol(protocol);
     const faults = running?.config.faults ?? flags.f ?? 1;
     const replicas = running?.config.replicas.length ?? protocolNamed(protocol).replicasFor(faults);
+    const sizes = { clients: flags.clients, operationsPerRequest: flags["ops-per-request"], valueBytes: flags["value-size"] };
     const plan = {
-      clients: flags.clients,
-      outstanding: flags.outstanding,
+      ...sizes,
+      outstanding: flags.outstanding ?? (flags.rate === undefined ? 1 : outstandingThatFit(sizes)),
       ratePerSecond: flags.rate ?? null,
-      operationsPerRequest: flags["ops-per-request"],
       readShare,
       fastReads: flags["fast-reads"],
-      valueBytes: flags["value-size"],
       keys: flags.keys,
       distribution: flags.distribution,
       warmUpMs: flags["warm-up"],
@@ -127,7 +130,7 @@ export default folderCommand({
     const service = await serviceToReplicate(flags.service ?? "kv");
     const options = { ...flags, faults, service, reads: flags["fast-reads"] ? "fast" : "ordered" } as const;
     const { stopped } = signals();
-    const { cluster, close } = running ? { cluster: running, close: null } : await startTemporaryCluster(options);
+    const { cluster, close } = running ? { cluster: running, close: null } : await startTemporaryCluster(PROGRAMS, options);
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });

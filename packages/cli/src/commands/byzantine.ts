@@ -1,7 +1,7 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { idsOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { idsOf } from "@bft/cluster/base/text";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";

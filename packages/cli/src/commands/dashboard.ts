@@ -111,8 +111,7 @@ async function showFinding(
       `${file} has no violation to play; to see its events: bft sim replay ${shellWord(file)} --events`,
       2,
     );
-  if (svg === undefined && (output.json || !hasScreen()))
-    return output.answer({ story }, storyLines(story, undefined, Number.POSITIVE_INFINITY));
+  if (svg === undefined && (output.json || !hasScreen())) return output.answer({ story }, storyLines(story));
   const { findingPicture, playFinding } = await import("../dashboard/finding.js");
   if (svg === undefined) return playFinding(plan, story, until());
   saveFile(svg, "--svg", findingPicture(`bft dashboard ${file}`, plan, story, size));

@@ -1,13 +1,13 @@
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { replicasNamed } from "@bft/cluster/base/text";
+import { replicasNamed } from "@bft/basics/format";
+import { requestDown, waitUntilUpEnds } from "@bft/cluster/lifecycle/lock";
 import { stopEverything } from "@bft/cluster/running/stop";
 import { truthy } from "@bft/core";
 import { replicaHere, replicaProcess } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { running } from "../running/running.js";
 import { PROGRAM } from "../terminal/commands.js";
-import { requestDown, waitUntilUpEnds } from "../up/lock.js";
 
 export default folderCommand({
   summary: "stop all replicas but keep their data",

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { shellWord } from "@bft/basics/errors";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";

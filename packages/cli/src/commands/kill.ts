@@ -1,7 +1,7 @@
 import { misuse } from "@bft/basics/cli-error";
 import { killOptionsOf } from "@bft/basics/faults";
+import { prefixed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { prefixed } from "@bft/cluster/base/text";
 import { discardedText } from "@bft/cluster/running/power-failure";
 import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { actingOn, howToUndo } from "../faults/acting-on.js";

@@ -1,7 +1,7 @@
 import { misuse } from "@bft/basics/cli-error";
 import { type RestartOptions, restartOptionsOf } from "@bft/basics/faults";
+import { prefixed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { prefixed } from "@bft/cluster/base/text";
 import type { Restarted, RunningCluster } from "@bft/cluster/running/interface";
 import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";

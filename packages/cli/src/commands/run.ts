@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { ClusterError, dirFlag, shellWord } from "@bft/basics/errors";
+import { namesIn } from "@bft/basics/files";
 import { parseReplicaId } from "@bft/cluster/folder/cluster";
-import { namesIn } from "@bft/modules";
 import { ListenError } from "@bft/net";
 import {
   type ClusterConfig,

@@ -4,6 +4,7 @@ import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { rememberFork } from "@bft/cluster/look/fork-memory";
 import { classicNamed } from "@bft/core/protocols";
+import { RIVALS_MAX } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
@@ -16,15 +17,7 @@ import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { hintAbout, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
 import { race, refuseUnfitRace, reportRace } from "../submit/race.js";
-import {
-  findingLines,
-  outcomeLines,
-  requestsOf,
-  submitAll,
-  submittedText,
-  tooFewWarning,
-  waitingText,
-} from "../submit/submit.js";
+import { findingLines, outcomeLines, requestsOf, submittedText, tooFewWarning, waitingText } from "../submit/submit.js";
 
 const WAITING_AFTER_MS = 700;
 
@@ -36,7 +29,7 @@ export default folderCommand({
     "With --race, each operation is a request of a separate client, and all leave at the same time. A primary that lies with equivocate or collude plays them against each other. The results have the order of the arguments. Nodes and single-shot protocols have no --race.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
-    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. Once a command has seen a fork, each object also has fork: {seq, replicas, differs, areCorrect, seenAtMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
+    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. view is the view, ballot or term in which the agreeing replicas answered, or null if their replies differ too much to tell. In a one-file protocol, such as Tendermint, they answer in the view after the decision. Once a command has seen a fork, each object also has fork: {seq, replicas, differs, areCorrect, seenAtMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
     `For a single-shot protocol, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a property is violated, and 2 without a verdict. ${manualPage("classic-clusters")} describes the JSON.`,
   ],
@@ -57,7 +50,7 @@ export default folderCommand({
       "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
       { char: "r" },
     ),
-    race: switchFlag("send the operations at the same time, each from its own client", { exclusive: ["read"] }),
+    race: switchFlag(`send 2 to ${RIVALS_MAX} operations at the same time, each from its own client`, { exclusive: ["read"] }),
     quiet: switchFlag("print only the results, one per line", { char: "q" }),
   },
   async run({ args, flags, openAny, output }) {
@@ -75,10 +68,8 @@ export default folderCommand({
     if (flags.race) refuseUnfitRace(cluster, operations);
     const timeoutMs = flags.timeout ?? running(cluster).answerTimeoutMs;
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
-    if (isNodes(cluster)) {
-      const options = { ...flags, timeoutMs };
-      return submitToNodes(cluster, requestsUntil(new AbortController().signal), options, output);
-    }
+    const stream = { requestsUntil, timeoutMs, readOnly: flags.read };
+    if (isNodes(cluster)) return submitToNodes(running(cluster), stream, flags.quiet, output);
     const classic = classicNamed(cluster.config.protocol);
     if (classic !== null) return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
     if (!fromInput) refuseSlips(cluster, operations, flags.race ? " --race" : "");
@@ -89,7 +80,6 @@ export default folderCommand({
     let answered = 0;
     let standing = ALL_WELL;
     let { fork } = rememberFork(cluster, null);
-    const options = { timeoutMs, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
       // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.
@@ -105,7 +95,7 @@ export default folderCommand({
       process.off("SIGINT", interrupt);
       return rivals ? reportRace(cluster, rivals, flags.quiet, output) : 1;
     }
-    const { accepted, failure, ...counts } = await submitAll(cluster.dir, requestsUntil, options, async (outcome) => {
+    const { accepted, failure, ...counts } = await running(cluster).submitAll(stream, async (outcome) => {
       isWaiting = false;
       const isFirst = answered++ === 0;
       // With standard input, asking the replicas after each line would take longer than the lines do.

@@ -71,7 +71,7 @@ export default folderCommand({
         "<a,b,…|off>",
       ),
       "view-timeout": durationFlag(
-        "how long replicas wait before they replace a leader (default: 1.5s, or what --regions and the host need)",
+        "how long replicas wait before they replace a leader (default: 1.5s, or what --regions and the host need); Tendermint waits 1/4 of it in each step, and HotStuff 1/4 for a view, or 1/16 for a silent leader",
       ),
       ...rareSettings,
       auth: authFlag,

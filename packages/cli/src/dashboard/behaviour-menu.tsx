@@ -1,4 +1,4 @@
-import { charactersOf, fit, glyphs } from "@bft/cluster/base/text";
+import { charactersOf, fit, glyphs } from "@bft/basics/format";
 import { trustsLeader } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import { instructiveFirst } from "../faults/behaviours.js";

@@ -1,4 +1,4 @@
-import { clockTime } from "@bft/cluster/base/text";
+import { clockTime } from "@bft/basics/format";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { type Line, lineText, span } from "../terminal/line.js";
 import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.js";

@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
-import { prefixed } from "@bft/cluster/base/text";
+import { prefixed } from "@bft/basics/format";
 import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";

@@ -1,5 +1,5 @@
 import type { Fault } from "@bft/basics/faults";
-import { idsOf } from "@bft/cluster/base/text";
+import { idsOf } from "@bft/basics/format";
 import { linkOf } from "@bft/cluster/model/links";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { without } from "@bft/core";

@@ -1,4 +1,4 @@
-import { glyphs, printable } from "@bft/cluster/base/text";
+import { glyphs, printable } from "@bft/basics/format";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { viewName } from "@bft/core";
 import { accountFor, type Counterexample } from "@bft/counterexamples";
@@ -72,7 +72,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
           <Rows of={replayPage(state, replay.account, height - headline.length - 3, columns)} />
         ) : (
           <Scrolled arrows>
-            <Rows of={bodyLines(story, columns, true)} />
+            <Rows of={bodyLines(story, columns, false)} />
           </Scrolled>
         )}
       </Box>

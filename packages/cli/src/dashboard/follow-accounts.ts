@@ -54,7 +54,8 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
     const began = process.cpuUsage();
     const news = live.accounts.look(state.cluster.replicas.flatMap(({ id, process }) => (process === "down" ? id : [])));
     const { user, system } = process.cpuUsage(began);
-    if (news.accounts.length + news.gone.length > 0 || news.reasons) report({ kind: "accounts", news, atMs: Date.now() });
+    if (news.accounts.length + news.gone.length > 0 || news.reasons || news.races)
+      report({ kind: "accounts", news, atMs: Date.now() });
     const costMs = (user + system) / 1000;
     if (costMs < COSTLY_MS || news.accounts.length < 8) return;
     restsUntilMs = performance.now() + Math.min(REST_MS_MAX, REST_FACTOR * costMs);
@@ -97,7 +98,8 @@ function valuesAsker(cluster: Cluster, report: (action: DashboardAction) => void
     const showsData = page === "overview" || page === "votes";
     if (account === null || !showsData || size.columns < DATA_FROM || isBusy) return;
     const keys = keysIn(account, facts.service);
-    const question = JSON.stringify([account.seq, keys, replicas.map(lastExecutedBy)]);
+    const executed = replicas.map(lastExecutedBy);
+    const question = JSON.stringify([account.seq, keys, executed]);
     if (keys.length === 0 || question === asked) return;
     [asked, isBusy] = [question, true];
     // Replicas of earlier releases close the connection on this request, so it gets one of its own.
@@ -105,7 +107,7 @@ function valuesAsker(cluster: Cluster, report: (action: DashboardAction) => void
     const answers = replicas.map(async ({ id, answers }) => (answers ? (await ask(id).catch(() => null))?.values : null) ?? null);
     void Promise.all(answers).then((byReplica) => {
       isBusy = false;
-      report({ kind: "values", values: { seq: account.seq, keys, byReplica } });
+      report({ kind: "values", values: { seq: account.seq, keys, executed, byReplica } });
     });
   };
 }

@@ -1,4 +1,4 @@
-import { counted, glyphs } from "@bft/cluster/base/text";
+import { counted, glyphs } from "@bft/basics/format";
 import { tooFewText } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
 import { type ClusterModel, currentPrimary, currentView } from "@bft/cluster/model/model";

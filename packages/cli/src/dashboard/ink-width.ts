@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this must match the codes for colours
 const COLOURS = /\u001b\[[\d;]*m/g;

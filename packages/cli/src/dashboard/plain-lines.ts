@@ -1,4 +1,4 @@
-import { clockTime, prefixed } from "@bft/cluster/base/text";
+import { clockTime, prefixed } from "@bft/basics/format";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { emptyFeed, entryText } from "@bft/cluster/model/feed";
 import { hasNotReported } from "@bft/cluster/model/model";

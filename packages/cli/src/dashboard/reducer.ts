@@ -72,6 +72,7 @@ function withAccounts(state: DashboardState, news: AccountNews, atMs: number): D
     cluster,
     accounts: withNews(state.accounts, news),
     reasons,
+    races: news.races ?? state.races,
     clockBeganMs: news.clockBeganMs ?? state.clockBeganMs,
   };
 }

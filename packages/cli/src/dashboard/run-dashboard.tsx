@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { asciiOf, charactersOf, widthOf } from "@bft/cluster/base/text";
+import { asciiOf, charactersOf, widthOf } from "@bft/basics/format";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";

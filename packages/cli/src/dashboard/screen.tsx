@@ -1,4 +1,4 @@
-import { glyphs, widthOf } from "@bft/cluster/base/text";
+import { glyphs, widthOf } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";

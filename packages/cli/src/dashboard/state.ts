@@ -6,7 +6,7 @@ import type { Classic } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import type { InstanceRun } from "@bft/observe";
-import type { Account } from "@bft/observe/account";
+import type { Account, Race } from "@bft/observe/account";
 import type { Key } from "ink";
 import type { Line } from "../terminal/line.js";
 import { noReplay, type Replay } from "./figure/replay.js";
@@ -68,6 +68,7 @@ export interface DashboardState {
   readonly clockBeganMs: number;
   /** What the traces say about the latest view changes. */
   readonly reasons: readonly ViewReason[];
+  readonly races: readonly Race[];
   /** With a classic: its latest instances, in ascending order. `cursor` selects one. */
   readonly instances: readonly InstanceRun[];
   /** With a classic: how often the user has turned the page of a picture that is too high. */
@@ -93,6 +94,8 @@ export interface DashboardState {
 export interface Values {
   readonly seq: number;
   readonly keys: readonly string[];
+  /** What each replica had executed when it was asked. */
+  readonly executed: readonly number[];
   readonly byReplica: readonly (readonly (string | null)[] | null)[];
 }
 
@@ -162,6 +165,7 @@ export function initialState(given: Given): DashboardState {
     accounts: [],
     clockBeganMs: 0,
     reasons: [],
+    races: [],
     instances: [],
     turned: 0,
     replay: noReplay,

@@ -1,4 +1,4 @@
-import { charactersOf, printable, widthOf } from "@bft/cluster/base/text";
+import { charactersOf, printable, widthOf } from "@bft/basics/format";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
 import { type Line, span } from "../terminal/line.js";

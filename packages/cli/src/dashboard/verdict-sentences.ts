@@ -1,10 +1,11 @@
 import { dirFlag } from "@bft/basics/errors";
-import { counted, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { counted, replicasNamed, replicasThat } from "@bft/basics/format";
 import { heldBy, votersNeeded } from "@bft/cluster/folder/stakes";
 import { being } from "@bft/cluster/model/absence";
 import type { VerdictCause } from "@bft/cluster/model/cause";
 import { formerLiarsText } from "@bft/cluster/model/dag";
 import { faultsOf, faultTexts } from "@bft/cluster/model/fault-count";
+import { linkFaultList } from "@bft/cluster/model/fault-list";
 import { absenceOf, type ClusterFacts, type ClusterModel, convictionsOf, type Observation } from "@bft/cluster/model/model";
 import { nodeFaults } from "@bft/cluster/model/nodes";
 import { excessOfLiars } from "@bft/cluster/model/verdict";
@@ -19,6 +20,19 @@ export type VerdictSentences = Readonly<{ bar: string; sentences: readonly strin
 
 /** A cause in the words of the dashboard, which has more room than `bft status`, and readers who know less. */
 export function verdictSentences(cause: VerdictCause, cluster: ClusterModel): VerdictSentences {
+  const words = causeSentences(cause, cluster);
+  const isAboutLinks = cause.kind !== "fork" && cause.kind !== "no-quorum" && cause.kind !== "too-many-liars";
+  return isAboutLinks ? { ...words, sentences: truthy([...words.sentences, linksText(cluster)]) } : words;
+}
+
+const LINK_FAULTS_NAMED = 2;
+
+function linksText(cluster: ClusterModel): string {
+  const all = linkFaultList(cluster);
+  return truthy([...all.slice(0, LINK_FAULTS_NAMED), all.length > LINK_FAULTS_NAMED && "there are more faulty links"]).join("; ");
+}
+
+function causeSentences(cause: VerdictCause, cluster: ClusterModel): VerdictSentences {
   const { facts, replicas } = cluster;
   const { label, detail, why, advice } = statusWords(cause, cluster);
   const at = dirFlag(facts.dir);
@@ -54,10 +68,12 @@ export function verdictSentences(cause: VerdictCause, cluster: ClusterModel): Ve
     case "too-many-liars":
       return told("BEYOND THE LIMIT", excessText(cluster), "correct replicas could execute different things (a fork)");
     case "links-cut": {
+      const heal = advice && `heal the links with: bft heal${at}`;
+      if (cause.message !== undefined) return { ...told(label, detail, faultsText(cluster)), advice: heal };
       const needed = votersNeeded(facts);
       const votes = `${amountText(facts, needed, "votes")}${needed === facts.quorum ? " (a quorum)" : ""}`;
       const words = told(label, `links are cut or slow, so no replica can get ${votes}`, why, faultsText(cluster));
-      return { ...words, advice: advice && `heal the links with: bft heal${at}` };
+      return { ...words, advice: heal };
     }
     case "no-quorum": {
       if (cause.remedy?.kind !== "start" || facts.isSpread)
@@ -68,6 +84,8 @@ export function verdictSentences(cause: VerdictCause, cluster: ClusterModel): Ve
     case "in-doubt":
     case "stuck-in-doubt":
     case "requests-stuck":
+    case "window-full":
+    case "window-stuck":
       return told(label, detail, why, faultsText(cluster));
     case "requests-wait":
     case "view-change":

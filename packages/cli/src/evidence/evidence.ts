@@ -1,13 +1,13 @@
 import { readFileSync, statSync } from "node:fs";
 import { CliError, whyUnreadable } from "@bft/basics/cli-error";
+import { decodeText, jsonProblem } from "@bft/basics/decode";
+import { clockTime, counted, replicasNamed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { clockTime, counted, replicasNamed } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { refuseUnsigned, unsignedKinds } from "@bft/cluster/folder/unsigned";
 import { distinct, groupBy, truthy, viewName } from "@bft/core";
 import type { Rule } from "@bft/core/evidence";
 import { wordsOf } from "@bft/core/protocols";
-import { decodeText, jsonProblem } from "@bft/modules";
 import {
   type ClusterConfig,
   ClusterPaths,

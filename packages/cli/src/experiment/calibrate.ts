@@ -1,13 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { CliError, writingTo } from "@bft/basics/cli-error";
+import { startTemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { mapFields } from "@bft/core";
 import { selectScheme, sha256 } from "@bft/net";
 import type { Costs } from "@bft/sim/perf";
 import { type BenchReport, runBench } from "../bench/run.js";
 import type { BenchPlan } from "../bench/workload.js";
+import { PROGRAMS } from "../command-line/bundled.js";
 import type { Context } from "../command-line/command.js";
-import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { span } from "../terminal/line.js";
 
 const BATCH = 20;
@@ -86,7 +87,7 @@ export async function calibrate(file: string, { output, signals }: Context): Pro
   const crypto = cryptography();
   const { stopped } = signals();
   const options = { faults: 1, protocol: "pbft", service: "kv", durability: "buffered", trace: "off" } as const;
-  const { cluster, close } = await startTemporaryCluster(options);
+  const { cluster, close } = await startTemporaryCluster(PROGRAMS, options);
   try {
     const loads: BenchReport[] = [];
     for (const clients of CLIENTS) {

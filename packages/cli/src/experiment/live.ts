@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
-import { counted, timeSpan } from "@bft/cluster/base/text";
+import { counted, timeSpan } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
+import { startTemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { listed, sum, truthy } from "@bft/core";
@@ -25,10 +26,10 @@ import {
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
 import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
+import { PROGRAMS } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
 import { whenPossible } from "../faults/when-possible.js";
 import { running } from "../running/running.js";
-import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import type { Store } from "./store.js";
 
 const REPLICAS_MAX = 31;
@@ -78,7 +79,7 @@ function isPossible(protocol: string, replicas: number): boolean {
 async function measureLive(experiment: Experiment, run: Run): Promise<Figures> {
   const setting = settingOf(experiment, run);
   const { preparation, next } = workloadOf(setting.service, experiment.operations, Math.random);
-  const { cluster, close } = await startTemporaryCluster(await optionsFor(experiment, setting));
+  const { cluster, close } = await startTemporaryCluster(PROGRAMS, await optionsFor(experiment, setting));
   const measure = (clients: readonly ClusterClient[]) => measureWith(clients, cluster, setting, next);
   return withClients(cluster.dir, run.load.clients, preparation, measure).finally(() => close(false));
 }

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";

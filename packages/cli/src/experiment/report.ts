@@ -1,9 +1,9 @@
 import { rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { counted, exact } from "@bft/cluster/base/text";
+import { counted, exact } from "@bft/basics/format";
+import { beginsLike, isPresent, takenError } from "@bft/basics/own-files";
 import { titleOf } from "@bft/core/protocols";
-import { beginsLike, isPresent, takenError } from "@bft/modules";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { type Experiment, type Part, partsOf } from "@bft/sim/perf";
 import type { Output } from "../command-line/output.js";
 import { linesOf, SO_FAR, tableOf, writeFiles } from "./report.js";

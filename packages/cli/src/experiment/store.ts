@@ -2,10 +2,12 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse, whyUnreadable, writingTo } from "@bft/basics/cli-error";
+import { decodeText } from "@bft/basics/decode";
 import { orNull, shellWord } from "@bft/basics/errors";
+import { ensureFolder, namesIn } from "@bft/basics/files";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
-import { comparableCode, decodeText, ensureFolder, namesIn } from "@bft/modules";
+import { comparableCode } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import {
   type Experiment,

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import {

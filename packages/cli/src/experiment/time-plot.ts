@@ -1,4 +1,4 @@
-import { exact } from "@bft/cluster/base/text";
+import { exact } from "@bft/basics/format";
 import { clamp, distinct, median, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, meanOf, SLICES, SLICES_IN_STEP, settingOf, stepsOf, timeOf } from "@bft/sim/perf";

@@ -1,10 +1,11 @@
-import { counted, fit, plural, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { counted, fit, plural, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import type { Explanation, ReplicaProgress } from "@bft/cluster/explain/explain";
 import { KINDS, type Point, type Refusal } from "@bft/cluster/explain/situation";
 import type { Upcoming } from "@bft/cluster/explain/upcoming";
 import { isDag } from "@bft/cluster/model/dag";
 import { distrustText } from "@bft/cluster/model/fault-count";
 import { faultsText } from "@bft/cluster/model/fault-list";
+import { poolDropsText } from "@bft/cluster/model/pool";
 import { capital, groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { lieInWords } from "../status/known-lies.js";
@@ -26,6 +27,9 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   const rest = causes.length > SHOWN_MAX && faultsText(explanation.faults);
   const why = truthy([...causes.slice(0, SHOWN_MAX).map(withSection), rest]).flatMap((text) => indented(text, "plain"));
   const refused = refusalTexts(refusals).flatMap(({ text, tone }) => indented(text, tone));
+  const overload = explanation.poolDrops.flatMap((drops) =>
+    indented(`replica ${drops.replica} ${poolDropsText(drops)}`, drops.isRecent ? "warn" : "dim"),
+  );
   const steps = next.slice(0, SHOWN_MAX).flatMap((step) => indented(nextText(step), "plain"));
   const lies = [
     ...liarTexts(explanation).flatMap((text) => indented(text, "lying")),
@@ -39,6 +43,7 @@ export function explainLines(explanation: Explanation, width: number): readonly 
     ...section("replicas", replicaLines(explanation, width)),
     ...section("why", why),
     ...section("refused", refused),
+    ...section("dropped requests", overload),
     ...section("next", advice === null ? steps : [...steps, ...indented(`try: ${advice}`, "strong")]),
     ...(chart === null ? [] : [[], ...whole(`to see every message: ${chart}`, "dim")]),
     ...notes.flatMap((note) => [[], ...whole(note, "dim")]),
@@ -97,7 +102,13 @@ function requestTexts({ requests, requestCount, batch, kind }: Explanation): rea
   return [`${subject} contains ${counted(requestCount, "request")}: ${listed(more > 0 ? [...named, `${more} more`] : named)}`];
 }
 
-const PHASES = { unknown: "no answer", nothing: "does not have it", requested: "has the request", executed: "executed" };
+const PHASES = {
+  unknown: "no answer",
+  nothing: "does not have it",
+  requested: "has the request",
+  executed: "executed",
+  skipped: "skipped it",
+};
 
 /** Returns rows such as `0  primary  prepared  ●●○ 2 of 3 needed commits (0 2), missing 1 3`. */
 function replicaLines(explanation: Explanation, width: number): readonly Line[] {
@@ -142,7 +153,7 @@ function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress):
   const differ = (field: "view" | "digest") => new Set(replicas.flatMap((each) => each[field] ?? [])).size > 1;
   const words = protocolNamed(protocol).explanations.slot;
   const have = votes === null || votes.have.length === 0 ? "" : ` (${idsText(votes.have)})`;
-  const showsView = phase !== "executed" && state !== "view-change" && differ("view");
+  const showsView = phase !== "executed" && phase !== "skipped" && state !== "view-change" && differ("view");
   return truthy([
     // A leader's proposal can count as its first vote, so these are not all prepares.
     votes && `${votesText(votes, votes.of === "prepare" ? "votes" : plural(words.commit))}${have}`,

@@ -1,5 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";
@@ -42,7 +42,7 @@ export const clusterFlags = {
     "for an engine: the only lie that its liars tell; with twin, they run twice, but falsify no message",
     "<name>",
   ),
-  f: pinFlags.f,
+  f: textFlag("number of faulty replicas that the cluster tolerates (default: 1, and some runs try a larger cluster)", "<0-5>"),
   stakes: pinFlags.stakes,
 };
 

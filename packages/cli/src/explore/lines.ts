@@ -1,5 +1,5 @@
 import { shellWord } from "@bft/basics/errors";
-import { compact, counted, timeSpan } from "@bft/cluster/base/text";
+import { compact, counted, timeSpan } from "@bft/basics/format";
 import { listed, truthy } from "@bft/core";
 import { harmOf, invariantIn } from "@bft/observe";
 import { type Finding, FREEDOMS, type Harmful, type Progress, type Survey } from "@bft/search";

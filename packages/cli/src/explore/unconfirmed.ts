@@ -1,5 +1,5 @@
 import path from "node:path";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { truthy } from "@bft/core";
 import type { UnconfirmedFile } from "@bft/testing/folder/files";
 import { firstDoubts, type UnconfirmedRun } from "@bft/testing/runner/unconfirmed";

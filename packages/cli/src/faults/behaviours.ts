@@ -1,7 +1,7 @@
 import { asMisuse, CliError } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
 import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";

@@ -1,10 +1,13 @@
 import { dirFlag } from "@bft/basics/errors";
-import { idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { type Fault, kindsOf, type LinkImpairment } from "@bft/basics/faults";
+import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { faultWords } from "@bft/cluster/model/links";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import type { LinkChangeResult, PartitionPlan } from "@bft/cluster/running/links";
-import { groupBy, without } from "@bft/core";
-import type { LinkFault } from "@bft/net";
+import type { LinkChangeResult, Links, PartitionPlan } from "@bft/cluster/running/links";
+import { distinct, doubtAboutKinds, groupBy, truthy, without } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { type LinkFault, sameFault } from "@bft/net";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
 import { warnOfExcess } from "./warning.js";
@@ -47,6 +50,45 @@ export function linkLines(ends: Ends, fault: LinkFault | null, flag: string): re
   if (fault === null) return [[span(`${which}: `), span("link faults removed", "good")]];
   const undo = `undo it with: bft link ${from} ${to} --off${oneWay ? " --one-way" : ""}${flag}`;
   return [[span(`${which}: `), span(faultWords(fault), "warn")], [span(undo)]];
+}
+
+/** A warning if the faults name kinds of message that the protocol might never send. Otherwise null. */
+export function kindsWarning(protocol: string, faults: readonly Fault<unknown>[]): string | null {
+  const kinds = distinct(faults.flatMap((fault) => (fault.kind === "link" ? (kindsOf(fault.impairment ?? {}) ?? []) : [])));
+  return kinds.length === 0 ? null : doubtAboutKinds(protocolNamed(protocol), kinds);
+}
+
+/** Says which faults of `links` the new `impairment` has replaced. `before` shows the cluster before the change. */
+export function replacementNotes(before: ClusterModel, links: Links, impairment: LinkImpairment): readonly string[] {
+  const replaced = links.flatMap((link) => {
+    const earlier = faultOn(before, link);
+    // A cut stays, so only the other faults of a cut link count.
+    const lost = earlier && { ...earlier, cut: false };
+    return lost === null || sameFault(lost, null) || keeps({ ...impairment, cut: false }, lost) ? [] : lost;
+  });
+  const notes = [...groupBy(replaced, faultWords)].map(([words, alike]) => {
+    const which = alike.length === links.length ? "the earlier fault" : "an earlier fault on some of these links";
+    return `this replaces ${which}: ${words}`;
+  });
+  const kinds = kindsOf(impairment);
+  const both = distinct([...replaced.flatMap((fault) => kindsOf(fault) ?? []), ...(kinds ?? [])]);
+  const losesKinds = kinds !== null && both.length > kinds.length;
+  return truthy([...notes, losesKinds && `a link has one fault; to affect the earlier kinds too, use --kind ${both.join()}`]);
+}
+
+/** True if `fault` is the `earlier` one, perhaps for more kinds of message. */
+function keeps(fault: LinkFault, earlier: LinkFault): boolean {
+  const kinds = kindsOf(fault);
+  const coversKinds = kinds === null || (kindsOf(earlier)?.every((kind) => kinds.includes(kind)) ?? false);
+  return coversKinds && sameFault({ ...fault, kind: "" }, { ...earlier, kind: "" });
+}
+
+function faultOn({ replicas, nodes }: ClusterModel, { from, to }: Links[number]): LinkFault | null {
+  if (nodes === undefined) return replicas[from]?.status?.links.find(({ replica }) => replica === to)?.fault ?? null;
+  const found = nodes.links.find((link) => link.from === from && link.to === to);
+  if (found === undefined) return null;
+  const { from: _from, to: _to, ...fault } = found;
+  return fault;
 }
 
 /** Returns the exit code. */

@@ -1,5 +1,5 @@
 import { dirFlag } from "@bft/basics/errors";
-import { fit, replicasNamed } from "@bft/cluster/base/text";
+import { fit, replicasNamed } from "@bft/basics/format";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { twinnedIn } from "@bft/cluster/model/nodes";
 import type { RunningCluster } from "@bft/cluster/running/interface";

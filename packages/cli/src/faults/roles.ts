@@ -1,4 +1,4 @@
-import { idsOf } from "@bft/cluster/base/text";
+import { idsOf } from "@bft/basics/format";
 import { idsIn, parseReplicaId } from "@bft/cluster/folder/cluster";
 import type { Observation } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";

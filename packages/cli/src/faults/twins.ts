@@ -1,4 +1,4 @@
-import { replicasNamed } from "@bft/cluster/base/text";
+import { replicasNamed } from "@bft/basics/format";
 import { evidenceText, forkText, type TwinsOutcome } from "@bft/nodes";
 import { type Span, span } from "../terminal/line.js";
 

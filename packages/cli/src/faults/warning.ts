@@ -1,4 +1,4 @@
-import { replicasThat } from "@bft/cluster/base/text";
+import { replicasThat } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { rememberFork } from "@bft/cluster/look/fork-memory";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";

@@ -1,5 +1,5 @@
 import { shellWord } from "@bft/basics/errors";
-import { plural } from "@bft/cluster/base/text";
+import { plural } from "@bft/basics/format";
 import { distinct, invariant, listed } from "@bft/core";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";

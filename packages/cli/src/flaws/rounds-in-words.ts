@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { groupBy, range, replicaList } from "@bft/core";
 import type { Classic, ClassicRun } from "@bft/core/classics";
 import { type Cell, layoutsFor, type Names, pictureOfRun, REPLICAS, type Row, SIGNS } from "@bft/observe/picture";

@@ -1,5 +1,5 @@
+import { counted } from "@bft/basics/format";
 import { requestKey } from "@bft/cluster/account/request-key";
-import { counted } from "@bft/cluster/base/text";
 import { groupBy, operationsText, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import type { Chart, Row } from "@bft/observe/chart";

@@ -1,4 +1,4 @@
-import { counted, outputLinesOf } from "@bft/cluster/base/text";
+import { counted, outputLinesOf } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";

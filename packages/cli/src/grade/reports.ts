@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { writingTo } from "@bft/basics/cli-error";
+import { printableLines } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import { type TestResult, ungraded } from "@bft/grader";
 import { csvText } from "../terminal/table.js";
@@ -26,7 +27,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
     const points = new Map(grade.results.map((result) => [testNameOf(result), result.points]));
     const first = grade.results.find(({ failed }) => failed !== null);
     const note = grade.unusable ?? (first === undefined ? "" : `${testNameOf(first)} ${first.title}: ${first.failed?.because}`);
-    return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), note];
+    return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), printableLines(note)];
   });
   // A spreadsheet would execute a text that begins like a formula.
   const safe = (cell: string | number) => (typeof cell === "string" && /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell);
@@ -40,9 +41,9 @@ export function gradescopeJson(grade: Grade): string {
     score: points,
     max_score: maximum,
     status: failed === null ? "passed" : "failed",
-    output: failed?.because ?? "",
+    output: printableLines(failed?.because ?? ""),
   }));
-  const output = grade.unusable === null ? {} : { output: grade.unusable };
+  const output = grade.unusable === null ? {} : { output: printableLines(grade.unusable) };
   return `${JSON.stringify({ score: pointsOf(grade), execution_time: Math.round(grade.seconds), ...output, tests }, null, 2)}\n`;
 }
 
@@ -52,7 +53,7 @@ export function classroomLine(grade: Grade): string {
     name: `Stage ${stage}: ${title}`,
     status: failed === null ? "pass" : "fail",
     score: points,
-    message: failed?.because ?? "",
+    message: printableLines(failed?.because ?? ""),
     // With any other value, the reporter adds a line number to the name.
     line_no: 0,
   }));

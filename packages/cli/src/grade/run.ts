@@ -1,4 +1,4 @@
-import { outputLinesOf } from "@bft/cluster/base/text";
+import { outputLinesOf } from "@bft/basics/format";
 import {
   budgetOf,
   type Choice,

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { groupBy, type TraceEvent } from "@bft/core";
 import { type Grading, NOT_LIED_TO, planOf, type TestResult, testOf } from "@bft/grader";
 import type { Violation } from "@bft/observe";
@@ -42,7 +42,7 @@ export function storyOf({ protocol, programs, choice }: Grading, result: TestRes
     ...(prints.length === 0 ? [] : printed),
   ];
   const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
-  return { lines, chart, failure, picture: story === null ? [] : [[], ...storyLines(story, columns, Number.POSITIVE_INFINITY)] };
+  return { lines, chart, failure, picture: story === null ? [] : [[], ...storyLines(story, columns)] };
 }
 
 /** Shrinking tries only a few runs, because each run starts several programs. */

@@ -1,4 +1,4 @@
-import { compact, counted } from "@bft/cluster/base/text";
+import { compact, counted } from "@bft/basics/format";
 import { groupBy, listed, truthy } from "@bft/core";
 import type { SimulationStats } from "@bft/sim";
 import { familyOf, liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";

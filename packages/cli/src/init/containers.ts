@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { misuse } from "@bft/basics/cli-error";
-import { namesIn } from "@bft/modules";
+import { namesIn } from "@bft/basics/files";
 import { OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 
 /**

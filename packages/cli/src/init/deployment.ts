@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { namesIn } from "@bft/modules";
+import { namesIn } from "@bft/basics/files";
 import { keepManifestOutOfGit, type ReplicaDriver } from "@bft/replica";
 import type { Address } from "../command-line/address.js";
 import { composeFile, DOCKERFILE, IMAGE_FOLDER, kubernetesFile } from "./containers.js";

@@ -1,10 +1,11 @@
 import { misuse } from "@bft/basics/cli-error";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
+import { counted, idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { type Cluster, newMembers, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { collectParts } from "@bft/cluster/folder/collect";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
+import { changeAlone } from "@bft/cluster/lifecycle/lock";
 import {
   addressText,
   adoptInHostFolders,
@@ -26,10 +27,9 @@ import {
   stepsTo,
   stopReplica,
 } from "@bft/replica";
-import { REPLICA_COMMAND } from "../command-line/bundled.js";
+import { PROGRAMS } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
 import { hostsOf } from "../init/hosts.js";
-import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";
 
@@ -118,7 +118,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   // An interrupted command can have left a new replica running, so stop that process first.
   const restart = async (id: number) => {
     await stopReplica(dir, id);
-    await startReplica({ dir, id, command: REPLICA_COMMAND });
+    await startReplica({ dir, id, command: PROGRAMS.replica });
   };
   let next: ClusterConfig;
   let isOrdering = false;

@@ -1,10 +1,10 @@
 import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { headOf, isPresent, takenError } from "@bft/basics/own-files";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { headOf, isPresent, takenError } from "@bft/modules";
 import type { PrincipalKey } from "@bft/net";
 import {
   addressText,

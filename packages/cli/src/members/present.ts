@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
-import { idsOf, replicasThat } from "@bft/cluster/base/text";
+import { idsOf, replicasThat } from "@bft/basics/format";
 import { type Cluster, newMembers } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { currentPrimary } from "@bft/cluster/model/model";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { shellWord } from "@bft/basics/errors";
+import { compact, counted, prefixed, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import { riskOf } from "@bft/observe";
 import type { Mutant, Recipe } from "@bft/testing/mutants/mutant";

@@ -1,4 +1,4 @@
-import { counted, glyphs } from "@bft/cluster/base/text";
+import { counted, glyphs } from "@bft/basics/format";
 import { isSurvivor } from "@bft/testing/mutants/report";
 import type { MutationProgress } from "@bft/testing/mutants/run";
 import { budgetText } from "@bft/testing/runner/budget-text";

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
-import { isPresent } from "@bft/modules";
+import { isPresent } from "@bft/basics/own-files";
 import { bundled } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";

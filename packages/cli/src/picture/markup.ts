@@ -1,4 +1,4 @@
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 
 export type Attributes = Readonly<Record<string, string | number | null>>;
 

@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import { distinct, range } from "@bft/core";
 import { BACKGROUND, FOREGROUND, type Line, lineWidth, styles } from "../terminal/line.js";
 import { type Attributes, round, svgImage, tag, title, xmlText } from "./markup.js";

@@ -1,6 +1,6 @@
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { counted, fit, missingText, printable, shorten } from "@bft/cluster/base/text";
+import { counted, fit, missingText, printable, shorten } from "@bft/basics/format";
 import { type Effect, type Input, type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { inputOf, markKind, type ReplayDivergence, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";

@@ -1,6 +1,6 @@
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { clockTime, counted, printable, timeSpan } from "@bft/cluster/base/text";
+import { clockTime, counted, printable, timeSpan } from "@bft/basics/format";
 import { isHere } from "@bft/cluster/folder/cluster";
 import { type Effect, type Input, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";

@@ -1,4 +1,4 @@
-import { clockTime } from "@bft/cluster/base/text";
+import { clockTime } from "@bft/basics/format";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { emptyFeed, entryText, withEvent } from "@bft/cluster/model/feed";
 import { titleOf } from "@bft/core/protocols";

@@ -1,4 +1,4 @@
-import { prefixed } from "@bft/cluster/base/text";
+import { prefixed } from "@bft/basics/format";
 import { replayText } from "@bft/cluster/model/absence";
 import type { StartedReplica, StartReport } from "@bft/cluster/running/start";
 import { type QuorumSystem, stakeOfOne } from "@bft/core";

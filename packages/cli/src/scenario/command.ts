@@ -1,15 +1,17 @@
 import { misuse } from "@bft/basics/cli-error";
+import { startTemporary, startTemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import type { ProtocolName } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { askNodes, createNodes, loadSystem } from "@bft/nodes";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
 import { allowCustomModules, allowProgram, allowService } from "@bft/testing/user-code/custom-code";
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
+import { PROGRAMS } from "../command-line/bundled.js";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { kindsWarning } from "../faults/link-faults.js";
 import { running } from "../running/running.js";
-import { startTemporary, startTemporaryCluster } from "../running/temporary-cluster.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
 import { loadScenario } from "./load.js";
@@ -47,12 +49,16 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
   const { stakes, service } = scenario;
   async function stageFor(protocol: ProtocolName): Promise<Stage> {
     if (node !== undefined) {
-      const started = await startTemporary((dir) => createNodes(dir, { node, app, faults: scenario.faults, stakes }), true);
+      const create = (dir: string) => createNodes(dir, { node, app, faults: scenario.faults, stakes });
+      const started = await startTemporary(PROGRAMS, create, true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
       output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));
       const stage = nodeStage(started, { keep, isStore }, (text) => output.warn(text));
       return underLoad(stage, running(started.cluster), loadOptionsIn(flags));
     }
+    const steps = scenario.plays.flatMap((play) => (play.protocol === protocol ? play.steps : []));
+    const linkSteps = steps.filter((step) => step.kind === "link");
+    output.warn(kindsWarning(protocol, linkSteps));
     const faults = stakes === undefined ? scenario.faults : faultyStakeFor(protocol, stakes);
     if (sim) {
       await allowService(service);
@@ -61,7 +67,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
     // Buffered writes are faster, and survive each kill but a power failure.
     const durability = cutsPower(scenario) ? "fsync" : "buffered";
     const options = { protocol, faults, stakes, service: await serviceToReplicate(service), durability } as const;
-    const own = await startTemporaryCluster(options);
+    const own = await startTemporaryCluster(PROGRAMS, options);
     if (keep) output.hint(`the folder of this cluster will be kept: ${own.cluster.dir}`);
     return underLoad(realStage(own, keep), running(own.cluster), loadOptionsIn(flags));
   }

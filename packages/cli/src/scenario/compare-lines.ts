@@ -1,5 +1,5 @@
-import { sparedTexts } from "@bft/cluster/base/spared-text";
-import { counted, fit, printable, replicasNamed, shorten, timeSpan } from "@bft/cluster/base/text";
+import { counted, fit, printable, replicasNamed, shorten, timeSpan } from "@bft/basics/format";
+import { sparedTexts } from "@bft/cluster/folder/spared-text";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, listed, median, range, stakesField } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";

@@ -1,5 +1,5 @@
-import { sparedTexts } from "@bft/cluster/base/spared-text";
-import { counted, fit, printable, replicasNamed } from "@bft/cluster/base/text";
+import { counted, fit, printable, replicasNamed } from "@bft/basics/format";
+import { sparedTexts } from "@bft/cluster/folder/spared-text";
 import { sizeText } from "@bft/cluster/folder/stakes";
 import { listed } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";

@@ -1,10 +1,11 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/basics/cli-error";
+import { decodeText } from "@bft/basics/decode";
+import { namesIn } from "@bft/basics/files";
+import { counted, printable } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted, printable } from "@bft/cluster/base/text";
 import { requireLog } from "@bft/core/protocols";
-import { decodeText, namesIn } from "@bft/modules";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";

@@ -5,6 +5,7 @@ import type { Fault } from "@bft/basics/faults";
 import { isPlainAccess, linearizability } from "@bft/cluster/check/nodes/linearizability";
 import { titleOf } from "@bft/cluster/check/rules";
 import { stoppedError } from "@bft/cluster/folder/cluster";
+import type { TemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { replicasOf } from "@bft/cluster/model/nodes";
 import type { FaultOf } from "@bft/cluster/running/interface";
 import { makeFault } from "@bft/cluster/running/make-fault";
@@ -15,7 +16,6 @@ import type { HistoryOperation } from "@bft/observe";
 import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
 import { twinsSentences } from "../faults/twins.js";
 import { running } from "../running/running.js";
-import type { TemporaryCluster } from "../running/temporary-cluster.js";
 
 /** A request with `answer: later` can wait through many steps. */
 const ANSWER_MS = 10 * 60_000;

@@ -3,13 +3,13 @@ import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import { SETTLE_MS } from "@bft/cluster/check/check";
 import { judgeWholeRun } from "@bft/cluster/check/whole-run";
+import type { TemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { type MachineStatus, sum } from "@bft/core";
 import { type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Answer, Stage } from "@bft/sim/scenario";
 import { withOtherMembers } from "../members/change.js";
 import { running } from "../running/running.js";
-import type { TemporaryCluster } from "../running/temporary-cluster.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;

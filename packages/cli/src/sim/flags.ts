@@ -11,7 +11,7 @@ export function checkersLeftOut(flag: readonly string[] | undefined): readonly s
 }
 
 export const pinFlags = flagsFor("the simulation", {
-  f: textFlag("number of faulty replicas that the cluster tolerates", "<0-5>"),
+  f: textFlag("number of faulty replicas that the cluster tolerates (default: the seed chooses)", "<0-5>"),
   stakes: textFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>"),
   protocol: textFlag(
     'pbft (default), multipaxos, raft, hotstuff, tendermint, bullshark, mysticeti, your own module, or a program such as "python3 replica.py"',
@@ -41,4 +41,4 @@ export const seedFlag = numberFlag("seed to run; repeat the simulation flags of 
   helpValue: "<seed>",
 });
 
-export const allFlag = switchFlag("tell a violation in full, with every view and quoted line, instead of in 40 lines");
+export const allFlag = switchFlag("also print the sentences of a report that only repeat its picture, or each other");

@@ -1,7 +1,7 @@
-import { fit, printable, widthOf } from "@bft/cluster/base/text";
-import { range, sum } from "@bft/core";
+import { cut, fit, printable, widthOf } from "@bft/basics/format";
+import { ascending, range, sum } from "@bft/core";
 import type { Grid, Tone, Words } from "@bft/counterexamples";
-import { type Line, type Tone as LineTone, paragraph, type Span, span } from "../terminal/line.js";
+import { type Line, type Tone as LineTone, lineWidth, paragraph, type Span, span } from "../terminal/line.js";
 import { wrapped } from "../terminal/rows.js";
 
 export const TONES: Readonly<Record<Tone, LineTone>> = {
@@ -16,6 +16,7 @@ export const TONES: Readonly<Record<Tone, LineTone>> = {
 
 const GAP = 2;
 const CELL_MIN = 4;
+const SHARERS_MIN = 3;
 
 /** A row of a diagram. Its label and each of its cells can have several lines. */
 export type DiagramRow = Readonly<{ label: readonly Span[]; cells: readonly (readonly Span[])[] }>;
@@ -62,10 +63,37 @@ export function gridLines({ columns, rows }: Grid, width: number): readonly (rea
   );
   // The label of several views stands before a sentence, which can begin later.
   const drawn = rows.flatMap(({ label, cells }) => (cells === null ? [] : rowOf(label, cells)));
-  const { indent, draw } = diagramLayout([heading, ...drawn], width);
+  const { indent, widths, draw } = diagramLayout([heading, ...drawn], width);
+
+  /** If many replicas do the same, and that is too long for their columns, they share one line. */
+  function sharedLine(label: string, cells: readonly (readonly Words[])[], level: number): Line | null {
+    const doers = cells.flatMap((cell, column) => (cell[level] === undefined ? [] : { ...cell[level], column }));
+    const [first] = doers;
+    if (first === undefined || doers.length < SHARERS_MIN || doers.some(({ text }) => text !== first.text)) return null;
+    if (doers.every(({ column }) => widthOf(first.text) <= (widths[column] ?? 0))) return null;
+    const replicas = ascending(doers.flatMap(({ column }) => columns[column]?.replicas ?? []));
+    const text = printable(`each of ${replicas.join()}: ${first.text}`);
+    const line = [
+      span(fit(label, indent), "strong"),
+      span(text, TONES[doers.findLast(({ tone }) => tone === "lie")?.tone ?? first.tone]),
+    ];
+    return lineWidth(line) <= width ? line : null;
+  }
+
+  function cellLines(label: string, cells: readonly (readonly Words[])[]): readonly Line[] {
+    const height = Math.max(...cells.map(({ length }) => length));
+    for (const level of range(height)) {
+      const shared = sharedLine(level === 0 ? label : "", cells, level);
+      if (shared === null) continue;
+      const [above, below] = [cells.map((cell) => cell.slice(0, level)), cells.map((cell) => cell.slice(level + 1))];
+      return [...(level === 0 ? [] : draw(rowOf(label, above))), shared, ...(level + 1 === height ? [] : cellLines("", below))];
+    }
+    return draw(rowOf(label, cells));
+  }
+
   const body = rows.map(({ label, cells, text, tone }, index) => {
     const shown = label === rows[index - 1]?.label ? "" : label;
-    if (cells !== null) return draw(rowOf(shown, cells));
+    if (cells !== null) return cellLines(shown, cells);
     return paragraph(
       text,
       width,
@@ -89,7 +117,17 @@ function narrowed(wanted: readonly number[], room: number): readonly number[] {
 /** The further rows of a text are indented, so that they don't look like texts of their own. */
 function cellRows(text: string, width: number): readonly string[] {
   const safe = printable(text);
-  return widthOf(safe) <= width ? [safe] : wrapped(safe, width - 1).map((row, index) => (index === 0 ? row : ` ${row}`));
+  if (widthOf(safe) <= width) return [safe];
+  const rows = wrapped(safe, width - 1).flatMap((row, index) => piecesWithin(row, index === 0 ? width : width - 1));
+  return rows.map((row, index) => (index === 0 ? row : ` ${row}`));
+}
+
+/** A word that is wider than its column would reach into the next one. */
+function piecesWithin(word: string, width: number): readonly string[] {
+  if (widthOf(word) <= width) return [word];
+  const head = cut(word, Math.max(2, width - 1));
+  const piece = head.includes(",") ? head.slice(0, head.lastIndexOf(",") + 1) : head;
+  return [piece, ...piecesWithin(word.slice(piece.length), Math.max(2, width - 1))].filter((each) => each !== "");
 }
 
 export function legendLines({ legend }: Grid, width: number): readonly Line[] {

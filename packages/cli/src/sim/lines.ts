@@ -1,4 +1,4 @@
-import { compact, counted, fit, outputLinesOf, printable, shorten, timeSpan } from "@bft/cluster/base/text";
+import { compact, counted, fit, outputLinesOf, printable, shorten, timeSpan } from "@bft/basics/format";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, isCustomModule, listed, quorumsIn, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
@@ -211,7 +211,7 @@ export function statsLine(stats: SimulationStats, isOfProgram = false, knowsView
   const parts = truthy([
     `${timeSpan(simulatedMs)} simulated`,
     counted(delivered, "message"),
-    `executed up to ${executed}`,
+    `executed up to ${stats.executedByCorrect ?? executed}`,
     counted(answered, "answer"),
     knowsView && `view ${viewName(view)}`,
     counted(crashes, "crash", "crashes"),

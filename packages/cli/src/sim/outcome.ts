@@ -1,4 +1,4 @@
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 import { type SimulationReport, uncheckedIn } from "@bft/sim";
 import { outcomeOf, type StaleScript, type TranscriptReplay } from "@bft/testing/simulated/replay";
 import { type Line, span } from "../terminal/line.js";

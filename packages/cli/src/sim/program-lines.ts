@@ -1,4 +1,4 @@
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/search";
 import type { ProgramProtocol } from "@bft/sim/program";

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import type { Counterexample } from "@bft/counterexamples";
 import type { Plan } from "@bft/sim";
 import type { ProgramExchange, ProgramStart } from "@bft/sim/program";

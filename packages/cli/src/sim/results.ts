@@ -1,7 +1,8 @@
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
-import { ensureFolder, isPresent, linkAt, unfinishedFor } from "@bft/modules";
+import { ensureFolder, linkAt, unfinishedFor } from "@bft/basics/files";
+import { isPresent } from "@bft/basics/own-files";
 import { saveFile } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */

@@ -1,19 +1,19 @@
 // The file of `bft sim replay --save-inputs` has the lines that one process has read, each with its answer in a further
 // field. So any program can read it on standard input. A restart is a new process, whose `init` line has all that was
 // on its disk, so a file has only one start.
-import { existsSync, mkdirSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { misuse } from "@bft/basics/cli-error";
 import { orNull, shellWord } from "@bft/basics/errors";
+import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted } from "@bft/cluster/base/text";
+import { refuseUnlessOwn } from "@bft/basics/own-files";
 import { groupBy, jsonIn, truthy } from "@bft/core";
 import type { DecisiveStep } from "@bft/counterexamples";
-import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import type { ProgramExchange } from "@bft/sim/program";
 import { isProgram } from "@bft/testing/user-code/custom-code";
-import { commandFor } from "@bft/testing/user-code/program-command";
+import { commandToType } from "@bft/testing/user-code/program-command";
 import { fileFlag, flagsFor, NUMBER_MAX, numberFlag } from "../command-line/flags.js";
 import { LineWriter } from "../command-line/output.js";
 
@@ -89,11 +89,10 @@ function savedLineOf({ line, answer }: ProgramExchange): string {
 
 export function savedInputsRows({ file, replica, start, starts, inputs, decisive }: SavedInputs, program: string) {
   const step = decisive === null ? "" : `; the decisive step begins with input ${decisive.first}`;
-  const command = existsSync(program) ? commandFor(program).replace(`${process.cwd()}/`, "./") : program;
   return truthy([
     `saved ${counted(inputs, "input")} of replica ${replica} to ${file}${step}`,
     starts > 1 && `that is start ${start} of ${starts}; choose another with --start`,
-    `  run it     ${command} < ${shellWord(file)}`,
+    `  run it     ${commandToType(program)} < ${shellWord(file)}`,
     `  debug it   see ${manualPage("engine-debug")}`,
   ]);
 }

@@ -1,10 +1,9 @@
-import { fit, printable, shorten, timeSpan, widthOf } from "@bft/cluster/base/text";
+import { fit, printable, timeSpan, widthOf } from "@bft/basics/format";
 import {
   type Beat,
   type Counterexample,
   explainPlan,
   REPORT_SIZE,
-  type Recap,
   type ReportSection,
   type ReportVerdict,
   rowsOf,
@@ -15,15 +14,16 @@ import type { Violation } from "@bft/observe";
 import type { Plan } from "@bft/sim";
 import { tracerFor } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
-import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/line.js";
-import { abridged } from "./abridged.js";
+import { type Line, lineText, paragraph, span } from "../terminal/line.js";
 import { gridLines, legendLines, TONES } from "./grid.js";
-import { panicLines } from "./lines.js";
 import { quotedLogLines } from "./program-log.js";
+import { suspectLines } from "./suspects.js";
 
 const COLUMNS_MIN = 30;
 /** Without a terminal. */
 const COLUMNS_USUAL = 100;
+/** A longer report leaves the less important views to its picture. */
+const LINES_USUAL = 60;
 
 /** Runs the plan. Null if it has no violation. */
 export function storyFor(plan: Plan): Counterexample | null {
@@ -47,64 +47,59 @@ export function storyVerdictLine(story: ReportVerdict): Line {
   return [span(checker === "broke" ? "failed" : `${checker} violated`, "bad"), span(time + what)];
 }
 
-/** A finding takes 40 lines at most, unless its cause alone is longer. Commands add up to six, and a program's log. */
-const STORY_LINES = 34;
-
-/** One turn of a loop is its cause. A story grows by the lines that its picture takes beyond the `usual` ones. */
-const TURN_LINES = { usual: 12, most: 50 };
-
-/** The headline, the cause with its lines of code, and as much of the picture as fits into the `usual` lines. */
-export function storyLines(whole: Counterexample, width = storyWidth(), usual = STORY_LINES): readonly Line[] {
-  const linesOf = (part: Counterexample) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
-  const turn = gridLines(whole.grid, width)
-    .slice(1)
-    .filter((_, index) => whole.loopRows.includes(index))
-    .flat().length;
-  // A turn that is too long for its picture has a sentence for each view instead.
-  const story = turn > TURN_LINES.most ? { ...whole, loopRows: [] } : whole;
-  const room = turn > TURN_LINES.most ? usual : usual + Math.max(0, turn - TURN_LINES.usual);
-  if (story.isChain || linesOf(story).length <= room) return linesOf(story);
-  const lines = linesOf(abridged(story, (part) => linesOf(part).length < room));
-  return [...lines, [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")]];
-}
-
-/** Each view also gets its sentences, which say more than the picture. */
-function wholeStoryLines(story: Counterexample, width = storyWidth()): readonly Line[] {
-  return [...headlineLines(story, width), ...bodyLines(story, width, true)];
+/**
+ * A report has one order: the violation, the picture, the story by views, the cause, and where to look.
+ * @param showsAll also prints the sentences that only repeat the picture or each other
+ */
+export function storyLines(story: Counterexample, width = storyWidth(), showsAll = false): readonly Line[] {
+  return [...headlineLines(story, width), ...bodyLines(story, width, showsAll)];
 }
 
 export function headlineLines({ headline, harm }: Counterexample, width: number): readonly Line[] {
   return sentenceLines([{ text: headline, tone: harm === null ? "fault" : "fatal" }], width);
 }
 
-/** Leaves out the sentences for which the picture stands. */
-function withoutDrawn(story: Counterexample, tellsViews: boolean): Counterexample {
-  const { grid, scenes, recap, loopRows } = story;
-  const isTold = ({ isDrawn }: Beat) => !isDrawn || loopRows.length === 0;
-  return {
-    ...story,
-    recap: recap.filter(({ view }) => view === null || !grid.rows.some((row) => row.view === view)),
-    scenes: scenes
-      .filter(({ kind }) => kind !== "views" || tellsViews || grid.rows.length === 0)
-      .map((scene) => (scene.kind === "cause" ? { ...scene, beats: scene.beats.filter(isTold) } : scene)),
-  };
+/** Leaves out what the picture, or a sentence further up, already says. */
+function withoutRepeats(story: Counterexample): Counterexample {
+  const inPicture = story.grid.rows.flatMap(({ cells, text }) => (cells === null ? text : []));
+  const isNew = ({ isDrawn, isRepeat, text }: Beat) => !isDrawn && !isRepeat && !inPicture.some((row) => row.includes(text));
+  return onlyWith(story, isNew);
 }
 
-export function bodyLines(story: Counterexample, width: number, tellsViews: boolean): readonly Line[] {
-  const { grid, scenes, recap, loopRows } = withDefinitions(withoutDrawn(story, tellsViews));
-  const [opening, ...others] = scenes;
-  const views = others.filter(({ kind }) => kind === "views");
-  const placeOf = ({ view }: Recap) => view ?? Number.MAX_SAFE_INTEGER;
-  const undrawn = recap.toSorted((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
-  const suspects = others.flatMap(({ kind, beats }) => (kind === "lines" ? quoteLines(beats, width) : []));
+function onlyWith(story: Counterexample, isKept: (beat: Beat) => boolean): Counterexample {
+  return { ...story, scenes: story.scenes.map((scene) => ({ ...scene, beats: scene.beats.filter(isKept) })) };
+}
+
+/** The opening defines the names of long batches, so the legend need not. */
+function legendBeside({ grid, scenes }: Counterexample): Counterexample["grid"] {
+  const names = Object.keys(scenes[0]?.beats.find((beat) => beat.definitions !== undefined)?.definitions ?? {});
+  return { ...grid, legend: grid.legend.filter((entry) => !names.some((name) => entry.startsWith(`${name} = `))) };
+}
+
+export function bodyLines(whole: Counterexample, width: number, showsAll: boolean): readonly Line[] {
+  if (showsAll) return partLines(whole, width);
+  const story = withoutRepeats(whole);
+  const lines = partLines(story, width);
+  return lines.length <= LINES_USUAL
+    ? lines
+    : partLines(
+        onlyWith(story, ({ isOptional }) => !isOptional),
+        width,
+      );
+}
+
+function partLines(part: Counterexample, width: number): readonly Line[] {
+  const story = withDefinitions(part);
+  const { grid, scenes, loopRows } = story;
+  const views = scenes.filter(({ kind, beats }) => kind === "views" && beats.length > 0);
   const parts = [
-    [...sentenceLines(opening?.beats ?? [], width), ...suspects],
-    grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(grid, width)],
+    grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(legendBeside(story), width)],
     viewLines(views, width),
-    undrawn.flatMap((each) => sentenceLines([each], width)),
-    ...others.filter(({ kind }) => kind === "cause").map(({ beats }) => beats.flatMap((beat) => sentenceLines([beat], width))),
+    causeLines(story, width),
+    suspectLines(story.suspects, width),
   ];
-  return parts.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : [[], ...lines]));
+  const opening = sentenceLines(scenes[0]?.beats ?? [], width);
+  return [...opening, ...parts.flatMap((lines) => (lines.length === 0 ? [] : [[], ...lines]))];
 }
 
 /** The sentences that lead to the first cells of a loop stand above the heading. */
@@ -116,18 +111,12 @@ function pictureLines(grid: Counterexample["grid"], loopRows: readonly number[],
 
 /** The verdict follows only if it says more than the headline. */
 export function storyAndVerdict(story: Counterexample, showsAll = false): readonly Line[] {
-  const verdict = story.needsVerdict ? verdictRows(story) : [];
-  return [...storyAbove(story, verdict.length, showsAll), ...verdict];
+  return [...storyAndLog(story, showsAll), ...(story.needsVerdict ? verdictRows(story) : [])];
 }
 
-/** A story keeps so many lines, however long its verdict is. */
-const STORY_LINES_MIN = 12;
-
-/** Leaves room for so many `more` lines, and for the last output of a program that has crashed. */
-export function storyAbove(story: Counterexample, more: number, showsAll: boolean): readonly Line[] {
-  const room = STORY_LINES - more - panicLines(story.violation).length;
-  const told = showsAll ? wholeStoryLines(story) : storyLines(story, storyWidth(), Math.max(STORY_LINES_MIN, room));
-  return [...told, ...quotedLogLines(story, storyWidth())];
+/** For a program, its log takes the place of the suspects. */
+export function storyAndLog(story: Counterexample, showsAll = false): readonly Line[] {
+  return [...storyLines(story, storyWidth(), showsAll), ...quotedLogLines(story, storyWidth())];
 }
 
 function verdictRows(story: Counterexample): readonly Line[] {
@@ -152,23 +141,4 @@ function viewLines(scenes: readonly ReportSection[], width: number): readonly Li
   return scenes.flatMap(({ label, beats }) =>
     sentenceLines(beats, width - indent).map((line, index) => [span(fit(index === 0 ? label : "", indent), "strong"), ...line]),
   );
-}
-
-function quoteLines(beats: readonly Beat[], width: number): readonly Line[] {
-  const files = [...new Set(beats.flatMap(({ quote }) => quote?.file ?? []))];
-  const lines = beats.flatMap(({ text, quote }): readonly Line[] => {
-    if (quote === undefined) return paragraph(text, width, "strong");
-    const number = files.length > 1 ? ` ${quote.file}:${quote.line}` : String(quote.line).padStart(4);
-    const place = span(`${quote.rank === 0 ? ">" : " "}${number}  `, "dim");
-    const code = paragraph(quote.code, width - 2, "primary", place).map(([first, ...rest], row) => [
-      span(`${first?.text}${row > 0 ? "  " : ""}`, "dim"),
-      ...rest,
-    ]);
-    if (quote.value === null) return code;
-    const [value, last = []] = [`→ ${quote.value}`, code.at(-1)];
-    if (lineWidth(last) + widthOf(value) + 2 <= width) return [...code.slice(0, -1), [...last, span(`  ${printable(value)}`)]];
-    return [...code, ...paragraph(value, width, "plain", span(" ".repeat(widthOf(place.text) + 2)))];
-  });
-  const limit = "A suspect is no verdict: the flaw can also be elsewhere, or a missing rule.";
-  return [...lines, ...paragraph(limit, width, "dim")];
 }

@@ -1,4 +1,4 @@
-import { counted, exact, timeSpan } from "@bft/cluster/base/text";
+import { counted, exact, timeSpan } from "@bft/basics/format";
 import { truthy } from "@bft/core";
 import { type Attack, type Slowdown, WAIT_MIN_MS } from "@bft/sim";
 import { type Line, paragraph, span } from "../terminal/line.js";

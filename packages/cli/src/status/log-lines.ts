@@ -1,6 +1,7 @@
-import { fit, glyphs, printable, replicasNamed, widthOf } from "@bft/cluster/base/text";
-import { groupBy, range, sum, truthy } from "@bft/core";
+import { fit, glyphs, printable, replicasNamed, widthOf } from "@bft/basics/format";
+import { distinct, groupBy, isReconfiguration, operationText, range, sum, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { internalName, type Skip, skipName, skipText, skipWords } from "@bft/observe/account";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { type ComparedLogs, type LogEntry, type LogRow, versionsIn } from "./log.js";
 
@@ -22,12 +23,14 @@ export function logLines(logs: ComparedLogs, protocol: string, width: number): r
   if (rows.length === 0) return paragraph(whyEmpty(logs), width, "dim");
   const margin = `${glyphs.unequal} ${rows.at(-1)?.seq}`.length;
   const room = width - margin;
+  const seqWord = wordsOf(protocol).seq;
   const separate = replicas.map((replica) => columnOf([replica], rows));
   const alike = groupBy(replicas, ({ id, state }) => JSON.stringify([state, rows.map((row) => contentAt(row, id))]));
   const columns = widthOfAll(separate) <= room ? separate : [...alike.values()].map((group) => columnOf(group, rows));
   return [
     ...inParts(columns, room).flatMap((part) => [...tableOf(part, rows, margin), []]),
-    ...conclusion(logs, wordsOf(protocol).seq, width),
+    ...skipTexts(rows, seqWord).flatMap((text) => paragraph(text, width, "warn")),
+    ...conclusion(logs, seqWord, width),
   ];
 }
 
@@ -52,13 +55,41 @@ function columnOf(group: ComparedLogs["replicas"], rows: readonly LogRow[]): Log
 
 function cellOf(entry: LogEntry | undefined): readonly string[] {
   if (entry?.kind !== "executed") return [ABSENT[entry?.kind ?? "unknown"]];
-  const { count, operations } = entry;
-  if (count === 0) return ["(no operation)"];
+  const { count, operations, skipped = [] } = entry;
   const texts = operations.map(({ operation, ok, value }) => {
-    const result = ok ? (value ?? "(no value)") : "refused";
-    return printable(result === "ok" ? operation : `${operation} → ${result}`);
+    const name = nameOf(operation);
+    if (!ok) return `${name} → refused`;
+    if (isReconfiguration([operation])) return "(the members changed)";
+    // The results of bft's own operations are not for people.
+    return value === "ok" || operationText(operation) !== operation ? name : `${name} → ${value ?? "(no value)"}`;
   });
-  return count > texts.length ? [...texts, `and ${count - texts.length} more`] : texts;
+  const more = count > texts.length && `and ${count - texts.length} more`;
+  const skips = skipped.map(({ operation, fate }) => `skipped ${skipWords(fate, "#").how}: ${nameOf(operation)}`);
+  const all = truthy([...texts, more, ...skips]).map((text) => printable(text));
+  return all.length === 0 ? ["(no operation)"] : all;
+}
+
+function nameOf(operation: string): string {
+  const name = internalName([operation]) ?? operationText(operation);
+  return name === operation ? name : `(${name})`;
+}
+
+/** A cell has no room for the reason why a request is lost. */
+function skipTexts(rows: readonly LogRow[], seqWord: string): readonly string[] {
+  const texts = rows.flatMap(({ seq, entries, differs }) => {
+    const lost = entries.flatMap((entry, id) => {
+      const skips: readonly Skip[] = (entry.kind === "executed" && entry.skipped) || [];
+      const text = (skip: Skip) => `skipped ${skipName(skip)} ${skipText(skip.fate, seqWord)}`;
+      return skips.filter(({ fate }) => fate.kind === "skipped").map((skip) => ({ id, text: text(skip) }));
+    });
+    // After a fork, other replicas can have executed the same request.
+    const whoOf = (skippers: typeof lost) => (differs ? `at ${seqWord} ${seq}, ${replicasNamed(skippers)}` : `${seqWord} ${seq}`);
+    return Array.from(
+      groupBy(lost, ({ text }) => text),
+      ([text, skippers]) => printable(`${whoOf(skippers)} ${text}`),
+    );
+  });
+  return distinct([...texts, ...(texts.length > 0 ? ["a client that still waits submits a skipped request again"] : [])]);
 }
 
 function widthOfAll(columns: readonly LogColumn[]): number {

@@ -1,32 +1,27 @@
-// Lines up the replicas' latest batches by sequence number. Each replica answers from a bounded list in its memory, so
-// the cost doesn't grow with the log. Only batches that two replicas both remember are compared: a replica that is
-// behind, or that has a batch only as a part of a checkpoint, differs from nobody.
+// Lines up the replicas' latest batches by sequence number. Only batches that two replicas both remember are compared:
+// a replica that is behind, or that has a batch only as a part of a checkpoint, differs from nobody.
 
 import { misuse } from "@bft/basics/cli-error";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { rememberFork } from "@bft/cluster/look/fork-memory";
+import { askForLogs, type ReplicaLog } from "@bft/cluster/look/logs";
+import { isDag } from "@bft/cluster/model/dag";
 import { withForkInLogs } from "@bft/cluster/model/fork";
-import type { ClusterFacts, ClusterModel, Observation } from "@bft/cluster/model/model";
+import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import { observe } from "@bft/cluster/model/observe";
 import { ascending, groupBy } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
-import { AdminClient, type RecentBatch } from "@bft/replica";
+import { type Skip, skipOf } from "@bft/observe/account";
+import type { RecentBatch } from "@bft/replica";
 
 const ROWS = 10;
 
-/** A replica's answer. `lastExecuted` is null if it gave none. */
-export interface ReplicaLog {
-  readonly id: number;
-  readonly state: "up" | "lying" | "down" | "paused" | "no answer";
-  readonly lastExecuted: number | null;
-  readonly batches: readonly RecentBatch[];
-}
+/** `skipped` has the first requests of the batch that had no effect. */
+type ExecutedEntry = Readonly<{ kind: "executed"; skipped?: readonly Skip[] }> & Omit<RecentBatch, "seq" | "skipped">;
 
 /** What one replica has at one sequence number. With `in-state`, it has the batch's effect, but not the batch. */
-export type LogEntry = Readonly<
-  { replica: number } & (({ kind: "executed" } & Omit<RecentBatch, "seq">) | { kind: "not-yet" | "in-state" | "unknown" })
->;
+export type LogEntry = Readonly<{ replica: number } & (ExecutedEntry | { kind: "not-yet" | "in-state" | "unknown" })>;
 
 /** One sequence number, with an entry for each replica. */
 export interface LogRow {
@@ -47,8 +42,8 @@ export function refuseWithoutOwnLog({ hasNodes, protocol }: ClusterFacts): void 
   if (classicNamed(protocol) !== null) throw misuse(`--log: ${noLogText(protocol)}; omit --log`);
 }
 
-export async function logsOf({ facts, replicas }: ClusterModel): Promise<ComparedLogs> {
-  return compareLogs(await Promise.all(replicas.map((replica) => askForLog(facts.dir, replica))));
+export async function logsOf(model: ClusterModel): Promise<ComparedLogs> {
+  return compareLogs(await askForLogs(model), !isDag(model.facts.protocol));
 }
 
 /** Adds the fork that the logs show to the model, and saves it. */
@@ -59,18 +54,16 @@ export function withLoggedFork(cluster: Cluster, model: ClusterModel, { rows }: 
   return observe(model, rememberFork(cluster, withForkInLogs(model, executed).fork));
 }
 
-async function askForLog(dir: string, { id, answers, process, status }: Observation): Promise<ReplicaLog> {
-  const log = answers ? await AdminClient.use(dir, id, (admin) => admin.ask("log", {})).catch(() => null) : null;
-  if (log !== null) return { id, state: status?.behaviour ? "lying" : "up", ...log };
-  const state = process === "down" || process === "paused" ? process : "no answer";
-  return { id, state, lastExecuted: null, batches: [] };
-}
-
-/** Keeps the latest rows that have an operation, and the first row that differs. */
-export function compareLogs(logs: readonly ReplicaLog[]): ComparedLogs {
+/**
+ * Keeps the latest rows that have an operation, and the first row that differs.
+ * @param showsRepeats false for a DAG, in which several blocks normally carry the same request
+ */
+export function compareLogs(logs: readonly ReplicaLog[], showsRepeats = true): ComparedLogs {
   const numbers = ascending(new Set(logs.flatMap(({ batches }) => batches.map(({ seq }) => seq))));
   const all = numbers.map((seq) => rowAt(seq, logs));
-  const hasOperation = ({ entries }: LogRow) => entries.some((entry) => entry.kind === "executed" && entry.count > 0);
+  const isShown = ({ fate }: Skip) => showsRepeats || fate.kind !== "repeat";
+  const hasOperation = ({ entries }: LogRow) =>
+    entries.some((entry) => entry.kind === "executed" && (entry.count > 0 || entry.skipped?.some(isShown)));
   const latest = all.filter(hasOperation).slice(-ROWS);
   const firstDifferent = all.find(({ differs }) => differs);
   return {
@@ -89,8 +82,15 @@ function entryAt(seq: number, { id: replica, lastExecuted, batches }: ReplicaLog
   if (seq > lastExecuted) return { replica, kind: "not-yet" };
   const batch = batches.findLast((each) => each.seq === seq);
   if (batch === undefined) return { replica, kind: "in-state" };
-  const { digest, count, operations } = batch;
-  return { replica, kind: "executed", digest, count, operations };
+  const { digest, count, operations, skipped } = batch;
+  return {
+    replica,
+    kind: "executed",
+    digest,
+    count,
+    operations,
+    ...(skipped && { skipped: skipped.map((each) => skipOf(each)) }),
+  };
 }
 
 /** Groups the replicas that have executed the same batch with the same results. */

@@ -1,4 +1,4 @@
-import { cut, fit, fromHere, glyphs, prefixed, replicasThat, shorten } from "@bft/cluster/base/text";
+import { cut, fit, fromHere, glyphs, prefixed, replicasThat, shorten } from "@bft/basics/format";
 import { sizeText } from "@bft/cluster/folder/stakes";
 import { faultWords } from "@bft/cluster/model/links";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";

@@ -1,4 +1,4 @@
-import { compact, glyphs } from "@bft/cluster/base/text";
+import { compact, glyphs } from "@bft/basics/format";
 import { refusedBy } from "@bft/cluster/explain/reasons";
 import { isOfClassic } from "@bft/cluster/model/classic";
 import {

@@ -1,4 +1,4 @@
-import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
+import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/basics/format";
 import { refusedBy } from "@bft/cluster/explain/reasons";
 import { heldBy, neededText, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
 import { absenceDetail } from "@bft/cluster/model/absence";
@@ -6,6 +6,7 @@ import { isOfClassic } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
 import { linksByFault, ONLY_OPERATOR } from "@bft/cluster/model/links";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "@bft/cluster/model/model";
+import { poolDropsIn, poolDropsText } from "@bft/cluster/model/pool";
 import { toneOf, type Verdict, verdictOf } from "@bft/cluster/model/verdict";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
@@ -57,7 +58,8 @@ export function verdictTone(verdict: Verdict): "good" | "warn" | "bad" {
 function servesText({ facts, replicas }: ClusterModel, { kind, serves, up, of, headline, why, cause }: Verdict): string {
   const answering = replicas.filter(({ answers }) => answers);
   const stake = stakeNote(facts, heldBy(facts, answering));
-  if (serves) return `serves: ${up} of ${of} up${stake}, ${neededText(facts)}${why === null ? "" : ` (${why})`}`;
+  const able = kind === "waits" ? `waits for a ${wordsOf(facts.protocol).primary}` : "serves";
+  if (serves) return `${able}: ${up} of ${of} up${stake}, ${neededText(facts)}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
   return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed(cause.kind === "fork" && cause.differs === "batch" ? "; a fork: " : "; ", why)}`;
 }
@@ -87,7 +89,7 @@ export function faultEffects(links: readonly ReplicaLink[]): string {
 
 const EFFECTS: Readonly<Record<string, string>> = { cut: "cut off", overflowed: "lost to a full queue" };
 
-function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): readonly Line[] {
+function notesAbout(replica: Observation, { replicas, facts, nowMs }: ClusterModel): readonly Line[] {
   const { id, status, whyUnknown } = replica;
   const detail = whyUnknown === ONLY_OPERATOR ? null : absenceDetail(replica, replicas);
   const note = (text: string, tone: Tone = "warn") => [span(printable(`replica ${id} ${text}`), tone)];
@@ -99,6 +101,7 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
   return truthy([
     status?.behaviour && note(`is set to lie${prefixed(": it ", lie)}`, "lying"),
     refused !== "" && note(`refused: ${refused}`),
+    ...poolDropsIn([replica], nowMs).map((drops) => note(poolDropsText(drops), drops.isRecent ? "warn" : "dim")),
     status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
     status?.machine.abstaining && note(LOST_DISK),
     status?.memory.heapAlmostFull && note(`${isFull}; give it more: ${more}`),
@@ -114,6 +117,7 @@ export function statusJson(model: ClusterModel) {
     view: currentView(model.replicas),
     primary: currentPrimary(model.replicas)?.id ?? null,
     verdict: verdictOf(model),
+    poolDrops: poolDropsIn(model.replicas, model.nowMs),
     replicas: model.replicas.map((replica) => {
       const { id, pid, replay, whyDown, whyUnknown, status, answers } = replica;
       const reportedRole = status?.machine.isPrimary ? "primary" : "backup";

@@ -1,5 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
-import { fit } from "@bft/cluster/base/text";
+import { fit } from "@bft/basics/format";
 import type { ClusterConfig } from "@bft/replica";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";

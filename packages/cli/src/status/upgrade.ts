@@ -1,5 +1,5 @@
 import { dirFlag } from "@bft/basics/errors";
-import { replicasNamed } from "@bft/cluster/base/text";
+import { replicasNamed } from "@bft/basics/format";
 import { heldBy } from "@bft/cluster/folder/stakes";
 import { type ClusterModel, isHonest, lastExecutedBy, type Reporter } from "@bft/cluster/model/model";
 import type { Verdict } from "@bft/cluster/model/verdict";

@@ -5,6 +5,7 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { hasFaultyLinks } from "@bft/cluster/model/classic";
 import { faultsText } from "@bft/cluster/model/fault-list";
+import type { Requests } from "@bft/cluster/running/interface";
 import { type Classic, DEFAULT_ROUND_MS, noLogText } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth } from "../command-line/output.js";
@@ -15,7 +16,6 @@ import { instanceJson, instanceLines, outputsOf } from "../terminal/instance.js"
 /** Ben-Or can take hundreds of rounds. `bft trace` shows them all. */
 const ROWS_MAX = 40;
 
-type Requests = Iterable<readonly string[]> | AsyncIterable<readonly string[]>;
 type Flags = Readonly<{ timeout: number | undefined; quiet: boolean; read: boolean }>;
 
 /** Runs one instance for each request. Returns the exit code. */

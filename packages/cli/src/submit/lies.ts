@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
+import { idsOf } from "@bft/basics/format";
 import { followHistories } from "@bft/cluster/account/histories";
 import { LiveAccounts } from "@bft/cluster/account/live-accounts";
-import { idsOf } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";

@@ -1,6 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { exampleOperations, quoted, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
@@ -57,7 +57,15 @@ function storedSignHint({ dir, config }: Cluster, operation: string): string | n
 
 function refusalHint(cluster: Cluster, operation: string): string | null {
   const instead = insteadOf(cluster, operation);
-  return instead && `the replicas agreed to refuse it${whyRefused(cluster, wordOf(operation))}; try: ${instead}`;
+  if (instead === null) return null;
+  const word = wordOf(operation);
+  return `the replicas agreed to refuse it${whyRefused(cluster, word) || omittedByRefusal(cluster, word)}; try: ${instead}`;
+}
+
+/** The list in kv's refusal is a replicated result. It must stay as it is, or releases would disagree about it. */
+function omittedByRefusal({ dir, config }: Cluster, word: string): string {
+  if (config.service !== "kv" || config.module !== null) return "";
+  return formsIn(serviceInUse(dir, config).usage).has(word) ? "" : "; kv also knows incr <key> <by>";
 }
 
 function whyRefused({ dir, config }: Cluster, word: string): string {

@@ -1,9 +1,10 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { classicNamed } from "@bft/core/protocols";
-import { AdminClient, ClusterClient, RIVALS_MAX, type SubmitOutcome } from "@bft/replica";
+import { AdminClient, ClusterClient, NoQuorumError, RIVALS_MAX, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
+import { explainError } from "../command-line/explain-error.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { warnOfFork } from "../faults/warning.js";
 import { span } from "../terminal/line.js";
@@ -35,7 +36,8 @@ export async function race(dir: string, operations: readonly string[], timeoutMs
     const unready = clients.find(({ canSubmit }) => !canSubmit);
     if (unready !== undefined) throw unready.noQuorum(timeoutMs, null);
     await tellLiars(dir, clients);
-    return await Promise.all(entrants.map(({ operation, client }) => submitRival(client, operation, timeoutMs)));
+    const rivals = clients.map(({ id }) => id);
+    return await Promise.all(entrants.map(({ operation, client }) => submitRival(client, operation, { timeoutMs, rivals })));
   } finally {
     await Promise.all(entrants.map(({ client }) => client.close()));
   }
@@ -48,13 +50,22 @@ async function tellLiars(dir: string, clients: readonly ClusterClient[]): Promis
   await Promise.allSettled(liars.map((id) => AdminClient.use(dir, id, tell)));
 }
 
-async function submitRival(client: ClusterClient, operation: string, timeoutMs: number): Promise<Rival> {
+async function submitRival(client: ClusterClient, operation: string, options: SubmitOptions): Promise<Rival> {
   const rival = { operation, client: client.id };
   try {
-    return { ...rival, outcome: await client.submit([operation], { timeoutMs, toAllProposers: true }) };
+    return { ...rival, outcome: await client.submit([operation], options) };
   } catch (failure) {
     return { ...rival, failure };
   }
+}
+
+/** Unlike `explainFailure`, this throws no error again, because the results of the later rivals must still follow. */
+async function reportFailure(failure: unknown, cluster: Cluster, output: Output): Promise<void> {
+  if (failure instanceof NoQuorumError) return explainFailure(failure, cluster, output);
+  const { code, message } = explainError(failure, { argv: [], commands: [] });
+  output.object({ error: { code, message } });
+  if (!output.json) output.note(`error: ${message}`);
+  if (process.env["DEBUG"] === "1" && failure instanceof Error) process.stderr.write(`${failure.stack}\n`);
 }
 
 /** Prints the rivals in the order of the command's arguments, and returns the exit code. */
@@ -64,7 +75,7 @@ export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQ
     if (!isQuiet) output.lines([[span(`client ${rival.client}: ${printable(rival.operation)}`, "strong")]]);
     if ("failure" in rival) {
       if (isQuiet) output.values([""]);
-      await explainFailure(rival.failure, cluster, output);
+      await reportFailure(rival.failure, cluster, output);
       continue;
     }
     output.object({ ...rival.outcome, ...(standing.fork && { fork: standing.fork }) });

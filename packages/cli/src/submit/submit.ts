@@ -1,64 +1,19 @@
 import { addAbortSignal, type Readable } from "node:stream";
 import { CliError } from "@bft/basics/cli-error";
-import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { LineDecoder, TextError } from "@bft/basics/decode";
+import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { type Cluster, refuseIfStopped, runningReplicas } from "@bft/cluster/folder/cluster";
 import { stakeNote } from "@bft/cluster/folder/stakes";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { amountText, type OperationResult, requestText, sameResults, stakeOf, truthy, viewName, without } from "@bft/core";
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { LineDecoder, TextError } from "@bft/modules";
 import type { Finding } from "@bft/observe/account";
-import { ClusterClient, quorumOf, rulesForClients, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
+import { quorumOf, rulesForClients, type SubmitOutcome } from "@bft/replica";
 import { refuseOddSpace } from "../command-line/pasted.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES } from "../terminal/votes.js";
 import { ALL_WELL, type Standing } from "./lies.js";
-
-/**
- * Submits requests in order, as many at once as the cluster allows. Stops sending after the first failure.
- * The first `answered` requests were executed. The `unanswered` ones after them might still be executed.
- */
-export async function submitAll(
-  dir: string,
-  requestsUntil: (stop: AbortSignal) => Iterable<readonly string[]> | AsyncIterable<readonly string[]>,
-  options: SubmitOptions,
-  onOutcome: (outcome: SubmitOutcome) => void | Promise<void>,
-) {
-  const client = await ClusterClient.open(dir);
-  let sent = 0;
-  let answered = 0;
-  let accepted = true;
-  const failing = new AbortController();
-  const { signal: failed } = failing;
-  const fail = (error: unknown) => failing.abort(error);
-  const underWay: Promise<void>[] = [];
-  const report = async (outcome: Promise<SubmitOutcome>, before: Promise<void> | undefined) => {
-    // The error is handled below, after the outcomes of the earlier requests.
-    outcome.catch(() => undefined);
-    await before;
-    if (failed.aborted) return;
-    const answer = await outcome;
-    answered += 1;
-    accepted &&= answer.results.every((result) => result.ok);
-    await onOutcome(answer);
-  };
-  try {
-    for await (const operations of requestsUntil(failed)) {
-      if (failed.aborted) break;
-      client.check(operations);
-      sent += 1;
-      underWay.push(report(client.submit(operations, { ...options, inOrder: true }), underWay.at(-1)).catch(fail));
-      if (underWay.length === client.window) await underWay.shift();
-    }
-  } catch (error) {
-    await Promise.all(underWay);
-    fail(error);
-  }
-  await Promise.all(underWay);
-  await client.close();
-  return { answered, unanswered: sent - answered, accepted, failure: failed.reason ?? null };
-}
 
 export function tooFewWarning(cluster: Cluster): string | null {
   refuseIfStopped(cluster);
@@ -148,12 +103,20 @@ export function findingLines(findings: readonly Finding[], columns: number): rea
   return findings.flatMap(({ kind, text }) => paragraph(text, columns, FINDING_TONES[kind], label(FINDING_LABELS[kind])));
 }
 
+/**
+ * The view in which the request was decided, or null if the replies don't tell.
+ * In a one-file protocol, a reply names the view after the decision, which is often 0 again.
+ */
+function decidingView({ view }: SubmitOutcome, protocol: string): number | null {
+  return isProtocol(protocol) && protocolNamed(protocol).usesRuntime === true ? null : view;
+}
+
 export function outcomeLines(outcome: SubmitOutcome, protocol: string, standing = ALL_WELL): readonly Line[] {
-  const { operations, results, seq, ordered, view, latencyMs } = outcome;
+  const { operations, results, seq, ordered, latencyMs } = outcome;
   const words = wordsOf(protocol);
   const valueTone = ({ value }: OperationResult) => (value === null ? "dim" : "strong");
-  // In a protocol of one file, a reply names the view after the decision, which is often 0 again.
-  const where = isProtocol(protocol) && protocolNamed(protocol).usesRuntime === true ? "" : `, ${words.view} ${viewName(view)}`;
+  const view = decidingView(outcome, protocol);
+  const where = view === null ? "" : `, ${words.view} ${viewName(view)}`;
   const changed = seq === 0 ? "before the last checkpoint" : `at ${words.seq} ${seq}`;
   return [
     ...results.flatMap((result, index) => {
@@ -200,7 +163,12 @@ function replyLines(
       const text = `replica ${replica} answered "${results.map(resultText).join("; ")}"${place}, which the client ignored`;
       return row("differs", text, liars.includes(replica) ? "lying" : "warn");
     }),
-    mute.length > 0 && row("liar", `${replicasThat(mute, "is", "are")} set to lie, and sent no result in time`, "lying"),
+    mute.length > 0 &&
+      row(
+        "liar",
+        `${replicasThat(mute, "is", "are")} set to lie, and the client has no result from ${mute.length === 1 ? "it" : "them"}`,
+        "lying",
+      ),
     dead.length > 0 && row("down", replicasNamed(dead), "bad"),
     away("paused", among(silent, paused)),
     away("cut off", among(silent, cutOff)),

@@ -1,4 +1,4 @@
-import { asciiOf, cut, printable, widthOf } from "@bft/cluster/base/text";
+import { asciiOf, cut, printable, widthOf } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import chalk from "chalk";
 import { asTyped, piecesOf } from "./commands.js";

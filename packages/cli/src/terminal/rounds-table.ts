@@ -1,4 +1,4 @@
-import { fit, glyphs, widthOf } from "@bft/cluster/base/text";
+import { fit, glyphs, widthOf } from "@bft/basics/format";
 import { range, runsOf, truthy } from "@bft/core";
 import { type Cell, type Picture, type Row, SIGNS, type Word } from "@bft/observe/picture";
 import { type Line, lineWidth, merged, type Span, span, type Tone } from "./line.js";

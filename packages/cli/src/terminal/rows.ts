@@ -1,9 +1,20 @@
-import { asciiOf, printable, widthOf } from "@bft/cluster/base/text";
+import { asciiOf, printable, widthOf } from "@bft/basics/format";
 import { piecesOf } from "./commands.js";
 
 /** Escapes text only for a terminal. Files and programs get every byte unchanged. */
 export function rowsFor(stream: { readonly isTTY?: boolean | undefined }, text: string): string {
   return stream.isTTY === true ? text.split("\n").map(printable).join("\n") : text;
+}
+
+/** Tables can't be laid out in fewer columns. */
+const COLUMNS_MIN = 20;
+
+/** The width of a terminal, or else the variable COLUMNS, which programs such as `watch` set for their pipes. */
+export function columnsOf(stream: Partial<Pick<NodeJS.WriteStream, "isTTY" | "columns">>, env: NodeJS.ProcessEnv): number | null {
+  const { isTTY = false, columns = 0 } = stream;
+  if (isTTY && columns > 0) return columns;
+  const given = /^\d{1,4}$/.test(env["COLUMNS"] ?? "") ? Number(env["COLUMNS"]) : 0;
+  return given >= COLUMNS_MIN ? given : null;
 }
 
 /** Breaks between words, but not inside a command. A row can thus be longer than `columns`. */

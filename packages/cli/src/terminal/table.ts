@@ -1,4 +1,4 @@
-import { fit } from "@bft/cluster/base/text";
+import { fit } from "@bft/basics/format";
 import { type Line, lineWidth, type Span, span } from "./line.js";
 
 const GAP = span("  ");

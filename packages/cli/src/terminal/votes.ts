@@ -1,4 +1,4 @@
-import { glyphs } from "@bft/cluster/base/text";
+import { glyphs } from "@bft/basics/format";
 import type { Finding } from "@bft/observe/account";
 import type { Tone } from "./line.js";
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/basics/cli-error";
-import { ensureFolder } from "@bft/modules";
+import { ensureFolder } from "@bft/basics/files";
 import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { shellWord } from "@bft/basics/errors";
-import { counted, timeSpan } from "@bft/cluster/base/text";
+import { counted, timeSpan } from "@bft/basics/format";
 import { groupBy, listed, truthy } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { uncheckedIn } from "@bft/sim";
@@ -69,6 +69,14 @@ export function entryLines(
   ];
 }
 
+function briefLines({ protocol, live }: TestVerdict, { what, file }: ReportedFinding): readonly Line[] {
+  const command =
+    live === undefined
+      ? `  replay it  bft sim replay ${transcriptArguments(file, protocol)}`
+      : `  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`;
+  return [[span(what.split("\n", 1)[0] ?? "")], [span(command)]];
+}
+
 function transcriptArguments(file: string, protocol: string): string {
   return BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
 }
@@ -90,10 +98,16 @@ function withTones(lines: CounterexampleLines): readonly Line[] {
   return lines.map((line) => line.map(({ text, tone }) => span(text, isTone(tone) ? tone : "plain")));
 }
 
-/** The counterexamples of the new findings, and last the summary, which is what people see of a log. */
+/** Further new findings get only their line in the summary, and the command that prints their report. */
+const REPORTS_MAX = 3;
+
+/** The counterexamples of the first new findings, and last the summary, which is what people see of a log. */
 export function verdictLines(verdict: TestVerdict, width: number): readonly Line[] {
   const fresh = verdict.findings.filter(({ known }) => known === null);
-  const counterexamples = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
+  const counterexamples = fresh.flatMap((entry, index) => {
+    const lines = index < REPORTS_MAX ? entryLines(verdict, entry) : briefLines(verdict, entry);
+    return [[span(`--- ${entry.id}`, "bad")], ...lines, []];
+  });
   return [...counterexamples, ...summaryLines(verdict, width)];
 }
 
@@ -158,7 +172,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   ];
 }
 
-/** Null unless the protocol is a singleShot. */
+/** Null unless the protocol is single-shot. */
 function coveredTexts({ singleShot, cpuMs, seeds }: TestVerdict, showsAttack: boolean): readonly string[] | null {
   if (singleShot === undefined) return null;
   const [first, ...details] = singleShot.covered;

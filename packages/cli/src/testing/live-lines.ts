@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { groupBy, truthy } from "@bft/core";
 import type { LiveCounts, LiveCoverage } from "@bft/testing/report/live-coverage";
 

@@ -1,4 +1,5 @@
 import { sizeWarning } from "@bft/cluster/classic/size";
+import { startTemporary } from "@bft/cluster/lifecycle/temporary";
 import { compileLess } from "@bft/testing/base/compiler";
 import type { ClusterLauncher } from "@bft/testing/live/one-run";
 import type { LiveSystem } from "@bft/testing/live/system";
@@ -8,12 +9,12 @@ import { ProtocolSubject } from "@bft/testing/subjects/protocol";
 import { RealClusterSubject } from "@bft/testing/subjects/real-cluster";
 import { SingleShotSubject } from "@bft/testing/subjects/single-shot";
 import { programNamed } from "@bft/testing/user-code/custom-code";
+import { PROGRAMS } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
 import { classicOrderOf } from "../explore/classic-order.js";
 import { describeFinding } from "../explore/finding-lines.js";
 import { type ClusterFlags, testedCluster } from "../explore/flags.js";
 import { running } from "../running/running.js";
-import { startTemporary } from "../running/temporary-cluster.js";
 import { phaseLines } from "../sim/program-lines.js";
 import { type LiveFlagValues, liveOptionsOf } from "./live-options.js";
 
@@ -52,6 +53,6 @@ export async function realSubject(system: LiveSystem, flags: LiveFlagValues): Pr
 }
 
 const launch: ClusterLauncher = async (create, keepsLogs, signal) => {
-  const { cluster, close } = await startTemporary(create, keepsLogs, signal);
+  const { cluster, close } = await startTemporary(PROGRAMS, create, keepsLogs, signal);
   return { cluster: running(cluster), close };
 };

@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
-import { prefixed } from "@bft/cluster/base/text";
+import { prefixed } from "@bft/basics/format";
 import { readInstances } from "@bft/cluster/classic/follow";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";

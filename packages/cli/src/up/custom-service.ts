@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
-import { fromHere } from "@bft/cluster/base/text";
+import { fromHere } from "@bft/basics/format";
 import { isCustomModule } from "@bft/core";
 import { builtModule, comparableCode, splitOrigin } from "@bft/modules";
 import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { dirFlag, shellWord } from "@bft/basics/errors";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { distinct, listed } from "@bft/core";
 import { contentOf, foreignFilesIn, shownPath } from "@bft/replica";
 import { clusterNearby, foldersFrom } from "../command-line/nearby-cluster.js";

@@ -60,7 +60,7 @@ const PROPOSALS: readonly CellClaim[] = [
   [/^(?:is refused|sends an invalid \S+)$/, (p) => p.truth.wasSetToLie(p.id) && sentBy(p).length > 0],
   [/^proposes (.*)$/, (p, name) => sentBy(p, named(name)).length > 0],
   [/^gets nothing$/, ({ truth, id, view }) => truth.voters(id, 0, view, null).length === 0 || truth.wasFaulty(id)],
-  [/^(?:refuses it|(?:gets it )?too late)$/, ({ truth, id }) => truth.all("dropped").some(({ replica }) => replica === id)],
+  [/^(?:refuses it|(?:has )?moved on)$/, ({ truth, id }) => truth.all("dropped").some(({ replica }) => replica === id)],
   [/^(?:gets )?(.*)$/, ({ truth, id, view }, name) => truth.voters(id, 0, view, named(name)).length > 0],
 ];
 
@@ -81,8 +81,14 @@ const REPLIES: readonly CellClaim[] = [
   [/^caught up after its restart$/, (p) => p.truth.hasCrashed(p.id) && hasExecuted(p, null)],
   [/^caught up(?: from the others)?$/, (p) => p.truth.hasLearned(p.id)],
   [
-    /^skips it(?: as a repeat)?$/,
-    ({ truth, id }) => truth.executed.some((each) => each.replica === id && each.requests.length === 0),
+    /^skips it(?: (.*))?$/,
+    ({ truth, id }, how) =>
+      truth.executed.some((each) => each.replica === id && each.requests.length === 0) &&
+      (!how || truth.isSkipTrue(id, undefined, how)),
+  ],
+  [
+    /^executes a part(?: of it)?$/,
+    ({ truth, id }) => truth.executed.some((each) => each.replica === id && each.requests.length > 0 && each.skipped),
   ],
   [/^fetches another$/, (p) => hasExecuted(p, null) && proposalsAt(p).some((digest) => !executedBy(p).includes(digest))],
   [/^executes it$/, hasExecutedItsProposal],

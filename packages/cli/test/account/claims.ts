@@ -18,6 +18,8 @@ const UNQUOTED =
   "(?:made-up proposal|proposal of unknown content|proposal without new requests|replica's request to join|empty proposal)";
 const NAME = `((?:(?:another |a falsified )?${QUOTED}|(?:an?|another) ${UNQUOTED})(?: \\(\\d+\\))?)`;
 const SEQ = "(?:[Ss]equence number|[Ii]ndex|[Ii]nstance|[Hh]eight)";
+/** How a request was skipped. The reason after it follows from the replica's own table. */
+const HOW = `(as a repeat of ${SEQ} \\d+|for good|for now)(?:: [\\w ]+)?`;
 const VALUE = '"?([^"]*)"?';
 
 export function idsIn(text: string): number[] {
@@ -28,7 +30,10 @@ export function idsIn(text: string): number[] {
 }
 
 export const pattern = (text: string, flags = "") =>
-  new RegExp(text.replaceAll("IDS", IDS).replaceAll("NAME", NAME).replaceAll("SEQ", SEQ).replaceAll("VALUE", VALUE), flags);
+  new RegExp(
+    text.replaceAll("HOW", HOW).replaceAll("IDS", IDS).replaceAll("NAME", NAME).replaceAll("SEQ", SEQ).replaceAll("VALUE", VALUE),
+    flags,
+  );
 const parts = (text: string, each: string) =>
   [...text.matchAll(pattern(each, "g"))].map((match) => match.slice(1) as [string, string, string]);
 const every = (ids: string, holds: (id: number) => boolean) => idsIn(ids).every(holds);
@@ -71,6 +76,8 @@ function isMissing(p: Place, at: number, id: number, why: string): boolean {
   if (place < 0) return true;
   const own = truth.messages(place, view).filter(({ from }) => from === id);
   if (why.startsWith("for ")) return truth.voters(at, place, view, why.slice(4)).includes(id);
+  if (why === "lost")
+    return own.some((each) => truth.all("lost").some(({ id: lost }) => lost === each.id)) || truth.wasFaulty(at);
   if (why === "not sent") return truth.hasCrashed(id) || !own.some(({ to }) => to.includes(at));
   return own.length > 0;
 }
@@ -95,7 +102,10 @@ const CLAIMS: readonly Claim[] = [
   ],
   ["SEQ (\\d+) is next", ({ truth }, seq) => Number(seq) === truth.seq],
   ["The traces show no \\S+ for SEQ \\d+", ({ truth, view }) => truth.messages(0, view).length === 0],
-  ["No replica has proposed it yet", ({ truth }) => truth.said.every(({ from, place }) => place > 0 || truth.wasSetToLie(from))],
+  [
+    "The traces show no proposal of it yet",
+    ({ truth }) => truth.said.every(({ from, place }) => place > 0 || truth.wasSetToLie(from)),
+  ],
   [
     "The next step began before this request",
     ({ truth }) => {
@@ -110,7 +120,7 @@ const CLAIMS: readonly Claim[] = [
       Number(seq) === truth.seq && truth.messages(0, view, name).some(({ from }) => from === Number(id)),
   ],
   [
-    "IDS (?:do|does) not get it in time",
+    "IDS (?:have|has) not received it",
     ({ truth, view }, ids) =>
       every(
         ids,
@@ -236,7 +246,7 @@ const CLAIMS: readonly Claim[] = [
   ],
   ["It takes \\d+ .*, but IDS can't count them", ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
-    "It takes \\d+ .*, but no replica has sent one",
+    "It takes \\d+ .*, but the traces show none",
     ({ truth, view, place }) => truth.messages(place, view).every(({ from }) => truth.hasCrashed(from)),
   ],
   ["IDS (?:gives? up on the \\w+, and )?asks? for view \\d+", (p, ids) => every(ids, (id) => hasSaid(p, id, "view-change"))],
@@ -254,13 +264,28 @@ const CLAIMS: readonly Claim[] = [
       every(ids, (id) => truth.all("view-entered").some((event) => event.replica === id && event.view === view)),
   ],
   ["No replica has entered it yet", ({ truth, view }) => truth.all("view-entered").every((event) => event.view !== view)],
-  [
-    "No replica has sent the new-view for view \\d+",
-    (p) => range(p.truth.run.replicas).every((id) => !hasSaid(p, id, "new-view")),
-  ],
+  ["The traces show no new-view for view \\d+", (p) => range(p.truth.run.replicas).every((id) => !hasSaid(p, id, "new-view"))],
   ['SEQ \\d+ is not decided in time, so IDS sends? "(\\S+)"', (p, ids, name) => every(ids, (id) => hasSaid(p, id, name))],
   ["IDS execute[sd]? NAME", ({ truth }, ids, name) => every(ids, (id) => truth.hasExecuted(id, name))],
-  ["IDS skip(?:s|ped)? NAME as a repeat", ({ truth }, ids, name) => every(ids, (id) => truth.hasSkipped(id, name))],
+  [
+    'IDS (?:execute[sd]? a part of NAME, and skip(?:s|ped)?|skip(?:s|ped)?(?: all of NAME,)?) (?:the first attempt of )?"([^"]*)" HOW',
+    ({ truth }, ids, part, all, operation, how) =>
+      every(
+        ids,
+        (id) => truth.isSkipTrue(id, operation, how) && (part ? truth.hasExecuted(id, part) : !all || truth.hasSkipped(id, all)),
+      ),
+  ],
+  [
+    "Replica (\\d+) had to propose NAME again as SEQ (\\d+): the view-changes? of IDS carried its prepared certificate from view (\\d+)",
+    ({ truth, view }, id, name, seq, ids, from) =>
+      +seq === truth.seq &&
+      truth.messages(0, view, name).some((each) => each.from === +id) &&
+      truth.hasCarried(idsIn(ids), view, +from),
+  ],
+  [
+    "The traces show no \\S+ for it in \\w+ (\\d+)",
+    ({ truth }, view) => truth.messages(0, +view).length === 0 && truth.all("view-entered").some((each) => each.view === +view),
+  ],
   [
     "The client accepts VALUE (?:once it has (\\d+) matching replies \\(f\\+1\\)|from the first reply)",
     ({ truth, answers }, value, count = "1") =>

@@ -21,7 +21,9 @@ function isReason(truth: Truth, reason: string): boolean {
   const [, others] = /^(\d+) replicas had given up on the primary$/.exec(reason) ?? [];
   if (others !== undefined) return hasAsked(truth, new RegExp(`^${others} replicas ask for view`));
   if (reason.endsWith(" handed over before it stopped")) return hasAsked(truth, / hands over$| about to stop$/);
-  const [, slow] = /^(replica \d+) sent no new-view within /.exec(reason) ?? [];
+  const [, late, all, id] = /^(\d+) of the last (\d+) proposals of (replica \d+) came late$/.exec(reason) ?? [];
+  if (id !== undefined) return hasAsked(truth, new RegExp(`^${id} was slow to propose ${late} of the last ${all} `));
+  const [, slow] = /^no valid new-view from (replica \d+) arrived within /.exec(reason) ?? [];
   const [, silent] = /^(.*) was not heard until the timeout$/.exec(reason) ?? [];
   if (slow !== undefined) return hasAsked(truth, new RegExp(`^no new-view from ${slow} `));
   if (silent !== undefined) return hasAsked(truth, new RegExp(`^no message from ${silent}`));
@@ -49,12 +51,22 @@ const CLAUSES: readonly HistoryClaim[] = [
   ],
   ["later by IDS", (truth, ids) => every(ids, (id) => isLate(truth, id))],
   ["executed", (truth) => truth.executed.some(({ replica }) => replica >= 0)],
-  ["skipped|since its timestamp is a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
+  [
+    '(?:but (?:the first attempt of )?"([^"]*)" )?skipped HOW',
+    (truth, operation, how) => truth.executed.some(({ replica }) => truth.isSkipTrue(replica, operation, how)),
+  ],
   ["although IDS lied", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
   ["after a timeout", hasCorrectTimeout],
   ["after [\\w ]+", (truth) => truth.executed.some(({ view }) => view > 0)],
-  ["without IDS", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
+  ["and its client submitted it again", (truth) => truth.all("fell-back").length > 0],
+  ["without IDS", (truth, ids) => every(ids, (id) => hasCrashedInTime(truth, id))],
 ];
+
+/** A crash after the decision has had no part in it. */
+function hasCrashedInTime(truth: Truth, id: number): boolean {
+  const decision = truth.executed.find(({ replica }) => !truth.wasSetToLie(replica)) ?? truth.executed.at(-1);
+  return truth.all("crashed").some(({ replica, at }) => replica === id && at <= decision.at);
+}
 
 function isRequestTrue(truth: Truth, text: string): boolean {
   if (text.startsWith("a fork: "))
@@ -65,14 +77,35 @@ function isRequestTrue(truth: Truth, text: string): boolean {
   const [name = "", value] = first.replace(": the client accepted a wrong answer", "").split(" → ");
   const isAnswered =
     value === undefined || truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value);
-  const isExecuted = name.endsWith("…") || truth.executed.some(({ digest }) => truth.isCalled(digest, name));
-  return isAnswered && isExecuted && clauses.every((clause) => holds(CLAUSES, truth, clause));
+  const isOfBatch = ({ requests, skipped = [] }) =>
+    skipped.length > 0 &&
+    [...requests.map(({ operations }) => operations[0]), ...skipped.map(({ operation }) => operation)].includes(name);
+  const isOneOfMany = truth.executed.some(isOfBatch);
+  const isExecuted = name.endsWith("…") || isOneOfMany || truth.executed.some(({ digest }) => truth.isCalled(digest, name));
+  // The reason for a skip must be that of the request which the row names.
+  const named = (clause: string) => (isOneOfMany && clause.startsWith("skipped ") ? `but "${name}" ${clause}` : clause);
+  return isAnswered && isExecuted && clauses.every((clause) => holds(CLAUSES, truth, named(clause)));
 }
 
-function hasChanged(truth: Truth, from: string, to: string, what: string): boolean {
-  const changes = truth.all("link-fault").filter(({ fault }) => (fault ?? "healed") === what);
-  return every(from, (id) =>
-    every(to, (other) => changes.some(({ replica, towards }) => replica === id && towards.includes(other))),
+const changeIn = (fault: string | null) => (fault === null ? "healed" : fault === "cut" ? "cut" : "impaired");
+
+function hasChanged(truth: Truth, from: string, to: string, what = "impaired"): boolean {
+  const changes = truth.all("link-fault").filter(({ fault }) => changeIn(fault) === what);
+  const isChanged = (id: number, other: number) =>
+    changes.some(({ replica, towards }) => replica === id && towards.includes(other));
+  return every(from, (id) => every(to, (other) => id === other || isChanged(id, other)));
+}
+
+/** Reads a text such as `from replica 0 to replica 1, and back,` or `between replicas 0 to 3`. */
+function areLinksTrue(truth: Truth, text: string, what?: string): boolean {
+  const named = text.replaceAll("all replicas", `replicas 0 to ${truth.run.replicas - 1}`);
+  const all = [...named.matchAll(pattern("between IDS|from IDS to IDS(, and back)?", "g"))];
+  return (
+    all.length > 0 &&
+    all.every(
+      ([, among, from = among, to = among, back]) =>
+        hasChanged(truth, from, to, what) && (back === undefined || hasChanged(truth, to, from, what)),
+    )
   );
 }
 
@@ -101,7 +134,31 @@ const CLAIMS: readonly HistoryClaim[] = [
     (truth, view, own, epoch, id) =>
       +view === +epoch * VIEWS_PER_EPOCH + +own && (id === undefined || hasEntered(truth, id, view)),
   ],
-  ["request  (.*) waits", (truth, operation) => truth.all("invoked").some(({ operations }) => operations.includes(operation))],
+  [
+    "\\w[\\w ]* (\\d+(?: to \\d+)?)  nothing new(?:: other blocks had the same requests)?",
+    ({ run, events }, numbers) =>
+      every(numbers, (seq) => new Truth(run, seq, events).executed.every(({ requests }) => requests.length === 0)),
+  ],
+  [
+    "A race: (.*)\\.",
+    (truth, text) =>
+      [...text.matchAll(/client (\d+) (?:got "([^"]*)"|has no answer) for "([^"]*)"/g)].every(([, client, value, operation]) => {
+        const request = truth.all("invoked").find((each) => each.client === +client && each.operations[0] === operation);
+        const answer = truth.all("answered").find((each) => each.client === +client && each.timestamp === request.timestamp);
+        return (answer && answerIn(answer)) === value;
+      }),
+  ],
+  [
+    "Replica (\\d+) had to propose NAME again as SEQ (\\d+): the view-changes? of IDS carried its prepared certificate from view (\\d+)\\.",
+    ({ run, events }, id, name, seq, ids, from) => {
+      const truth = new Truth(run, +seq, events);
+      return truth.messages(0, null, name).some((each) => each.from === +id) && truth.hasCarried(idsIn(ids), null, +from);
+    },
+  ],
+  [
+    "request  (.*) waits(?: in \\S+(?: vote)?)?",
+    (truth, operation) => truth.all("invoked").some(({ operations }) => operations.includes(operation)),
+  ],
   ["SEQ (\\d+)  (.*)", ({ run, events }, seq, text) => isRequestTrue(new Truth(run, Number(seq), events), text)],
   ["IDS(?:, the \\w+,)? went down\\.", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
@@ -115,20 +172,7 @@ const CLAIMS: readonly HistoryClaim[] = [
     "IDS stopped lying\\.",
     (truth, ids) => every(ids, (id) => truth.all("behaves").some((each) => each.replica === id && each.behaviour === null)),
   ],
-  [
-    "The links from IDS to IDS(?:, and from IDS to IDS|(, and back,))? were (cut|healed)\\.",
-    (truth, from, to, also, alsoTo, back, what) =>
-      hasChanged(truth, from, to, what) &&
-      (also === undefined || hasChanged(truth, also, alsoTo, what)) &&
-      (back === undefined || hasChanged(truth, to, from, what)),
-  ],
-  [
-    "Links between IDS were (cut|healed)\\.",
-    (truth, ids, what) =>
-      every(ids, (id) =>
-        idsIn(ids).some((other) => hasChanged(truth, `${id}`, `${other}`, what) || hasChanged(truth, `${other}`, `${id}`, what)),
-      ),
-  ],
+  ["The links (.*) (?:were (cut|healed)|got a fault: .*)\\.", areLinksTrue],
   [
     "Replica (\\d+) was cut off from the others\\.",
     (truth, id) => {

@@ -1,15 +1,19 @@
 import { TICK_MS } from "@bft/cluster/look/watcher";
-import { range, VIEWS_PER_EPOCH, without } from "@bft/core";
+import { verdictOf } from "@bft/cluster/model/verdict";
+import { distinct, range, VIEWS_PER_EPOCH, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { findingsOf } from "@bft/observe/account";
 import { knownSteps } from "../../src/dashboard/figure/replay.js";
 import { verdictLines } from "../../src/dashboard/headline.js";
 import { historyItems } from "../../src/dashboard/history/history.js";
 import { notesOf } from "../../src/dashboard/overview/notes.js";
+import { requestTable } from "../../src/dashboard/overview/request-table.js";
+import { statusLines } from "../../src/status/report.js";
 import { lineText } from "../../src/terminal/line.js";
 import { falseSentences, idsIn, pattern } from "./claims.js";
+import { falseExplanations } from "./explain-claims.js";
 import { isTrueItem } from "./history-claims.js";
-import { Truth } from "./truth.js";
+import { answerIn, Truth } from "./truth.js";
 
 // These claims read the screen's words, as a person does, and compare them with what the simulator knows.
 
@@ -18,7 +22,8 @@ export const historyOf = (state) => historyItems(state, 1000, 200).map(({ senten
 const withViewNumbers = (text) => text.replace(/(\d+):(\d+)/g, (_, epoch, view) => epoch * VIEWS_PER_EPOCH + Number(view));
 const matches = (text, words) => [...text.matchAll(pattern(words, "g"))].map((match) => match.slice(1));
 
-const isCut = ({ processes }, a, b) => processes[a].cuts.includes(b) || processes[b].cuts.includes(a);
+const losesAll = (fault) => fault !== null && (fault.cut || (fault.drop === 1 && fault.kind === undefined));
+const isCut = (lecture, a, b) => losesAll(lecture.faultOn(a, b)) || losesAll(lecture.faultOn(b, a));
 const lieAt = (truth, id, at) => truth.all("behaves").findLast((each) => each.replica === id && each.at <= at)?.behaviour ?? null;
 
 /** Whether two of these replicas have executed different batches under one number. */
@@ -37,7 +42,9 @@ function* falseHeadline(lecture, truth) {
   const running = lecture.idsThat(({ state }) => state === "running");
   const voters = running.filter((id) => processes[id].behaviour === null);
   const reachesQuorum = (id) => voters.filter((other) => !isCut(lecture, id, other)).length >= rules.quorum;
-  if (/^(AGREES|SERVES)/.test(text) && !voters.some(reachesQuorum)) yield `has no quorum: ${text}`;
+  const hasServed = truth.all("executed").some(({ at, requests }) => at >= lecture.deeds.at(-1)?.at && requests.length > 0);
+  if (text.startsWith("SERVES SO FAR") && !hasServed) yield `has not served since the fault: ${text}`;
+  if (/^(AGREES|SERVES(?! SO FAR))/.test(text) && !voters.some(reachesQuorum)) yield `has no quorum: ${text}`;
   if (text.includes("no replica is faulty") && voters.length < ids.length) yield `hides a fault: ${text}`;
   const isNow = (id, what) => {
     if (what === "cut off") return ids.some((other) => isCut(lecture, id, other));
@@ -49,9 +56,64 @@ function* falseHeadline(lecture, truth) {
   if (revived.length > 0 && running.length + revived.length < rules.quorum) yield `advises too little: ${text}`;
 }
 
+/** No replica decides anything without these messages. */
+const LAST_VOTES = {
+  pbft: "commit",
+  raft: "appended",
+  multipaxos: "accepted",
+  hotstuff: "vote",
+  tendermint: "precommit",
+};
+
+/** For each lecture: since when, and since which deed, its verdict has said that the links allow no decision. */
+const stalls = new WeakMap();
+
+function* falseStall(lecture, truth) {
+  const { deeds, now, shown } = lecture;
+  const before = stalls.get(lecture)?.deeds === deeds.length ? stalls.get(lecture) : null;
+  const isCut = verdictOf(shown.cluster).cause.kind === "links-cut";
+  stalls.set(lecture, before ?? (isCut ? { at: now, deeds: deeds.length } : null));
+  const later = truth.all("invoked").flatMap(({ at, operations }) => (at > before?.at ? operations : []));
+  const done = without(later, ...undone(truth));
+  if (done.length > 0) yield `has served after a certain stall: ${done}`;
+}
+
+/** Whether the verdict says what stands in the way, and counts only real votes. */
+function* falseProgress(lecture, truth) {
+  const { protocol, shown, scene } = lecture;
+  const text = headlineOf(shown.cluster);
+  const { kind, serves, cause } = verdictOf(shown.cluster);
+  if (["diverged", "beyond"].includes(kind) || cause.kind === "no-quorum") return;
+  const faults = scene.running.flatMap((from) => without(scene.running, from).map((to) => lecture.faultOn(from, to)));
+  const dropsVotes = (fault) => fault?.drop === 1 && fault.kind?.split(",").includes(LAST_VOTES[protocol]);
+  if (faults.every(dropsVotes) && serves !== false) yield `hides a certain stall: ${text}`;
+  const kinds = distinct(faults.flatMap((fault) => (fault === null || fault.cut ? [] : (fault.kind?.split(",") ?? []))));
+  const isNamed = (each) => text.includes(each) || text.includes("more faulty links");
+  if (!kinds.every(isNamed)) yield `hides the kind of a fault: ${text}`;
+  const machines = scene.running.map((id) => lecture.cluster.status(id));
+  const isFull = machines.every(({ lastExecuted, highWaterMark }) => lastExecuted === highWaterMark);
+  if (isFull && /^(WAITING|STALLED) for \d/.test(text) && scene.liars.length === 0 && !text.includes("window"))
+    yield `hides a full window: ${text}`;
+  for (const [count] of matches(text, "(\\d+) of \\d+ votes for a")) {
+    const isVote = ({ statement: { kind, view } }) => ["candidate", "promise"].includes(kind) && view === cause.view;
+    const voters = truth.all("sent").filter((each) => isVote(each) && each.at >= lecture.processes[each.replica].startedAt);
+    const gone = without(lecture.ids, ...scene.running).length + scene.liars.length;
+    if (+count > distinct(voters.map(({ replica }) => replica)).length + gone) yield `counts votes that nobody sent: ${text}`;
+  }
+  if (protocol !== "pbft" && /backups|a new view/.test(text)) yield `has the words of PBFT: ${text}`;
+  const last = lineText(statusLines(shown.cluster, 200).at(-1));
+  if (last.startsWith("serves") && !machines.some(({ isPrimary }) => isPrimary) && !lecture.rules.toleratesLies)
+    yield `serves without a leader: ${last}`;
+}
+
 function* falseNotes(lecture, truth) {
   const hasAsked = (id, view) => truth.all("view-change-started").some((each) => each.replica === id && each.view === view);
-  const asks = (id, view) => lecture.processes[id].state === "running" && (hasAsked(id, view) || truth.wasSetToLie(id));
+  const hasSent = (id, view) => {
+    const since = truth.all("behaves").findLast(({ replica }) => replica === id)?.at ?? Number.POSITIVE_INFINITY;
+    const own = truth.all("sent").filter(({ replica, at }) => replica === id && at >= since - TICK_MS);
+    return own.some(({ statement }) => (statement.newView ?? statement.view ?? view) === view);
+  };
+  const asks = (id, view) => lecture.processes[id].state === "running" && (hasAsked(id, view) || hasSent(id, view));
   for (const { text } of notesOf(lecture.shown))
     for (const [who, view] of matches(text, "IDS asks? for \\w+ (\\d+)[,.]"))
       if (!idsIn(who).every((id) => asks(id, Number(view)))) yield `does not ask now: ${text}`;
@@ -82,6 +144,15 @@ function* falsePanel(lecture, { events }) {
   const truth = new Truth(lecture, account.seq, events);
   const steps = knownSteps(account);
   if (steps.at(-1).mood === "waits" && undone(truth).length === 0) yield `nothing waits: the panel of ${account.seq}`;
+  const { client, stations, rows } = requestTable(account, steps.at(-1), true);
+  const isAnswer = (answer) => answer.client === account.request?.client && answer.timestamp === account.request.timestamp;
+  if (/needed replies|has no answer/.test(client.wordings[0]) && truth.all("answered").some(isAnswer))
+    yield `an answered client waits: the panel of ${account.seq}`;
+  const lacking = rows.filter(({ cells }) => cells[0].wordings[0] === "gets nothing").length;
+  if (stations[1].state === "done" && lacking === rows.length - 1) yield `ticks a proposal that nobody has: ${account.seq}`;
+  const { view: lastView, entered = [] } = account.acts[steps.at(-1).act] ?? {};
+  if (steps.at(-1).mood === "waits" && entered.length === lecture.replicas)
+    yield `waits for view ${lastView}, which all have entered: the panel of ${account.seq}`;
   for (const { act: index, name, text, reached } of steps) {
     const act = account.acts[index];
     const view = name === "outcome" ? null : (act?.view ?? null);
@@ -99,6 +170,7 @@ const DEEDS = {
   byzantine: "^IDS (?:was|were) set to lie",
   honest: "^IDS stopped lying",
   cut: "^[^:]* (?:was|were) (?:cut|split)",
+  impair: "^[^:]* got a fault",
   heal: "^[^:]* (?:was|were) (?:removed|healed|reconnected)",
 };
 
@@ -159,6 +231,18 @@ function* falseHistory(lecture, truth) {
   if (skipped.length > 0) yield `skips a number: ${skipped}`;
 }
 
+/** Once all clients of a race have their answers, one row has them all. */
+function* hiddenRace(lecture, truth) {
+  const answers = lecture.rivals.map((operation) => {
+    const request = truth.all("invoked").find(({ operations }) => operations[0] === operation);
+    const isOwn = ({ client, timestamp }) => client === request?.client && timestamp === request.timestamp;
+    const answer = truth.all("answered").find(isOwn);
+    return answer && `"${answerIn(answer)}" for "${operation}"`;
+  });
+  if (answers.length === 0 || answers.includes(undefined)) return;
+  if (!historyOf(lecture.shown).some((row) => answers.every((each) => row.includes(each)))) yield `hides a race: ${answers}`;
+}
+
 /** If lies are the only faults so far, then a lie has caused each timeout of a correct replica. */
 function* unnamedLies(lecture) {
   if (lecture.deeds.some(({ kind }) => kind !== "byzantine")) return;
@@ -172,8 +256,20 @@ function* unnamedLies(lecture) {
   }
 }
 
-/** Everything on the dashboard's first page that disagrees with what has happened. */
+const CHECKS = [
+  falseHeadline,
+  falseStall,
+  falseProgress,
+  falseNotes,
+  falsePanel,
+  falseHistory,
+  hiddenRace,
+  unnamedLies,
+  falseExplanations,
+];
+
+/** Everything that disagrees with what has happened: on the dashboard's first page, and in `status`, `explain` and `submit`. */
 export function untruthsIn(lecture) {
   const truth = new Truth(lecture, 0, [...lecture.events]);
-  return [falseHeadline, falseNotes, falsePanel, falseHistory, unnamedLies].flatMap((check) => [...check(lecture, truth)]);
+  return CHECKS.flatMap((check) => [...check(lecture, truth)]);
 }

@@ -2,29 +2,37 @@ import { CUT, faultText } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { newModel, observe } from "@bft/cluster/model/observe";
-import { clientId, clientPrincipal, range, without } from "@bft/core";
+import { planLinks } from "@bft/cluster/running/links";
+import { clientId, clientPrincipal, messageKindOf, range, whyNoMessageKinds, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf, simPorts } from "@bft/lies";
 import { Ledger, rulesOf } from "@bft/observe/account";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { facts, isDown, isPaused, runs, START_MS, status } from "../../../cluster/test/support/fixtures.js";
+import { LinkControl, tracedFault } from "../../../replica/src/replica/link-control.js";
 import { stepped } from "../../src/dashboard/figure/replay.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import { initialState } from "../../src/dashboard/state.js";
+import { drawnFault, drawnRequests } from "./lecture-steps.js";
 import { noteShortForm } from "./random-run.js";
 import { reportOf } from "./watched.js";
 
 const EVENTS_MAX = 20_000;
 const HASHING = simPorts(clientPrincipal(clientId(0)));
-const CUT_LINK = { cut: true, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
+/** Real traces lack these events of the simulator. They tell the truth about links, and no screen gets them. */
+const ONLY_SIMULATED = ["fault", "delivered", "lost", "client-restarted"];
+/** Commands that give up share one client, as `bft submit` does. Each rival of a race has another. */
+const CLIENTS = { commands: 2, firstRival: 3 };
+const GIVES_UP_AFTER_MS = 2000;
 
 /**
  * A simulated cluster in front of a dashboard, which learns only what it would learn from real processes: twice a
  * second, it gets each machine's own status, the reports since the last one, and the traces. Reports of a killed
  * replica are lost, a pause is noticed late, and a replica that is down or paused misses changes of its links.
+ * The code of real replicas keeps the faults of links and reports them, and the simulator loses and delays messages.
  */
 export class Lecture {
-  /** The trace, with the events about links that real replicas write. */
+  /** The simulator's events, and those about links that real replicas write. */
   events = [];
   contents = new Map();
   shortForms = new Map();
@@ -32,6 +40,11 @@ export class Lecture {
   deeds = [];
   /** The steps so far, as a user would type them. */
   script = [];
+  /** The operations of the latest race. */
+  rivals = [];
+  /** The request of a command that is giving up at this moment. */
+  givenUp = null;
+  #usedKinds = new Set();
   #heard = 0;
   #submitted = 0;
 
@@ -39,7 +52,7 @@ export class Lecture {
     const plan = quietPlan({ protocol, faults, service: "kv", seed });
     Object.assign(this, { protocol, faults, replicas: plan.replicas, rules: rulesOf(protocol, plan.replicas, faults) });
     this.ids = range(plan.replicas);
-    this.processes = this.ids.map(() => newProcess(0));
+    this.processes = this.ids.map((id) => this.#newProcess(id, 0));
     this.ledger = new Ledger(this.rules);
     this.cluster = new SimulatedCluster(
       { ...plan, settings: { ...plan.settings, ...settings } },
@@ -48,6 +61,7 @@ export class Lecture {
         happened: (event) => this.#note(event),
         sent: ({ signed }) => {
           noteShortForm(this.shortForms, signed);
+          this.#usedKinds.add(messageKindOf(signed));
           for (const { digest, operations } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
             this.contents.set(digest, operations);
         },
@@ -69,6 +83,33 @@ export class Lecture {
     return { ...this.state, replay: { ...stepped(this.state.replay, Number.POSITIVE_INFINITY), isPaused: false } };
   }
 
+  /** What the traces of real replicas and clients would have. */
+  get traced() {
+    return this.events.filter(isTraced);
+  }
+
+  get scene() {
+    const { ids, faults } = this;
+    const protocol = protocolNamed(this.protocol);
+    const [running, down, paused] = ["running", "down", "paused"].map((wanted) => this.idsThat(({ state }) => state === wanted));
+    const named = [...(protocol.plain?.table?.keys() ?? []), ...protocol.codec.kinds];
+    const kinds = named.filter((kind) => whyNoMessageKinds(protocol, [kind]) === null);
+    const { checkpointInterval } = this.cluster.world.plan.settings;
+    return {
+      ...{ ids, faults, running, down, paused, kinds },
+      liars: running.filter((id) => this.processes[id].behaviour !== null),
+      leaders: running.filter((id) => this.cluster.status(id).isPrimary),
+      hasFaultyLinks: running.some((id) => this.processes[id].links.hasFaults),
+      lies: behavioursOf(this.protocol).map(({ name }) => name),
+      usedKinds: kinds.filter((kind) => this.#usedKinds.has(kind)),
+      window: checkpointInterval <= 8 ? 2 * checkpointInterval : null,
+    };
+  }
+
+  faultOn(from, to) {
+    return from === to ? null : this.processes[from].links.faultOf(to);
+  }
+
   idsThat(holds) {
     return this.ids.filter((id) => holds(this.processes[id]));
   }
@@ -78,16 +119,19 @@ export class Lecture {
     return this.ids.flatMap((id) => this.#lookAt(id, [])).reduce(observe, newModel(this.facts, START_MS + this.now));
   }
 
-  /** A step is an operation, a number of quick requests, or a fault. Each is followed by a pause of `waitMs`. */
+  /** Each of these `LectureStep`s is followed by a pause of `waitMs`, except for a command that gives up. */
   play(steps, waitMs = 4000) {
     for (const step of steps) {
+      if (this.givenUp !== null) this.#endCommand();
       // Nobody acts at the very moment at which the dashboard looks.
       this.#runFor(130);
-      this.script.push(`${typeof step === "object" ? faultText(step) : step} (${waitMs} ms)`);
+      this.script.push(`${stepText(step)} (${waitMs} ms)`);
       if (typeof step === "string") this.#submit(step);
       else if (typeof step === "number") this.#traffic(step);
+      else if (step.kind === "race") this.#race(step.operations);
+      else if (step.kind === "give-up") this.#giveUp(step.operation);
       else this.#cause(step);
-      this.wait(waitMs);
+      if (step.kind !== "give-up") this.wait(waitMs);
     }
     return this;
   }
@@ -117,22 +161,51 @@ export class Lecture {
     }
   }
 
+  #race(operations) {
+    this.rivals = operations;
+    for (const [index, operation] of operations.entries())
+      this.cluster.obey({ kind: "submit", client: CLIENTS.firstRival + index, operations: [operation] });
+  }
+
+  #giveUp(operation) {
+    this.cluster.obey({ kind: "submit", client: CLIENTS.commands, operations: [operation] });
+    this.wait(GIVES_UP_AFTER_MS);
+    const invoked = this.events.findLast(({ kind, operations }) => kind === "invoked" && operations[0] === operation);
+    const isAnswer = ({ kind, client, timestamp }) =>
+      kind === "answered" && client === CLIENTS.commands && timestamp === invoked.timestamp;
+    // Without a session, the command has sent nothing, and the simulated client would keep the operation.
+    if (invoked !== undefined && this.events.some(isAnswer)) this.#endCommand();
+    else if (invoked !== undefined) this.givenUp = invoked;
+  }
+
+  #endCommand() {
+    this.givenUp = null;
+    this.cluster.world.carryOut({ kind: "restart-client", client: CLIENTS.commands });
+  }
+
   #cause(fault) {
     const running = this.idsThat(({ state }) => state === "running");
-    if (fault.kind === "heal" || fault.kind === "partition") {
-      const groupOf = (id) => fault.groups?.find((group) => group.includes(id));
-      const beyond = (id) => this.ids.filter((other) => groupOf(other) !== groupOf(id));
-      for (const id of running) this.#cutLinks(id, beyond(id));
+    if (["heal", "partition", "link"].includes(fault.kind)) {
+      const { changes } = planLinks(fault, { replicas: this.ids.map((id) => ({ id })) });
+      for (const { from, change } of changes) if (running.includes(from)) this.processes[from].links.apply(change);
       return;
+    }
+    const stopping = fault.kind === "restart" ? fault.replicas.filter((id) => this.processes[id].state !== "down") : [];
+    if (stopping.length > 0) {
+      // `bft restart` takes long enough for the dashboard to see the outage.
+      this.#cause({ kind: "kill", replicas: stopping });
+      this.wait(1);
+      this.#runFor(130);
+      return this.#cause(fault);
     }
     for (const replica of fault.replicas) {
       const own = this.processes[replica];
       const isSwitchedOff = fault.kind === "byzantine" && fault.behaviour === null;
-      this.deeds.push({ at: this.now, kind: isSwitchedOff ? "honest" : fault.kind, replica });
       if (fault.kind === "byzantine") own.behaviour = fault.behaviour;
       else if (fault.kind === "pause") own.state = "paused";
       else if (fault.kind === "resume") own.state = "running";
       else this.#replace(replica, fault.kind === "restart", running);
+      this.deeds.push({ at: this.now, kind: isSwitchedOff ? "honest" : fault.kind, replica });
     }
     this.cluster.obey(fault);
   }
@@ -141,26 +214,30 @@ export class Lecture {
   #replace(replica, up, witnesses) {
     this.cluster.obey({ kind: "link", from: [replica], to: without(this.ids, replica), oneWay: true, impairment: null });
     const earlierLies = this.cluster.world.replicas[replica].lies;
-    this.processes[replica] = { ...newProcess(this.now), state: up ? "running" : "down", earlierLies };
+    this.processes[replica] = { ...this.#newProcess(replica, this.now), state: up ? "running" : "down", earlierLies };
     const report = { atMs: START_MS + this.now, event: { kind: "link", replica, up } };
     for (const id of without(witnesses, replica)) this.processes[id].reports.push(report);
   }
 
-  #cutLinks(replica, cuts) {
-    const own = this.processes[replica];
-    const change = (towards, fault) => {
-      if (towards.length === 0) return;
-      this.cluster.obey({ kind: "link", from: [replica], to: towards, oneWay: true, impairment: fault && CUT });
-      this.#note({ at: this.now, kind: "link-fault", replica, towards, fault });
-      this.deeds.push({ at: this.now, kind: fault ?? "heal", replica });
-    };
-    change(without(own.cuts, ...cuts), null);
-    change(without(cuts, ...own.cuts), "cut");
-    own.cuts = cuts;
+  #newProcess(id, startedAt) {
+    const links = new LinkControl(id, this.replicas, (event) => this.#onLinks(id, event));
+    return { state: "running", behaviour: null, links, convicted: [], reports: [], startedAt, earlierLies: 0 };
+  }
+
+  #onLinks(replica, event) {
+    const { replicas: towards, fault } = event;
+    const { cut, ...impairment } = fault ?? {};
+    const link = { kind: "link", from: [replica], to: towards, oneWay: true };
+    this.cluster.obey({ ...link, impairment: null });
+    if (fault !== null) this.cluster.obey({ ...link, impairment: cut ? CUT : impairment });
+    this.events.push({ at: this.now, kind: "link-fault", replica, towards, ...tracedFault(fault) });
+    this.processes[replica].reports.push({ atMs: START_MS + this.now, event });
+    this.deeds.push({ at: this.now, kind: fault === null ? "heal" : cut ? "cut" : "impair", replica });
   }
 
   #note(event) {
-    this.events.push(event);
+    const isRival = event.kind === "invoked" && event.client >= CLIENTS.firstRival;
+    this.events.push(isRival ? { ...event, rivals: range(this.rivals.length, CLIENTS.firstRival) } : event);
     const own = this.processes[event.replica];
     const report = reportOf(event);
     // The blocks of a DAG have no `batchesIn`.
@@ -176,7 +253,7 @@ export class Lecture {
 
   #lookAt(id, reports) {
     const atMs = START_MS + this.now;
-    const { state, behaviour, cuts, convicted, startedAt, earlierLies } = this.processes[id];
+    const { state, behaviour, convicted, startedAt, earlierLies } = this.processes[id];
     if (state === "down") return [isDown(id, atMs)];
     if (state === "paused") return [{ ...isPaused(id), atMs }];
     const { lies, timers } = this.cluster.world.replicas[id];
@@ -184,7 +261,7 @@ export class Lecture {
     const links = usual.links.map((link) => ({
       ...link,
       connected: this.processes[link.replica].state !== "down",
-      fault: cuts.includes(link.replica) ? CUT_LINK : null,
+      fault: this.faultOn(id, link.replica),
     }));
     const due = timers.all().map((timer) => ({ timer: timer.name, dueInMs: timer.due - this.now }));
     const own = { behaviour, links, convicted, liesTold: lies - earlierLies, uptimeMs: this.now - startedAt, timers: due };
@@ -193,7 +270,7 @@ export class Lecture {
 
   #tick() {
     const atMs = START_MS + this.now;
-    const traced = this.events.slice(this.#heard);
+    const traced = this.events.slice(this.#heard).filter(isTraced);
     this.#heard = this.events.length;
     for (const event of traced) this.ledger.observe(event);
     const changed = this.ledger.takeChanged();
@@ -203,60 +280,36 @@ export class Lecture {
     const actions = [
       ...this.ids.flatMap((id) => this.#lookAt(id, this.processes[id].reports)),
       { kind: "tick", atMs },
-      { kind: "accounts", news: { accounts, gone, reasons, clockBeganMs: START_MS }, atMs },
+      { kind: "accounts", news: { accounts, gone, reasons, races: this.ledger.races, clockBeganMs: START_MS }, atMs },
     ];
     this.state = actions.reduce((before, action) => reduce(before, action).state, this.state);
   }
 }
 
-function newProcess(startedAt) {
-  return { state: "running", behaviour: null, cuts: [], convicted: [], reports: [], startedAt, earlierLies: 0 };
+function isTraced({ kind }) {
+  return !ONLY_SIMULATED.includes(kind);
 }
 
-/** The lies that people try first. Any other one can be drawn too. */
-const FAVOURITE_LIES = ["equivocate", "silent", "censor", "too-few", "wrong-reply", "seq-off-by-one", "ignore-client"];
-
-/** Something that a person could do next. Repairs are as likely as faults, so that the cluster often works. */
-function drawnStep(lecture, random) {
-  const { ids, protocol, faults } = lecture;
-  const having = (wanted) => lecture.idsThat(({ state }) => state === wanted);
-  const [running, down, paused] = ["running", "down", "paused"].map(having);
-  const liars = lecture.idsThat(({ state, behaviour }) => state === "running" && behaviour !== null);
-  const leaders = running.filter((id) => lecture.cluster.status(id).isPrimary);
-  const others = random.sample(without(running, ...leaders), running.length - leaders.length);
-  const inTurn = random.chance(0.6) ? [...leaders, ...others] : [...others, ...leaders];
-  const replicas = inTurn.slice(0, random.pick([1, 1, faults, faults + 1])).sort();
-  const all = behavioursOf(protocol).map(({ name }) => name);
-  const behaviour = random.pick(random.chance(0.7) ? all.filter((name) => FAVOURITE_LIES.includes(name)) : all);
-  const together = replicas.length > faults && all.includes("collude") ? "collude" : "equivocate";
-  const harms = [
-    { kind: "kill", replicas },
-    { kind: "pause", replicas },
-    { kind: "partition", groups: [replicas, without(ids, ...replicas)] },
-    { kind: "byzantine", replicas, behaviour },
-    { kind: "byzantine", replicas, behaviour: random.pick([behaviour, together]) },
-  ];
-  const repairs = [
-    { kind: "restart", replicas: down },
-    { kind: "resume", replicas: paused },
-    { kind: "byzantine", replicas: liars, behaviour: null },
-    { kind: "heal", replicas: running.filter((id) => lecture.processes[id].cuts.length > 0) },
-  ].filter((repair) => repair.replicas.length > 0);
-  if (repairs.length > 0 && (running.length === 0 || random.chance(0.6))) return random.pick(repairs);
-  return random.pick(harms);
+function stepText(step) {
+  if (step.kind === "race") return `race ${step.operations.join(" against ")}`;
+  if (step.kind === "give-up") return `give up on ${step.operation}`;
+  return typeof step === "object" ? faultText(step) : step;
 }
 
 /** Yields the same lecture after each of its steps. */
-export function* randomLecture(protocol, faults, seed, steps = 10) {
+export function* randomLecture(protocol, faults, seed, turns = 10) {
   const random = new Random(seed, "lecture");
-  const lecture = new Lecture(protocol, faults, seed);
+  const settings = { viewChangeTimeoutMs: random.pick([1500, 1500, 20_000]), checkpointInterval: random.pick([128, 128, 4]) };
+  const lecture = new Lecture(protocol, faults, seed, settings);
+  lecture.script.push(JSON.stringify(settings));
   let followsFault = false;
-  for (const count of range(steps)) {
-    // Some lies flood the cluster for as long as they last.
-    if (lecture.events.length > EVENTS_MAX) return;
+  for (const count of range(turns)) {
     const isRequest = random.chance(followsFault ? 0.7 : 0.15);
-    const requests = random.chance(0.15) ? 5 : `set x ${count}`;
     followsFault = !isRequest;
-    yield lecture.play([isRequest ? requests : drawnStep(lecture, random)], random.pick([300, 300, 2000, 4000]));
+    for (const step of isRequest ? drawnRequests(count, random) : drawnFault(lecture.scene, random)) {
+      // Some lies flood the cluster for as long as they last.
+      if (lecture.events.length > EVENTS_MAX) return;
+      yield lecture.play([step], random.pick([300, 300, 2000, 4000]));
+    }
   }
 }

@@ -1,7 +1,8 @@
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
 import { seeds } from "../../../../test/support/profile.js";
-import { randomLecture } from "./lecture.js";
+import { lying } from "./examples.js";
+import { Lecture, randomLecture } from "./lecture.js";
 import { headlineOf, untruthsIn } from "./lecture-claims.js";
 
 /** More requests than a replica's status has slots. */
@@ -19,18 +20,30 @@ function firstUntruths(protocol, faults, seed) {
   return [];
 }
 
-describe("the dashboard, after each step of a random lecture", () => {
-  it("puts a pause before the decision of a request that was already waiting", () => {
-    expect(firstUntruths("pbft", 1, 282658)).to.deep.equal([]);
+/** @param script pairs of a step and the wait after it */
+function untruthsOn(protocol, seed, script) {
+  const lecture = new Lecture(protocol, 1, seed);
+  return script.flatMap(([step, waitMs = 300]) => untruthsIn(lecture.play([step], waitMs)));
+}
+
+const cutting = (replica) => ({ kind: "partition", groups: [[replica]] });
+
+describe("the screens, after each step of a random lecture", () => {
+  it("put a pause before the decision of a request that was already waiting", () => {
+    const lie = [[lying("seq-off-by-one", 0)], ["set x 1"], [lying(null, 0)], ["set x 3"], [5]];
+    const pause = [[cutting(0)], ["set x 6", 2000], ["set x 7"], [{ kind: "pause", replicas: [0] }, 2000], ["set x 9"]];
+    expect(untruthsOn("pbft", 282658, [...lie, ...pause])).to.deep.equal([]);
   });
 
-  it("stays true if a liar proposes a request for a height that was decided as empty", () => {
-    expect(firstUntruths("hotstuff", 1, 282618)).to.deep.equal([]);
+  it("stay true if a liar proposes a request for a height that was decided as empty", () => {
+    const lies = [[lying("equivocate", 0, 1)], [cutting(1)], ["set x 2"], [lying("ignore-client", 0)], ["set x 4", 4000]];
+    const repairs = [[{ kind: "heal" }, 4000], ["set x 6"], [lying(null, 0, 1)], ["set x 8"], [cutting(0)]];
+    expect(untruthsOn("hotstuff", 282618, [...lies, ...repairs])).to.deep.equal([]);
   });
 
   for (const protocol of ALL_PROTOCOL_NAMES)
     for (const faults of [1, 2])
-      it(`agrees with what has happened (${protocol}, f = ${faults})`, () => {
+      it(`agree with what has happened (${protocol}, f = ${faults})`, () => {
         const chosen = faults === 1 ? seeds(protocol === "pbft" ? 12 : 4, 60) : seeds(1, 10);
         const untruths = chosen.flatMap((seed) => firstUntruths(protocol, faults, seed));
         expect(untruths).to.deep.equal([]);

@@ -312,7 +312,7 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
     const end = events.findIndex(({ kind, statement }) => kind === "view-entered" || statement?.kind === "new-view");
     const run = { protocol: "pbft", replicas: 4, events: events.slice(0, end) };
     expect(problemsIn(run)).to.deep.equal([]);
-    expect(used.find(({ text }) => text.startsWith("No replica has sent the new-view")).count).to.be.above(0);
+    expect(used.find(({ text }) => text.startsWith("The traces show no new-view")).count).to.be.above(0);
   });
 
   it("have said nearly all their sentences in these runs", () => {

@@ -118,6 +118,41 @@ export class Truth {
     );
   }
 
+  /**
+   * Whether the replica has skipped a request here, and the words about that are true. It counts the executions of the
+   * whole run, and doesn't trust the replica's reason.
+   */
+  isSkipTrue(replica: number, operation: string | undefined, how: string | undefined): boolean {
+    const own = this.executed.flatMap((event) => (event.replica === replica ? (event.skipped ?? []) : []));
+    return own.some(({ client, timestamp, operation: first }) => {
+      const isIt = (request: { client: number; timestamp: number }) =>
+        request.client === client && request.timestamp === timestamp;
+      const executions = this.all("executed").filter((event) => event.replica === replica && event.requests.some(isIt));
+      const [, repeated] = /^as a repeat of .* (\d+)$/.exec(how ?? "") ?? [];
+      if (operation !== undefined && operation !== first && !operation.endsWith("…")) return false;
+      // A replica that has fetched a state has no event for what that state contains.
+      const all = this.all("executed").filter(({ requests }) => requests.some(isIt));
+      if (repeated !== undefined) return all.some(({ seq }) => seq === Number(repeated) && seq <= this.seq);
+      return how === "for good" ? executions.length === 0 : executions.every(({ seq }) => seq > this.seq);
+    });
+  }
+
+  /** Whether the new-view of `view` has view-changes of exactly these replicas with this number's certificate. */
+  hasCarried(ids: readonly number[], view: number | null, from: number): boolean {
+    return this.all("sent").some(({ statement: s }) => {
+      if (s.kind !== "new-view" || s.view !== (view ?? s.view)) return false;
+      const carriers = s.viewChanges.filter(({ prepared }) =>
+        prepared.some((each) => each.seq === this.seq && each.view === from),
+      );
+      return (
+        carriers
+          .map(({ replica }) => replica)
+          .sort((a, b) => a - b)
+          .join() === ids.join()
+      );
+    });
+  }
+
   /** The replicas whose requests for this view have reached `replica`. */
   askers(replica: number, view: number | null): readonly number[] {
     const asks = this.all("sent").filter(({ statement: s }) => s.kind === "view-change" && s.newView === view);

@@ -49,6 +49,7 @@ export const report: BenchReport = {
     timeline,
   },
   neverSent: 7,
+  offered: null,
   replicas: [],
   perOperation: { messages: 28.51, bytes: 4_100, signed: 10, verified: 24.2, cpuMs: 1.234, clientCpuMs: 0.5 },
   operationsPerBatch: 1.5,

@@ -1,5 +1,10 @@
+import { CallError } from "@bft/replica";
 import { expect } from "chai";
 import { type Answered, closedLoop, type LoadOptions, openLoop, type Submit } from "../../src/bench/load.js";
+import { OfferTally, outstandingThatFit } from "../../src/bench/offer.js";
+import { benchLines } from "../../src/bench/report.js";
+import { lineText } from "../../src/terminal/line.js";
+import { report } from "./example-report.js";
 
 const REQUEST = { operations: ["add 1", "add 1"], readOnly: false };
 
@@ -104,10 +109,64 @@ describe("the load generator", () => {
       expect(latencies.slice(0, 5)).to.deep.equal([100, 91, 82, 73, 64]);
     });
 
+    it("lets the clients take turns, even if one of them could make all calls", async () => {
+      const { time, options } = bench();
+      const used: number[] = [];
+      const submitters = [0, 1, 2].map((client) => async () => {
+        used.push(client);
+        return ok;
+      });
+      await time.run(openLoop(options(submitters, 60), 100, (ms) => time.after(ms)));
+      expect(used).to.deep.equal([0, 1, 2, 0, 1, 2]);
+    });
+
     it("reports how many due requests were never sent", async () => {
       const { time, options } = bench();
       const never = await time.run(openLoop(options([answersAfter(time, 1_000)], 100), 100, (ms) => time.after(ms)));
       expect(never).to.equal(9);
     });
+  });
+});
+
+describe("the offer of an open loop", () => {
+  /** Asks for 100 calls in one second. */
+  async function offerOf(openMax: number, submitIn: (time: VirtualTime) => Submit) {
+    const { time, options } = bench();
+    const tally = new OfferTally(openMax, () => time.now);
+    const submitters = Array<Submit>(openMax).fill(tally.counting(submitIn(time)));
+    await time.run(openLoop(options(submitters, 1_000), 100, (ms) => time.after(ms)));
+    return tally.offer(100, 1_000);
+  }
+  const slow = (time: VirtualTime) => answersAfter(time, 5_000);
+
+  it("is the planned rate, however slowly the cluster answers", async () => {
+    expect(await offerOf(1_000, slow)).to.deep.equal({ callsPerSecond: 100, shortfall: null, heldBack: 0 });
+  });
+
+  it("falls short at the limit on open calls, and the report says so", async () => {
+    const offered = await offerOf(16, slow);
+    expect(offered).to.include({ callsPerSecond: 16, shortfall: "open-calls" });
+    expect(benchLines({ ...report, offered }, 200).map(lineText)).to.include(
+      "offered           only 16 of 300 calls per second, because the clients reached their limit of 1 open call each (--outstanding)",
+    );
+  });
+
+  it("falls short if making a call takes too long", async () => {
+    const offer = await offerOf(1_000, (time) => async () => {
+      time.now += 20;
+      return ok;
+    });
+    expect(offer).to.include({ callsPerSecond: 50, shortfall: "generator" });
+  });
+
+  it("counts a failed call as held back only if it was never sent", async () => {
+    const fails = (wasSent: boolean) => () => () => Promise.reject(new CallError({ code: "no-quorum", message: "" }, wasSent));
+    expect(await offerOf(1_000, fails(false))).to.include({ shortfall: null, heldBack: 100 });
+    expect(await offerOf(1_000, fails(true))).to.include({ heldBack: 0 });
+  });
+
+  it("keeps fewer calls open if they are large", () => {
+    const fit = (valueBytes: number) => outstandingThatFit({ clients: 16, operationsPerRequest: 1, valueBytes });
+    expect([fit(100), fit(60_000)]).to.deep.equal([3_809, 249]);
   });
 });

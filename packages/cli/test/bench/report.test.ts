@@ -45,6 +45,7 @@ describe("the benchmark report", () => {
         .join("\n");
     expect(lines({ interrupted: true, left: [] })).to.include("interrupted       the injected faults were undone");
     expect(lines({ interrupted: true, faults: [] }), "there was nothing to undo").to.not.include("undone");
+    expect(lines({ interrupted: true, faults: [] })).to.include("the benchmark ended early");
   });
 
   it("mentions signature settings that differ from the default", () => {

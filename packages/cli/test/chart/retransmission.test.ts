@@ -34,9 +34,9 @@ function messagesOf(events: readonly TraceEvent[]) {
     all.forEach(observe),
   );
   if (!result.ok) throw new Error("there is no chart");
-  const { lanes, messages, notes } = result.chart;
+  const { lanes, messages, marks, notes } = result.chart;
   const fates = messages.map(({ from, to, fate }) => `${lanes[from]?.name} > ${lanes[to]?.name}: ${fate}`);
-  return { fates, notes, messages };
+  return { fates, notes, messages, marks, lanes };
 }
 
 describe("the chart of a retransmitted message", () => {
@@ -85,6 +85,29 @@ describe("the chart of a retransmitted message", () => {
     const events = [took(1, 2, "client 0"), relayed(2, 2, [0]), link(400, null), relayed(502, 2, [0]), took(503, 0, "replica 2")];
     const { fates } = messagesOf([link(0, "delayMs 5, drop 1"), ...events]);
     expect(fates.slice(1)).to.deep.equal(["replica 2 > replica 0: lost", "replica 2 > replica 0: taken"]);
+  });
+
+  it("shows a message as lost if its link drops that kind, and leaves the fate of other kinds open", () => {
+    const fault = { fault: "drop 1 of request,commit", drops: ["request", "commit"] };
+    const vote = (at: number, kind: "prepare" | "commit"): TraceEvent => {
+      return { at, kind: "sent", replica: 2, id: kind, to: [0, 1], statement: { kind, view: 0, seq: 1, digest: "d" } };
+    };
+    const { messages, marks, lanes } = messagesOf([
+      { at: 0, kind: "link-fault", replica: 2, towards: [0], ...fault },
+      took(1, 2, "client 0"),
+      relayed(2, 2, [0]),
+      vote(3, "prepare"),
+      vote(4, "commit"),
+    ]);
+    expect(messages.map(({ phase, to, fate }) => `${phase} to ${lanes[to]?.id}: ${fate}`)).to.have.members([
+      "request to 2: taken",
+      "request to 0: lost",
+      "prepare to 0: unknown",
+      "prepare to 1: unknown",
+      "commit to 0: lost",
+      "commit to 1: unknown",
+    ]);
+    expect(marks.find(({ kind }) => kind === "link")?.text).to.contain("request and commit messages 100% dropped");
   });
 
   it("does not call a message too late because a later copy was", () => {

@@ -1,4 +1,4 @@
-import { asciiOf } from "@bft/cluster/base/text";
+import { asciiOf } from "@bft/basics/format";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { MARK_LOOKS } from "../../src/chart/drawing.js";

@@ -38,7 +38,7 @@ describe("the report from bft check", () => {
   it("says from which time on it has judged the traces if older ones are gone", () => {
     const textOf = (time: string | null) =>
       checkLines(reportOf([good], [], { seq: 4512, time }), 200).map((row) => lineText(row).trimEnd())[1];
-    const why = "because older traces were deleted or are from before the host was last started";
+    const why = "because older records were deleted or are from before the host was last started";
     expect(textOf(null)).to.equal(`judged from sequence number 4512 on, ${why}`);
     expect(textOf("2026-01-02T03:04:05.678Z")).to.match(/^judged from \d\d:\d\d:05 \(sequence number 4512\) on, /);
   });

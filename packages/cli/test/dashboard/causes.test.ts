@@ -18,7 +18,7 @@ const FIELDS = {
   },
   ...{ seq: 4, replicas: [1, 2], differs: "batch", areCorrect: true, doubtful: [2], areLiars: true, waitedMs: 12_000 },
   ...{ unreached: [], remedy: { kind: "bring-back", restart: [2], resume: [] }, requests: 2, view: 1, votes: 1, leader: 0 },
-  ...{ absence: "down", hasRequests: true, silent: [2], unready: [], failed: [], quietMs: 9000 },
+  ...{ absence: "down", hasRequests: true, silent: [2], unready: [], failed: [], quietMs: 9000, checkpoint: 2 },
 };
 
 describe("each cause of a verdict", () => {

@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH } from "@bft/core";
 import { findingsOf } from "@bft/observe/account";
 import { expect } from "chai";

@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
 import { isAlive, until } from "../../../../test/support/lab.js";
 import { inProject } from "../../../../test/support/project.js";
-import { prepareCluster } from "../../src/up/up.js";
+import { prepareCluster } from "../support/prepare.js";
 
 /** The dashboard enters the alternate screen before it draws everything anew. */
 const ALTERNATE = "\u001b[?1049h";

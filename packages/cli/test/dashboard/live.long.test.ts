@@ -16,8 +16,8 @@ import { pictureOf } from "../../src/dashboard/picture.js";
 import { initialState } from "../../src/dashboard/state.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
 import { running } from "../../src/running/running.js";
-import { prepareCluster } from "../../src/up/up.js";
 import { historyOf } from "../account/lecture-claims.js";
+import { prepareCluster } from "../support/prepare.js";
 import { screenOf } from "../support/screens.js";
 
 const PATIENCE_MS = 30_000;

@@ -1,4 +1,4 @@
-import { asciiOf } from "@bft/cluster/base/text";
+import { asciiOf } from "@bft/basics/format";
 import { NO_OPERATION, range, VIEWS_PER_EPOCH } from "@bft/core";
 import { type Account, correctExecutions, summaryOf } from "@bft/observe/account";
 import { expect } from "chai";

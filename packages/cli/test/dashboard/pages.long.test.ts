@@ -1,4 +1,4 @@
-import { asciiOf, widthOf } from "@bft/cluster/base/text";
+import { asciiOf, widthOf } from "@bft/basics/format";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { observe } from "@bft/cluster/model/observe";
 import { expect } from "chai";

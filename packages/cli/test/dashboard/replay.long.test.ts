@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";

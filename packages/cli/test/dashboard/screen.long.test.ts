@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import { expect } from "chai";
 import * as fc from "fast-check";
 import {

@@ -153,7 +153,7 @@ describe("the dashboard during a lecture", () => {
 
   it("names the former liar whose blocks stall a DAG after one crash", () => {
     const lecture = new Lecture("bullshark", 1, 1).play(["set a 1", lying("equivocate", 1), 2, lying(null, 1), killing(2)], 1000);
-    expect(headlineOf(lecture.play(["set x 1"], 15_000).shown.cluster)).to.match(/^STALLED .* replica 1 has lied before/);
+    expect(headlineOf(lecture.play(["set x 1"], 15_000).shown.cluster)).to.match(/^STALLED .* replica 1 was set to lie before/);
   });
 
   it("doesn't take a restarted leader for a candidate for its old ballot", () => {

@@ -158,7 +158,14 @@ const CLAIMS: readonly Claim[] = [
       +up === +of - idsWith(world, "down", "paused", "recovering").length,
   ],
   ["\\w+ 0 is (down|paused|starting|busy)", (world, state) => world.conditions[0] === state],
-  ["The next request starts a view change|The others will soon elect another leader", (world) => are(world, "0", ...SILENT)],
+  [
+    "The next request starts a view change|The others elect another leader after a timeout",
+    (world) => are(world, "0", ...SILENT),
+  ],
+  [
+    "The others stop waiting for that (?:leader|proposer) after a timeout",
+    (world) => ["hotstuff", "tendermint"].includes(world.protocol) && are(world, "0", ...SILENT),
+  ],
   [
     "It is proven that IDS lied: (?:it|each) signed two conflicting messages",
     ({ proven }, ids) => idsIn(ids).join() === proven.join(),

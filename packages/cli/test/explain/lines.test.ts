@@ -1,4 +1,4 @@
-import { printable } from "@bft/cluster/base/text";
+import { printable } from "@bft/basics/format";
 import type { Explanation } from "@bft/cluster/explain/explain";
 import { expect } from "chai";
 import { at, explained, faulty, open, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.js";

@@ -67,7 +67,7 @@ describe("a search of a user's own file", () => {
   }
 
   const told = (plan: Plan | undefined) =>
-    storyLines(storyFor(plan as Plan) as Counterexample, 200, Number.POSITIVE_INFINITY)
+    storyLines(storyFor(plan as Plan) as Counterexample, 200)
       .map(lineText)
       .join("\n");
 
@@ -130,15 +130,15 @@ describe("a search of a user's own file", () => {
     const text = told(found?.plan);
     expect(text).to.match(/^A fork at sequence number 1/);
     expect(text).to.match(/restarts.*\n +\^ the cause\n +votes b/);
-    expect(text).to.match(/Replica \d restarts, and keeps no variable outside remember\(\)\. Then it sends vote for/);
-    expect(text).to.include(">  10  const my = { voted: 0 };");
+    expect(text).to.match(/Replica \d restarts, which resets each variable outside remember\(\)\. Then it sends vote for/);
+    expect(text).to.include("> 10 | const my = { voted: 0 };");
   });
 
   it("quotes the size of a certificate that is too small, which stands far from the line that acts", async () => {
     const { found } = await searched("small.js", sourceWith(REMEMBERED, "2 * faults + 1"), { replicas: "5" });
     const text = told(found?.plan);
     expect(text).to.match(/^A fork [\s\S]*5 replicas, a quorum is 4, but "quorum" takes 3 votes/);
-    expect(text).to.include("    2  const votes = ({ faults, replicas }) => 2 * faults + 1;  → 3");
+    expect(text).to.include(" 2 | const votes = ({ faults, replicas }) => 2 * faults + 1;  → 3");
     expect(text).to.not.include("seq > 100");
   });
 });

@@ -6,7 +6,7 @@ import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
 import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.js";
-import { healLines, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-faults.js";
+import { healLines, linkLines, partitionLines, replacementNotes, unreachedNotes } from "../../src/faults/link-faults.js";
 import { statusLines } from "../../src/status/report.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 import { dashboard, screenOf } from "../support/screens.js";
@@ -37,8 +37,36 @@ describe("the description of a link fault", () => {
     [{ ...sound, delayMs: 50, jitterMs: 1000 }, "50 ms to 1.1 s late"],
     [{ ...sound, jitterMs: 20, drop: 0.125 }, "0 ms to 20 ms late, 12.5% dropped"],
     [{ ...sound, drop: 1, duplicate: 0.05, reorder: 0.0001 }, "100% dropped, 5% duplicated, 0.01% reordered"],
+    [{ ...sound, drop: 1, kind: "prepare,commit" }, "prepare and commit messages 100% dropped"],
   ] as const)
     it(`can be "${words}"`, () => expect(faultWords(fault)).to.equal(words));
+});
+
+describe("a second fault on a link", () => {
+  const LINKS = [1, 2].map((to) => ({ from: 0, to }));
+  /** The notes for a new fault from replica 0 to replicas 1 and 2, after these faults on the two links. */
+  function notesAfter(earlier: readonly Partial<LinkFault>[], fault: Partial<LinkFault>) {
+    const faultTo = (to: number) => (earlier[to - 1] === undefined ? null : { ...sound, ...earlier[to - 1] });
+    const before = seen(withFaults((from, to) => ({ fault: from === 0 ? faultTo(to) : null })));
+    return replacementNotes(before, LINKS, { ...sound, ...fault });
+  }
+  const dropping = (kind: string) => ({ drop: 1, kind });
+
+  it("names the fault that it replaces, and the list that keeps both kinds", () => {
+    expect(notesAfter([dropping("prepare"), dropping("prepare")], dropping("commit"))).to.deep.equal([
+      "this replaces the earlier fault: prepare messages 100% dropped",
+      "a link has one fault; to affect the earlier kinds too, use --kind prepare,commit",
+    ]);
+    expect(notesAfter([{ cut: true, delayMs: 50 }], dropping("commit"))).to.deep.equal([
+      "this replaces an earlier fault on some of these links: 50 ms late",
+    ]);
+  });
+
+  it("says nothing if no fault ends: a cut, the same fault, or the same for fewer kinds", () => {
+    expect(notesAfter([], { drop: 1 })).to.deep.equal([]);
+    expect(notesAfter([cut, { delayMs: 50 }], { delayMs: 50 })).to.deep.equal([]);
+    expect(notesAfter([dropping("commit")], dropping("prepare,commit"))).to.deep.equal([]);
+  });
 });
 
 describe("the report on link faults", () => {
@@ -180,7 +208,7 @@ describe("the verdict on a cluster with faulty links", () => {
       "all links lose messages",
       withFaults(() => ({ fault: { ...sound, drop: 0.9 } })),
       "UNKNOWN: depends on faulty links",
-      "1 of 4 are sure to vote, quorum 3",
+      null,
       null,
     ],
     [

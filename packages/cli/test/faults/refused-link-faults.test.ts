@@ -28,6 +28,8 @@ describe("invalid arguments for a link fault", () => {
     [Link, "0 1 --drop 10", /--drop must be a number from 0 to 1, such as 0.1, not "10"/],
     [Link, "0 1 --delay 2m", /--delay can be at most 60s/],
     [Link, "0 1 --delay 50", /has no unit; write/],
+    [Link, "0 1 --drop 1 --kind commit,", /--kind needs a kind of message/],
+    [Link, "--kind prepare 0 1 --drop 1 --kind commit,vote", /send each other no "vote"/],
     [Link, "0 1 --off --drop 0.5", /--off.*omit the other flags/],
   ];
   for (const [command, args, says] of cases)

@@ -7,7 +7,7 @@ import type { Frame } from "../../src/picture/svg-screen.js";
 import { lineText } from "../../src/terminal/line.js";
 import { FILM, filmOf, framesOf, RECORDING, type Recording } from "./film.js";
 
-const STALE = "the film is out of date; make it again with: npm run film";
+const STALE = "the film is out of date; make it again with: npm run examples -- film";
 
 describe("the film in README.md", () => {
   let recording: Recording;

@@ -1,4 +1,4 @@
-/** `npm run film` makes the film in README.md again. */
+/** `npm run examples -- film` makes the film in README.md again. */
 
 import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";

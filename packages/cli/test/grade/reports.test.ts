@@ -6,6 +6,16 @@ const PASSED = { stage: 1, test: 1, title: "it answers", points: 4, maximum: 4, 
 const FAILED = { stage: 1, test: 2, title: "asked twice", points: 0, maximum: 3, failed: { world: 2, because: 'it said "no"' } };
 const GRADE: Grade = { program: "=ann.py", unusable: null, results: [PASSED, FAILED], seconds: 12.4 };
 
+describe("a program whose log has control characters", () => {
+  it("is quoted with escapes in each report, which keeps the lines", () => {
+    const failed = { world: 1, because: "\u001b[2J\rfine\n\tmain.go:7" };
+    const grade = { ...GRADE, results: [{ ...FAILED, failed }] };
+    const classroom = JSON.parse(atob(classroomLine(grade).slice("result=".length)));
+    for (const text of [gradesCsv([grade]), JSON.parse(gradescopeJson(grade)).tests[0].output, classroom.tests[0].message])
+      expect(text).to.include("\\u001b[2J\\u000dfine\n\tmain.go:7");
+  });
+});
+
 describe("a program that can't start", () => {
   it("has 0 of all points, not 0 of 0", () => {
     const results = ungraded({ stage: null, test: null, world: null, seed: 1 }, "cannot start");

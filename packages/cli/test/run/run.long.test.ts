@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeFolder } from "@bft/basics/files";
 import { NEVER_VOTED } from "@bft/core";
-import { makeFolder } from "@bft/modules";
 import { ClusterPaths, createCluster, createHostFolders, loadCluster, lockHolder, takeLock } from "@bft/replica";
 import { expect } from "chai";
 import { writeSuperblock } from "../../../replica/src/disk/superblock.js";

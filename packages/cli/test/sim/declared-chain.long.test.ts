@@ -7,7 +7,8 @@ import { loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.js";
-import { abridged } from "../../src/sim/abridged.js";
+import { storyLines } from "../../src/sim/story.js";
+import { lineText } from "../../src/terminal/line.js";
 
 describe("the report about a declared chain in which all replicas propose and echo", () => {
   let folder: string;
@@ -52,9 +53,13 @@ describe("the report about a declared chain in which all replicas propose and ec
       expect(reversed.join()).to.include("follows its causes").and.include("follows its earlier steps");
     });
 
-    it("has both executions in a shortened picture, or no picture", () => {
-      const part = abridged(fork.report, ({ grid }) => grid.rows.length < fork.report.grid.rows.length);
-      expect(cellsIn(part).filter((text) => text.startsWith("EXECUTES"))).to.have.length(part.grid.rows.length > 0 ? 2 : 0);
+    it("prints both executions in its picture", () => {
+      expect(
+        storyLines(fork.report, 100)
+          .map(lineText)
+          .join("\n")
+          .match(/EXECUTES/g),
+      ).to.have.length(2);
     });
 
     it("tells the fork behind a wrong answer, if agreement is not checked", () => {

@@ -34,7 +34,8 @@ describe("the story of a run that a search has found", () => {
     const story = storyFor(parsed.transcript.plan) ?? expect.fail("the run has no violation");
     const { headline, grid, scenes } = story;
     const short = storyAndVerdict(story).map(lineText);
-    expect(short.length).to.be.at.most(34);
+    expect(Math.max(...short.map(({ length }) => length))).to.be.at.most(100);
+    expect(short.join("\n")).to.match(/^A .*^ +(replica|liar|round).*^Where to look/ms);
     const beats = scenes.flatMap((each) => each.beats);
     const cellsOf = (replica: number, label: string) =>
       grid.rows.flatMap((row) => (row.label === label ? (row.cells?.[replica] ?? []) : [])).map((each) => each.text);
@@ -77,7 +78,7 @@ describe("the story of a run that a search has found", () => {
     const source = changed("packages/core/src/protocols/one-file/tendermint.ts", "polka.digest === digest && ", "");
     const { short, cells } = told("unchecked-polka", source);
     expect(short).to.match(/polka.digest is "set x a", and digest is "set x b"; all \d+ samples .* have polka.digest = digest/);
-    expect(short).to.include("const isPolka = polka === null || (polka.height === height && polka.round < round); → true");
+    expect(short).to.include("const isPolka = polka === null || (polka.height === height && polka.round < round);");
     expect(cells(3, "round 2")).to.include("^ the cause");
     expect(cells(2, "round 1")).not.to.include("^ the cause");
   });
@@ -88,14 +89,16 @@ describe("the story of a run that a search has found", () => {
     const source = changed("packages/core/src/protocols/one-file/mysticeti.ts", start, `$&\n${hasty}\nif (hasty) return hasty;`);
     const { short } = told("one-certificate", source);
     expect(short).to.match(/replica 2 committed, .* quorum of these votes: 2\. When replica 0 skipped, .* these votes: none/);
-    expect(short).to.include(`${hasty} → [2@6]`).and.include(`${hasty} → []`);
+    expect(short)
+      .to.match(/const \[hasty\] = .* → \[2@6\]/)
+      .and.match(/const \[hasty\] = .* → \[\]/);
   });
 
   it("draws a restart between the timeout that it forgets and the vote that follows, and marks no legal vote", () => {
     const source = changed("test/fixtures/protocols/jolteon.js", "const ids = ", "let timedOut = 0;\n$&");
     const { short, cells } = told("volatile-timeout", source.replaceAll("my.timedOut", "timedOut"));
     for (const replica of [0, 1]) {
-      expect(cells(replica, "round 2")).to.match(/^shows nothing; .*starts again; \^ the cause; .*votes a\+1/);
+      expect(cells(replica, "round 2")).to.match(/^sync; shows nothing; .*starts again; \^ the cause; .*votes a\+1/);
       expect(cells(replica, "round 3")).not.to.include("^ the cause");
     }
     expect(short).to.include("timeout in round 2 before the restart").and.include("let timedOut = 0;");

@@ -167,6 +167,7 @@ describe("the simulator's output", () => {
     expect(lineText(statsLine(stats))).to.equal(
       "5 s simulated, 10 messages, executed up to 4, 1 answer, view 2, 2 crashes, 0 state transfers, 1 lie or omission",
     );
+    expect(lineText(statsLine({ ...stats, executedByCorrect: 3 }))).to.include("executed up to 3,");
   });
 
   it("fits the list of options into a narrow terminal", () => {

@@ -115,7 +115,7 @@ describe("the story of a stall in a user's protocol", () => {
       'Replica 1 waits for decide for "set x a" in view 0: it has one of three, its own; 2 and 3 have sent none.',
       'Replica 2 waits for vote for "set x a" in view 0: it has two of three, from 1 and 2; 3 has sent none.',
       "Replica 3 waits for propose in view 0 from lying leader 0.",
-      'Replicas 2 and 3 hold too few vote messages for "set x a" in view 0, but 1 holds enough. A rule that passes that certificate on might be missing.',
+      'Replicas 2 and 3 hold too few vote messages for "set x a" in view 0, but 1 holds enough. No message has brought that certificate to 2 and 3.',
       "Leader 0 is silent.",
       'Replica 1 remembers vote = "set x a" of view 0 and isDeciding.',
       'Replica 2 remembers vote = "set x a" of view 0.',
@@ -161,8 +161,8 @@ describe("the story of a stall in a user's protocol", () => {
 
     it("first quotes the threshold that all correct replicas together don't reach", () => {
       expect(suspectsIn(storyIn(source, split)).slice(0, 2)).to.deep.equal([
-        "Suspect mine.ts:28: It helps decide that replica 1 still waits for vote in view 0; no sample run takes it this way.",
-        `mine.ts:28: ${count} gives false`,
+        "Suspect mine.ts:28: Replica 1 still waits for vote in view 0. Its rules stop at this condition. No sample run without liars goes this way.",
+        `mine.ts:28: ${count} gives false; the left side is 3, replica.quorum is 3`,
       ]);
     });
   });
@@ -227,7 +227,7 @@ repeat:
     const moves = "repeat:\n  just before 1's timer repeat fires in view 0, liar 0 tells 1, 2, 3: hint {view: 1+k}";
     const story = storyIn(source, transcriptOf([], { moves }));
     expect(suspectsIn(story).slice(0, 2)).to.deep.equal([
-      'Suspect mine.ts:21: It helps decide that replica 1 restarts its timer "repeat".',
+      'Suspect mine.ts:21: Replica 1 restarts its timer "repeat". This line decides when the timer starts anew.',
       'mine.ts:21: if (replica.waited("repeat", 5000, replica.heard({ kind: "hint" }).get(0)?.view)) repeats += 1; gives a new wait: the last argument of waited changes from 1 to 2',
     ]);
   });
@@ -255,19 +255,19 @@ repeat:
 
     it("says which vote is missing if a replica votes for nil, and quotes no timer that then fires", () => {
       const lines = textsIn(story, "lines").map((line) => line.replace(/^mine.ts:\d+: /, ""));
-      expect(lines[0]).to.match(/^Suspect \S+ It helps decide that proposer 1 sends no prevote for "set x b" in round \d+;/);
+      expect(lines[0]).to.match(/^Suspect \S+ Proposer 1 sends no prevote for "set x b" in round \d+\./);
       expect(lines).to.include('if (answer !== undefined) return vote("prevote", answer); gives false');
       expect(lines.join("\n")).not.to.include("isOver");
     });
 
     for (const width of [80, 100])
-      it(`keeps the whole turn and a line of code in its short form of ${width} columns`, () => {
+      it(`keeps the whole turn and a line of code in ${width} columns`, () => {
         const lines = storyLines(story, width);
         const text = lines.map(lineText).join("\n");
         const labels = story.loopRows.flatMap((index) => story.grid.rows[index]?.label || []);
         for (const label of labels) expect(text).to.match(new RegExp(`^${label} `, "m"));
         expect(new Set(labels).size).to.equal(5);
-        expect(text).to.match(/^Suspect .*proposer\s1\s.*^> .*^The way in: .*^The loop, one turn:$.* begins like round /ms);
+        expect(text).to.match(/^The way in: .*^The loop, one turn:$.* begins like round .*^> .*Proposer\s1\s/ms);
         expect(text).not.to.match(/^Round \d+: /m);
         expect(Math.max(...lines.map(lineWidth))).to.be.at.most(width);
       });

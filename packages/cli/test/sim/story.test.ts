@@ -66,7 +66,9 @@ describe("a story in the terminal", () => {
   after(() => rmSync(folder, { recursive: true }));
 
   it("quotes the condition in the user's file under which a replica has acted", () => {
-    expect(storyLines(story).map(lineText).join("\n")).to.include(">   8  if (batch !== null) …  → true");
+    expect(storyLines(story).map(lineText).join("\n")).to.match(
+      /hasty.js:8\n.*^> 8 \| if \(batch !== null\) …\n {4}\| → the condition is true$/ms,
+    );
   });
 
   it("quotes the lines behind the execution that forks, if the same step has an earlier one", () => {
@@ -74,7 +76,9 @@ describe("a story in the terminal", () => {
     const earlier = "if (replica.isBusy && replica.executed === 0) replica.execute(null);";
     writeFileSync(protocol, HASTY.replace("const batch", `${earlier}\n$&`));
     const lines = storyLines(storyFor({ ...forking, protocol }) as Counterexample).map(lineText);
-    expect(lines.join("\n")).to.include(">   9  if (batch !== null) …  → true").and.not.include("executed === 0");
+    expect(lines.join("\n"))
+      .to.include("> 9 | if (batch !== null) …\n    | → the condition is true")
+      .and.not.include("executed === 0");
   });
 
   it("quotes the early return at which stuck replicas stop, and names its field", () => {
@@ -93,9 +97,9 @@ describe("a story in the terminal", () => {
         .map(lineText)
         .join("\n"),
     )
-      .to.match(/that\sreplica\s0\sdoes\snothing\smore/)
-      .and.to.include(">   9  if (my.hasSpoken) return;  → true")
-      .and.to.include("hasSpoken.");
+      .to.match(/Replica 0 does nothing more.*Its rules stop at this condition/s)
+      .and.to.include("> 9 | if (my.hasSpoken) return;\n    | → the condition is true")
+      .and.to.include("It reads hasSpoken, which this line has set.");
   });
 
   it("quotes no early return that the stuck replicas have got past", () => {

@@ -1,5 +1,5 @@
+import { readAs } from "@bft/basics/decode";
 import { verdictOf } from "@bft/cluster/model/verdict";
-import { readAs } from "@bft/modules";
 import type { ReplicaEvent } from "@bft/replica";
 import { expect } from "chai";
 import { reported, START_MS, seen, slot, status } from "../../../cluster/test/support/fixtures.js";

@@ -1,7 +1,8 @@
-import { range } from "@bft/core";
+import type { ReplicaLog } from "@bft/cluster/look/logs";
+import { NO_OPERATION, range } from "@bft/core";
 import { expect } from "chai";
 import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { compareLogs, type ReplicaLog } from "../../src/status/log.js";
+import { compareLogs } from "../../src/status/log.js";
 import { logLines } from "../../src/status/log-lines.js";
 import { lineText } from "../../src/terminal/line.js";
 
@@ -27,6 +28,25 @@ describe("bft status --log", () => {
     const { rows } = compareLogs([logOf(0, ["a", "b", ...later]), logOf(1, ["a", "c", ...later])]);
     expect(rows.map(({ seq }) => seq)).to.deep.equal([2, ...range(10, 33)]);
     expect(rows.filter(({ differs }) => differs)).to.have.length(1);
+  });
+
+  it("names bft's own operations in words", () => {
+    const logs = compareLogs([logOf(0, ["\u0000succeed 3475", NO_OPERATION])]);
+    const text = logLines(logs, "pbft", 80).map(lineText).join("\n");
+    expect(text).to.contain("(the members changed)").and.contain("(an internal request of bft)").and.not.contain("u0000");
+  });
+
+  it("shows a skipped request with its reason, but no routine repeat of a DAG", () => {
+    const skipping = (seq, why) => {
+      const skipped = [{ client: 0, timestamp: seq, operation: "set b 1", count: 1, ...why }];
+      return { seq, digest: "", count: 0, operations: [], skipped };
+    };
+    const batches = [skipping(2, { because: "repeat", executedAt: 1 }), skipping(3, { because: "other-session" })];
+    const logs = [{ id: 0, state: "up", lastExecuted: 3, batches }];
+    expect(logLines(compareLogs(logs), "pbft", 120).map(lineText).join("\n"))
+      .to.contain("skipped as a repeat of # 1: set b 1")
+      .and.contain('sequence number 3 skipped "set b 1" for good: its sender did not know of another request of the same client');
+    expect(compareLogs(logs, false).rows.map(({ seq }) => seq)).to.deep.equal([3]);
   });
 
   it("fits a fork of seven replicas into 80 columns", () => {

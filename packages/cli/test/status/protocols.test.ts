@@ -75,7 +75,7 @@ describe("the description of a cluster", () => {
     expect(verdictOf(waiting).why).to.contain("term 4 has no leader yet");
     const elected = observe(
       waiting,
-      reported({ ...status(2, 3, { machine: { view: 4, primary: 2, quorum: 2 } }), protocol: "raft" }),
+      reported({ ...status(2, 3, { machine: { view: 4, primary: 2, isPrimary: true, quorum: 2 } }), protocol: "raft" }),
     );
     expect(verdictOf(elected).kind).to.equal("agrees");
     expect(titleRow(elected)).to.contain("term 4 · leader 2");

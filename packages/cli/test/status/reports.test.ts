@@ -43,6 +43,7 @@ describe("the output of bft submit", () => {
 
   it("names no round if the replies don't say which one has decided", () => {
     expect(outcomeLines(outcome, "tendermint").map(lineText)).to.include("order    height 12");
+    expect(outcomeLines(outcomeWith({ view: null }), "pbft").map(lineText)).to.include("order    sequence number 12");
   });
 
   it("uses the protocol's own terms", () => {

@@ -2,10 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
+import type { UpRequest } from "@bft/cluster/lifecycle/prepare";
 import { expect } from "chai";
 import { verifyEvidence } from "../../src/evidence/evidence.js";
 import { refuseIdleCrypto } from "../../src/status/unauthenticated.js";
-import { prepareCluster, type UpRequest } from "../../src/up/up.js";
+import { prepareCluster } from "../support/prepare.js";
 
 describe("a cluster", () => {
   let dir: string;

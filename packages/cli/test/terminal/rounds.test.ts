@@ -1,4 +1,4 @@
-import { asciiOf } from "@bft/cluster/base/text";
+import { asciiOf } from "@bft/basics/format";
 import { range } from "@bft/core";
 import {
   CLASSICS,

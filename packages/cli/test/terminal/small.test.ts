@@ -1,10 +1,10 @@
 import { stripVTControlCharacters } from "node:util";
 import { parseDuration } from "@bft/basics/duration";
-import { asciiOf, compact, timeSpan } from "@bft/cluster/base/text";
+import { asciiOf, compact, timeSpan } from "@bft/basics/format";
 import { nearest } from "@bft/core";
 import { expect } from "chai";
 import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.js";
-import { rowsFor, wantsAscii } from "../../src/terminal/rows.js";
+import { columnsOf, rowsFor, wantsAscii } from "../../src/terminal/rows.js";
 import { columnsThatFit } from "../../src/terminal/table.js";
 
 describe("the parser for time spans", () => {
@@ -82,6 +82,13 @@ describe("the text of a line", () => {
     expect(wantsColour({ isTTY: true }, { TERM: "dumb" })).to.equal(false);
     expect(wantsColour({}, { FORCE_COLOR: "1" })).to.equal(true);
     expect(wantsColour({ isTTY: true }, { FORCE_COLOR: "0" })).to.equal(false);
+  });
+  it("is as wide as the terminal, and in a pipe as wide as a sensible COLUMNS says", () => {
+    expect(columnsOf({ isTTY: true, columns: 100 }, { COLUMNS: "60" })).to.equal(100);
+    expect(columnsOf({ isTTY: true, columns: 0 }, { COLUMNS: "60" })).to.equal(60);
+    expect(columnsOf({}, { COLUMNS: "60" })).to.equal(60);
+    for (const COLUMNS of [undefined, "", "0", "3", "-80", "80.5", "wide", "1e3", "99999999"])
+      expect(columnsOf({}, { COLUMNS }), COLUMNS).to.equal(null);
   });
   it("is the same with and without colours", () => {
     const line = [span("◆ primary", "primary"), span(" x"), span("bad", "badBar")];

@@ -1,4 +1,4 @@
-import { cut, fit, printable, replicasNamed, shorten, widthOf } from "@bft/cluster/base/text";
+import { cut, fit, printable, replicasNamed, shorten, widthOf } from "@bft/basics/format";
 import { listed } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";

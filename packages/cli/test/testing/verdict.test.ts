@@ -75,6 +75,20 @@ describe("the verdict of bft test", () => {
     expect(verdictJson(judged({ unconfirmedRuns: [run] })).inconclusive).to.equal(false);
   });
 
+  it("is inconclusive if an episode on real processes has no verdict, also in a shard of release 0.11.0", () => {
+    const counts = { episodes: 30, withDown: 0, requests: 99, failedRequests: 0, queries: 0, discardedBytes: 0 };
+    const clean = { ...CLEAN, live: { ...counts, faults: { restart: 30 }, whyNot: {}, scenarioFlags: "" } };
+    const run = { file: "unconfirmed-10000000.yaml", suspicion: "a block is pruned", transcript: "" };
+    const unjudged = { ...clean, tried: { ...NOTHING, runs: 2, unconfirmed: 1 }, unconfirmedRuns: [run] };
+    const gathered = { reports: [clean, unjudged].map(fromStored), missing: [] };
+    const verdict = verdictOf(gathered, new Map(), "folder");
+    expect(verdictJson(verdict)).to.include({ outcome: "passed", inconclusive: true });
+    expect(lineText(summaryLines(verdict, 200)[0])).to.equal("inconclusive: 0 new findings, 0 known; 1 episode got no verdict");
+    expect(junitOf(verdict)).to.include(`name="${run.file}"><skipped message="a block is pruned"`);
+    expect(verdictOf(gathered, new Map(), "folder", true).outcome).to.equal("incomplete");
+    expect(judged({ ...clean, tried: { ...NOTHING, runs: 2 } })).to.include({ outcome: "passed", isInconclusive: false });
+  });
+
   it("says in its first line that a search was too short, and doesn't pass then if the user asks", () => {
     const short: StoredReport = { ...CLEAN, effort: { unit: "views", count: 600 } };
     const strictly = (...more: StoredReport[]) =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createCluster, loadCluster } from "@bft/replica";
 import { expect } from "chai";
 import Up from "../../src/commands/up.js";
-import { prepareCluster } from "../../src/up/up.js";
+import { prepareCluster } from "../support/prepare.js";
 import { refusal } from "../support/refusal.js";
 
 describe("bft up with a broken service", () => {

@@ -1,5 +1,5 @@
 import { ascending, type TraceEvent } from "@bft/core";
-import { type Account, Ledger, type Rules, rulesOf } from "@bft/observe/account";
+import { type Account, Ledger, type Race, type Rules, rulesOf } from "@bft/observe/account";
 import { ClusterPaths, measuredClock, TraceFollower, traceNow } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 import { rememberForkIn } from "../look/fork-memory.js";
@@ -31,6 +31,8 @@ export interface AccountNews {
   readonly gone: readonly number[];
   /** Why replicas have asked for views. Traces reach further back than the events that replicas report. */
   readonly reasons?: readonly ViewReason[];
+  /** The latest races. Set if one of them has changed. */
+  readonly races?: readonly Race[];
   /** The time of day at which the clock of the traces began. */
   readonly clockBeganMs?: number;
 }
@@ -97,9 +99,11 @@ export class LiveAccounts {
     // A history can reach further back than the traces, or even into an earlier boot.
     const ofClients = this.#ofClients.splice(0).filter(({ at }) => at >= (this.#since ?? 0) - CLIENT_LEAD_MS && at <= now);
     const merged = [...all, ...ofClients].sort(byTime);
+    const racesBefore = this.#ledger.races;
     for (const event of merged) if (event.at <= settled) this.#ledger.observe(event);
     this.#young = merged.filter(({ at }) => at > settled);
-    return { ...this.#news(), clockBeganMs, ...(reasons.length > 0 && { reasons }) };
+    const { races } = this.#ledger;
+    return { ...this.#news(), clockBeganMs, ...(reasons.length > 0 && { reasons }), ...(races !== racesBefore && { races }) };
   }
 
   accountOf(seq: number): Account | null {

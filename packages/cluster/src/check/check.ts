@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
+import { replicasNamed } from "@bft/basics/format";
 import { provenBeginning, reconfigurationCodec, replicaId, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
-import { ClusterTrace, hasEnded, proofOfEnd, publicKeysOf, traceNow } from "@bft/replica";
-import { replicasNamed } from "../base/text.js";
+import { ClusterTrace, hasEnded, keptVerdicts, proofOfEnd, publicKeysOf, traceNow } from "@bft/replica";
 import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.js";
 import { collectParts } from "../folder/collect.js";
 import { lookAt } from "../look/look.js";
@@ -34,6 +34,7 @@ export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (
 
 async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs: number) {
   onStep("asking the replicas");
+  const saved = keptVerdicts(cluster);
   const first = await lookAt(cluster);
   const until = traceNow();
   const isOver = hasEnded(cluster.dir);
@@ -63,7 +64,7 @@ async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: str
   const earlier = predecessors.flatMap((each) => lastingIn(recordsOf(each, until, searchMs)));
   const checks = withEarlier([...lines, clients, kept, ...last], earlier, "before the members changed");
   const since = sinceOf(trace);
-  const known = withEarlier(remembering(cluster, checks, since?.seq), seenFork(cluster), "found earlier");
+  const known = withEarlier(remembering(cluster, checks, since?.seq, saved), seenFork(cluster), "found earlier");
   const report = reportOf(known, liars, since, await beforeOf(cluster));
   const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
   return {

@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
+import { counted } from "@bft/basics/format";
 import { ascending, distinct, replicasDo } from "@bft/core";
 import { type Classic, promisesOf, testedBy } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
 import { type ClusterTrace, keepInstanceVerdict } from "@bft/replica";
-import { counted } from "../base/text.js";
 import { readInstances } from "../classic/follow.js";
 import { submitInstance } from "../classic/submit.js";
 import type { Cluster } from "../folder/cluster.js";

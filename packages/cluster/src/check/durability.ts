@@ -1,6 +1,6 @@
+import { replicasNamed } from "@bft/basics/format";
 import { getOrCreate, groupBy, itemAtStake, requestText, stakeOf, type TraceEvent, without } from "@bft/core";
 import type { Acknowledged } from "@bft/replica";
-import { replicasNamed } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy } from "../model/model.js";
 import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";

@@ -1,12 +1,12 @@
 import { createReadStream } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { CliError, misuse, whyUnreadable } from "@bft/basics/cli-error";
+import { decodeText, jsonProblem } from "@bft/basics/decode";
+import { cut } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { SERVICES, type Service } from "@bft/core";
-import { decodeText, jsonProblem } from "@bft/modules";
 import { checkHistory, type History, type HistoryFile, parseHistory, valueText } from "@bft/observe";
 import { checkJepsen, formatOf, type JepsenVerdict } from "@bft/observe/jepsen";
-import { cut } from "../base/text.js";
 import { judged, lookedAt, NAME } from "./history.js";
 import { searchLimits } from "./limits.js";
 import { type CheckLine, type CheckReport, line, orUnknown, reportOf } from "./report.js";

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { counted } from "@bft/basics/format";
 import type { TraceEvent } from "@bft/core";
 import {
   type Beginning,
@@ -10,7 +11,6 @@ import {
   type LinearizabilityVerdict,
 } from "@bft/observe";
 import { type ClusterTrace, ENGINE, initialState, isSpread, serviceOf } from "@bft/replica";
-import { counted } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import { searchLimits } from "./limits.js";
 import { type CheckLine, doubted, line, orUnknown, violated } from "./report.js";

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from "node:v8";
+import { timeSpan } from "@bft/basics/format";
 import { STEPS_MAX, type Watch } from "@bft/observe";
-import { timeSpan } from "../base/text.js";
 
 /** The processor time of one search, unless the user gives it another `--budget`. */
 export const SEARCH_MS = 30_000;

@@ -1,6 +1,6 @@
+import { idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { amountText, groupBy, moreThanFaulty, type Staked, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
-import { idsOf, replicasNamed, timeSpan } from "../base/text.js";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { excessOf } from "../model/fault-count.js";
 import { stateConflict } from "../model/fork.js";

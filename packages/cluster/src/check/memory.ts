@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { whyUnwritable } from "@bft/basics/cli-error";
+import { replicasNamed } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import { type KeptVerdict, keepVerdicts, keptFork, keptVerdicts, type Lineage } from "@bft/replica";
-import { replicasNamed } from "../base/text.js";
 import { type CheckLine, doubted, line, wordFor } from "./report.js";
 
 // What was violated stays violated, although records roll over, and witnesses crash or begin to lie.
@@ -10,13 +10,19 @@ import { type CheckLine, doubted, line, wordFor } from "./report.js";
 /**
  * Saves what these checks have found, and returns them with what was found before.
  * @param firstSeq where the records begin that the checks have judged
+ * @param known what was saved when the checks began. They can't clear a verdict that another command has saved since
  */
-export function remembering(cluster: Lineage, checks: readonly CheckLine[], firstSeq = 0): readonly CheckLine[] {
-  const before = keptVerdicts(cluster);
-  const kept = keptAfter(before, checks, firstSeq);
-  const joined = withEarlier(checks, kept, "found earlier");
+export function remembering(
+  cluster: Lineage,
+  checks: readonly CheckLine[],
+  firstSeq = 0,
+  known = keptVerdicts(cluster),
+): readonly CheckLine[] {
+  const recovered = known.filter((verdict) => hasRecovered(verdict, checks, firstSeq));
+  const after = (before: readonly KeptVerdict[]) => keptAfter(before, recovered, checks);
+  const joined = withEarlier(checks, after(keptVerdicts(cluster)), "found earlier");
   try {
-    if (!isDeepStrictEqual(kept, before)) keepVerdicts(cluster, kept);
+    keepVerdicts(cluster, after);
     return joined;
   } catch (error) {
     const unsaved = `this could not be saved for later checks: ${whyUnwritable(error)}`;
@@ -47,11 +53,15 @@ export function lastingIn(checks: readonly CheckLine[]): readonly KeptVerdict[] 
     );
 }
 
+function hasRecovered({ name, seq, mightRecover }: KeptVerdict, checks: readonly CheckLine[], firstSeq: number): boolean {
+  const holdsNow = checks.some((check) => check.name === name && wordFor(check) === "holds");
+  return mightRecover === true && firstSeq <= (seq ?? 0) && holdsNow;
+}
+
 /** For each check, its first certain verdict, or else its first one. */
-function keptAfter(before: readonly KeptVerdict[], checks: readonly CheckLine[], firstSeq: number): readonly KeptVerdict[] {
-  const hasRecovered = ({ name, seq, mightRecover }: KeptVerdict) =>
-    mightRecover && firstSeq <= (seq ?? 0) && checks.some((check) => check.name === name && wordFor(check) === "holds");
-  const all = [...before.filter((each) => !hasRecovered(each)), ...lastingIn(checks)];
+function keptAfter(before: readonly KeptVerdict[], recovered: readonly KeptVerdict[], checks: readonly CheckLine[]) {
+  const remaining = before.filter((verdict) => !recovered.some((each) => isDeepStrictEqual(each, verdict)));
+  const all = [...remaining, ...lastingIn(checks)];
   return Array.from(groupBy(all, ({ name }) => name).values(), (same) => same.find((each) => !each.mightRecover) ?? same[0]);
 }
 

@@ -1,5 +1,5 @@
+import { idsOf, replicasNamed } from "@bft/basics/format";
 import type { Watch } from "@bft/observe";
-import { idsOf, replicasNamed } from "../base/text.js";
 import type { ClusterModel } from "../model/model.js";
 import { searchLimits } from "./limits.js";
 import { type CheckLine, doubted } from "./report.js";

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { counted, idsOf, replicasNamed } from "@bft/basics/format";
 import {
   distinct,
   getOrCreate,
@@ -17,7 +18,6 @@ import { protocolNamed, trustsLeader, usesRuntime } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/observe";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
-import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { missingTexts } from "../folder/collect.js";
 import type { ClusterModel } from "../model/model.js";
 import { Durability } from "./durability.js";

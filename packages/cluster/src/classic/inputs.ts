@@ -1,7 +1,7 @@
 import { misuse } from "@bft/basics/cli-error";
+import { cut } from "@bft/basics/format";
 import { quoted, range, truthy } from "@bft/core";
 import { type Classic, hasInput, type Value } from "@bft/core/classics";
-import { cut } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import { submitToTry } from "../folder/examples.js";
 

@@ -1,9 +1,9 @@
 import { runInNewContext } from "node:vm";
 import { systemCode } from "@bft/basics/errors";
+import { exact } from "@bft/basics/format";
 import { Random } from "@bft/basics/random";
 import { getOrCreate, range } from "@bft/core";
 import { type Classic, type ClassicSize, hasInput, MAX_TOLD, play, timingOf } from "@bft/core/classics";
-import { exact } from "../base/text.js";
 
 // A classic doesn't declare what it costs. So a trial without liars counts its messages, and ends at the first limit.
 

@@ -1,11 +1,11 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
+import { idsOf } from "@bft/basics/format";
 import { truthy, without } from "@bft/core";
 import { type Classic, DEFAULT_ROUND_MS, type Value } from "@bft/core/classics";
 import { correctIn, type InstanceRun } from "@bft/observe";
 import { AdminClient, newInstanceNumber, type ReplicaStatus, replicaProcess } from "@bft/replica";
-import { idsOf } from "../base/text.js";
 import { type Cluster, refuseIfStopped } from "../folder/cluster.js";
 import { followInstances, overdueMsOf } from "./follow.js";
 import { inputsIn } from "./inputs.js";

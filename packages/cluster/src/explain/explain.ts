@@ -1,20 +1,23 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
+import { idsOf, missingText, printable } from "@bft/basics/format";
 import { ascending, type RequestName, requestText, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
-import type { Finding } from "@bft/observe/account";
+import type { Finding, RequestFate } from "@bft/observe/account";
 import { type Fork, isSpread, type ReplicaStatus } from "@bft/replica";
-import { idsOf, missingText, printable } from "../base/text.js";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.js";
 import { collectFiles } from "../folder/collect.js";
 import { submitToTry } from "../folder/examples.js";
 import { unsignedKinds } from "../folder/unsigned.js";
 import { rememberForkIn } from "../look/fork-memory.js";
+import { askForLogs } from "../look/logs.js";
 import { lookAt } from "../look/look.js";
 import { liesShownBy } from "../model/dag.js";
 import { faultList } from "../model/fault-list.js";
 import { forkOf } from "../model/fork.js";
 import { type ClusterModel, isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.js";
+import { type PoolDrops, poolDropsIn } from "../model/pool.js";
+import { fateOf, judgeSkipped, skipClause, withSkipsIn } from "./fate.js";
 import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.js";
@@ -32,7 +35,7 @@ import {
   voteAwaited,
 } from "./situation.js";
 import { isAmong, type Subject } from "./subject.js";
-import { noTrace, readTrace } from "./trace-search.js";
+import { noTrace, readTrace, type TraceFacts } from "./trace-search.js";
 import { type Upcoming, upcoming } from "./upcoming.js";
 
 const UNANSWERED_MS_MAX = 2_000;
@@ -79,7 +82,15 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   const trace = readTrace(cluster, subject, shownSeq(replicas, subject));
   rememberForkIn(cluster, truthy([trace.account]));
   const gap = truthy([...missing, trace.gap]).join("; ") || null;
-  return explainSlot(situationOf(cluster.config, model, subject, { ...trace, gap }));
+  return explainSlot(situationOf(cluster.config, model, subject, await withLogs(model, subject, { ...trace, gap })));
+}
+
+/** A trace lags behind its replica, and can be off. So this asks the replicas what they have skipped lately. */
+async function withLogs(model: ClusterModel, subject: Subject, trace: TraceFacts, timeoutMs?: number): Promise<TraceFacts> {
+  const seq = shownSeq(model.replicas, subject);
+  const isExecuted = seq !== null && seq <= model.executedTo;
+  if (!isExecuted || trace.executed.length + trace.skips.length > 0) return trace;
+  return withSkipsIn(await askForLogs(model, timeoutMs), subject, trace);
 }
 
 export function subjectNow(model: ClusterModel): Subject | null {
@@ -109,7 +120,8 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
     // Copying the traces of other hosts would take too long.
     const isAtHand = cluster.config.trace === "full" && !isSpread(cluster.config);
     const trace = isAtHand ? readTrace(cluster, subject, shownSeq(seen.replicas, subject), UNANSWERED_READ_MS) : noTrace(null);
-    return explainSlot(situationOf(cluster.config, seen, subject, { ...trace, invoked: true, answered: false }));
+    const known = await withLogs(seen, subject, { ...trace, invoked: true, answered: false }, UNANSWERED_READ_MS);
+    return explainSlot(situationOf(cluster.config, seen, subject, known));
   } catch {
     return null;
   }
@@ -123,7 +135,16 @@ function unproven({ auth, protocol }: Situation["config"]): string | null {
 }
 
 /** Nothing in the cluster can change these outcomes. So the explanation omits the cluster's faults and next steps. */
-const FINAL: ExplainKind[] = ["executed", "collected", "unused", "fast-read", "refused-by-service", "unanswered", "unknown"];
+const FINAL: ExplainKind[] = [
+  "executed",
+  "collected",
+  "unused",
+  "fast-read",
+  "refused-by-service",
+  "unanswered",
+  "unknown",
+  "skipped",
+];
 const WITHOUT_CHART: ExplainKind[] = ["not-proposed", "unused", "beyond-window", "not-shown"];
 
 /**
@@ -137,6 +158,8 @@ export interface Explanation {
   readonly kind: ExplainKind;
   readonly known: boolean;
   readonly verdict: Point;
+  /** Null if the subject is unknown, or if nobody orders it. */
+  readonly fate: RequestFate | null;
   readonly seq: number | null;
   /** The first requests of the batch, and how many it has. */
   readonly requests: readonly RequestName[];
@@ -155,6 +178,8 @@ export interface Explanation {
   /** The faults of replicas and links, whether or not they are causes. */
   readonly faults: readonly string[];
   readonly refusals: readonly Refusal[];
+  /** Drops of any client's requests. Old drops are listed only if the subject still waits, or was refused. */
+  readonly poolDrops: readonly PoolDrops[];
   readonly next: readonly Upcoming[];
   readonly advice: string | null;
   /** The command that draws the messages. */
@@ -180,6 +205,7 @@ export function explainSlot(s: Situation): Explanation {
     kind,
     known: kind !== "unknown",
     verdict,
+    fate: fateOf(s, kind),
     seq,
     ...requestsIn(s),
     batch: named === undefined ? null : batchOf(s, named),
@@ -190,19 +216,30 @@ export function explainSlot(s: Situation): Explanation {
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     faults: faultList(s),
     refusals: isFinal ? [] : refusalsOf(s),
+    poolDrops: poolDropsIn(s.heard, s.nowMs).filter(({ isRecent }) => isRecent || !isFinal),
     next: isFinal || kind === "diverged" ? [] : upcoming(s, kind),
-    advice: isFinal ? null : adviceFor(s, kind),
+    advice: isFinal ? (isWorthRepeating(s, kind) ? "submit it again" : null) : adviceFor(s, kind),
     chart: seq === null || WITHOUT_CHART.includes(kind) ? null : `bft trace --seq ${seq}${dirFlag(dir)}`,
     notes: truthy([trace.gap, unproven(config)]),
   };
+}
+
+function isWorthRepeating({ trace }: Situation, kind: ExplainKind): boolean {
+  return kind === "skipped" && trace.gap === null && trace.resentAs === null;
 }
 
 function judge(s: Situation): Judgement {
   const { subject, seq } = s;
   const about = (name: string, judgement: Judgement): Judgement => ({ ...judgement, text: `${name} ${judgement.text}` });
   const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : `request ${requestText(subject)}`;
-  if (s.isOver) return about(name, judgeEnded(s));
-  if (subject.kind === "seq") return about(name, judgeSlot(s, subject.seq));
+  const skipped = judgeSkipped(s);
+  if (skipped !== null) return about(name, skipped);
+  const withSkip = (judgement: Judgement) => ({
+    ...judgement,
+    text: judgement.text + (judgement.kind === "diverged" ? "" : skipClause(s)),
+  });
+  if (s.isOver) return about(name, withSkip(judgeEnded(s)));
+  if (subject.kind === "seq") return about(name, withSkip(judgeSlot(s, subject.seq)));
   if (seq === null) return about(name, judgeRequest(s, subject));
   const answer = judgeAnswer(s, seq);
   return answer === null ? about(`${name} is in ${s.words.seq} ${seq}, which`, judgeSlot(s, seq)) : about(name, answer);
@@ -274,8 +311,9 @@ function phaseByTrace({ isOver, trace, seq }: Situation, id: number): Phase {
   return seq !== null && last >= seq ? "executed" : "nothing";
 }
 
-function phaseOf({ subject, seq }: Situation, { machine }: ReplicaStatus, slot?: SlotStatus): Phase {
-  if (seq !== null && machine.lastExecuted >= seq) return "executed";
+function phaseOf({ subject, seq, skip, trace }: Situation, { machine }: ReplicaStatus, slot?: SlotStatus): Phase {
+  const isSkipped = subject.kind === "request" && trace.seq === null && skip?.seq === seq;
+  if (seq !== null && machine.lastExecuted >= seq) return isSkipped ? "skipped" : "executed";
   if (slot?.committed) return "committed";
   if (slot?.prePrepared) return slot.prepared ? "prepared" : "pre-prepared";
   return isAmong(subject, machine.waiting) ? "requested" : "nothing";

@@ -1,12 +1,14 @@
 import { dirFlag } from "@bft/basics/errors";
+import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
-import { idsOf, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { formerLiarsText } from "../model/dag.js";
-import { isCut, isUnreached, linkOf, linksByFault } from "../model/links.js";
+import { endsTexts } from "../model/fault-list.js";
+import { faultWords, isCut, isUnreached, linkOf } from "../model/links.js";
 import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.js";
 import { quorumOutlook } from "../model/quorum.js";
+import { missingKindText } from "../model/verdict-words.js";
 import { awaitedView } from "../model/view-change.js";
 import { wordsOfReason } from "./reasons.js";
 import type { ExplainKind, Judgement, Point, Refusal, Situation } from "./situation.js";
@@ -60,10 +62,14 @@ function brokenLinks(replicas: readonly Observation[]): readonly string[] {
 }
 
 function impairedLinks(replicas: readonly Observation[]): readonly string[] {
-  return replicas.flatMap((from) => {
-    const open = from.status?.links.filter(({ replica }) => !isCut(from, { id: replica }));
-    return linksByFault(open).map(([words, links]) => `messages from replica ${from.id} to ${replicasNamed(links)}: ${words}`);
-  });
+  const links = replicas.flatMap((from) =>
+    (from.status?.links ?? []).flatMap(({ replica: to, fault }) =>
+      fault === null || isCut(from, { id: to }) ? [] : { from: from.id, to, words: faultWords(fault) },
+    ),
+  );
+  return [...groupBy(links, ({ words }) => words)].flatMap(([words, alike]) =>
+    endsTexts(alike, replicas.length).map((ends) => `messages ${ends}: ${words}`),
+  );
 }
 
 /** Returns null if it is best to wait. */
@@ -118,6 +124,8 @@ export function blockerOf(s: Situation): Judgement | null {
     const text = `${voters.length} of ${replicas.length} replicas take part${stakeNote(s, heldBy(s, voters))}, but ${lack}: ${why}`;
     return { kind: "too-few", text, section: sections.model };
   }
+  const { missingKind } = quorumOutlook(s);
+  if (missingKind !== null) return { kind: "cut-off", text: missingKindText(missingKind), section: sections.model };
   if (core.length > 0) return changeOfView(s);
   const text = `links are cut, so no quorum of ${amountText(s, needed.voters, "replicas")} is connected`;
   return { kind: "cut-off", text, section: sections.model };
@@ -146,20 +154,20 @@ function changeOfView(s: Situation): Judgement | null {
   );
 }
 
-/** Also counts replicas that want a later view than `target`, because they too have left the old view (§4.4). */
 function askers({ machines, replicas, protocol }: Situation, target: number) {
   const asking = machines.flatMap(({ viewChange, wants }) => [
     ...(viewChange?.view === target ? viewChange.votes : []),
-    ...idsOf(wants.filter(({ view }) => view >= target)),
+    ...idsOf(wants.filter(({ view }) => view === target)),
   ]);
   // In a protocol of one file, only the replicas that have reached the view know its leader.
   const reported = machines.find(({ view, primary }) => view === target && primary !== null)?.primary;
   return { asking: distinct(asking), leader: protocol.leaderOf(target, replicas.length) ?? reported ?? -1 };
 }
 
-function candidacy({ machines }: Situation, target: number) {
+function candidacy({ machines, replicas, protocol }: Situation, target: number) {
+  const owner = protocol.leaderOf(target, replicas.length);
   const candidates = machines.flatMap(({ id, viewChange }) =>
-    viewChange?.view === target ? { leader: id, asking: viewChange.votes } : [],
+    viewChange?.view === target ? { leader: owner ?? id, asking: viewChange.votes } : [],
   );
   return candidates.sort((a, b) => b.asking.length - a.asking.length)[0] ?? { asking: [], leader: -1 };
 }

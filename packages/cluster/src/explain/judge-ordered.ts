@@ -1,6 +1,6 @@
+import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, range, type Said, type SlotStatus, stakeOf, without } from "@bft/core";
 import { awaitedChange, decidedByText, divergenceText, outcomeOf } from "@bft/observe/account";
-import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being, both, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { executedBatches, stateConflict } from "../model/fork.js";
@@ -95,7 +95,8 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
     return upTo(`fetching the state at ${transfer.seq} (${transfer.fetched} parts received${missingText(transfer)})`);
   if (has.every((other) => isCut(other, replica))) return upTo(`cut off from ${replicasNamed(has)}`);
   if (viewChange !== null) return upTo(`changing to ${s.viewText(viewChange.view)}`);
-  if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared) return upTo("catching up");
+  if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared)
+    return { one: `has executed only ${lastExecuted}`, many: `have executed only ${lastExecuted}` };
   const { decided } = s.slotWords;
   return {
     one: `has it, but does not know yet that it is ${decided}`,
@@ -145,7 +146,7 @@ function whyUnanswered(s: Situation, has: readonly Reporter[]) {
     return { text, causes: faultsOf(s) };
   }
   const text = `${replicasNamed(most)} sent matching replies, which is enough${differ}`;
-  const cause = "the replies were lost or came too late; the request took effect, so check before you submit it again";
+  const cause = "its client has recorded no answer, but the request took effect, so check before you submit it again";
   return { text, causes: [{ text: cause, section: sections.client }] };
 }
 
@@ -213,7 +214,12 @@ function waitsForVotes(s: Situation, holder: Holder): Judgement {
   const before = hadExecuted(s);
   const decided = `${replicasNamed(before)} had executed it, so it is ${slotWords.decided} and cannot change`;
   const causes = [blockerOf(s), before.length === 0 ? null : { text: decided, section: sections.execution }];
-  return { kind, text: `waits for ${more}: ${[voted, ...lacking].join(", ")}`, section, causes };
+  return { kind, text: `waits for ${more}: ${clausesText([voted, ...lacking])}`, section, causes };
+}
+
+/** With a comma, "cut off from replica 0, 2 is down" would read as if both replicas were down. */
+function clausesText(clauses: readonly string[]): string {
+  return clauses.join(clauses.slice(0, -1).some((clause) => /\d$/.test(clause)) ? "; " : ", ");
 }
 
 const having = (words: string): Said => ({ one: `has ${words}`, many: `have ${words}` });
@@ -230,9 +236,10 @@ function whyNoVote(s: Situation, voter: Observation, holder: Holder, of: "prepar
   if (view !== holder.status.machine.view) return being(`in ${viewText(view)}`);
   const slot = slotOf(voter, seq);
   const known = of === "prepare" ? slot?.prepares : slot?.commits;
-  if (known?.includes(voter.id)) return slotWords.onItsWay;
+  const isSameEntry = slot?.digest === digest && slot.view === holder.slot.view;
+  if (isSameEntry && known?.includes(voter.id)) return slotWords.onItsWay;
   if (highWaterMark < seq) return having("not reached it yet");
-  if (!slot?.prePrepared) return having(`no ${slotWords.proposal}`);
+  if (!slot?.prePrepared || slot.view < holder.slot.view) return having(`no ${slotWords.proposal}`);
   if (digest !== null && slot.digest !== digest) return both(`received ${batchOf(s, slot.digest ?? "")} instead`);
   return of === "commit" && s.toleratesLies && !slot.prepared ? having("not prepared it") : slotWords.notVoted;
 }
@@ -260,7 +267,7 @@ function waitsForEarlier(s: Situation, seq: number, holder: Holder): Judgement {
   const missing = next.filter((each) => !slotOf(holder, each)?.committed);
   const text = `${at}, but waits for ${words.seq} ${listed(missing.length === 0 ? [first] : missing)}, because execution is in order`;
   const { causes = [], ...earlier } = judgeInFlight(s, first) ?? {
-    text: `is missing: it was never proposed, or its ${slotWords.proposal} was lost`,
+    text: `is missing: no replica that answers has its ${slotWords.proposal}`,
     section: sections.order,
   };
   const cause = { text: `${words.seq} ${first} ${earlier.text}`, section: earlier.section || null };

@@ -1,6 +1,6 @@
+import { counted, idsOf, plural, replicasNamed, replicasThat } from "@bft/basics/format";
 import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus } from "@bft/core";
 import { EMPTY_NAME } from "@bft/observe/account";
-import { counted, idsOf, plural, replicasNamed, replicasThat } from "../base/text.js";
 import { tallyText } from "../folder/stakes.js";
 import { isCut } from "../model/links.js";
 import { blockerOf, primaryProblem } from "./faults.js";
@@ -150,13 +150,13 @@ function whyNotProposed(s: Situation, knownBy: readonly number[]): Point {
   return { text: `${name} ${whyUnknown(s, primary.id, knownBy)}`, section: sections.client };
 }
 
-function whyUnknown({ refusals, replicas, words }: Situation, primary: number, knownBy: readonly number[]): string {
+function whyUnknown({ refusals, replicas }: Situation, primary: number, knownBy: readonly number[]): string {
   const refused = refusals.filter(isLasting).find(({ replica }) => replica === primary);
   if (refused !== undefined) return `refused it: ${refused.words}`;
   const from = replicasNamed(knownBy);
   const isCutOff = knownBy.every((id) => replicas[id] && isCut(replicas[id], { id: primary }));
   if (isCutOff) return `does not have it, because it is cut off from ${from}`;
-  return `does not have it, although ${from} forwarded it: it was lost, or the ${words.primary} ignores it`;
+  return `does not have it, although ${replicasThat(knownBy, "has", "have")} it`;
 }
 
 function whyFull(s: Situation, machine: MachineStatus, name: string): Point | null {

@@ -1,3 +1,4 @@
+import { idsOf } from "@bft/basics/format";
 import {
   distinct,
   type Explanations,
@@ -18,6 +19,7 @@ import {
   credible,
   currentPrimary,
   currentView,
+  isLying,
   type Machine,
   machinesOf,
   type Observation,
@@ -27,7 +29,7 @@ import {
 import { coreOf } from "../model/quorum.js";
 import { wordsOfReason } from "./reasons.js";
 import { isAmong, type Subject } from "./subject.js";
-import type { TraceFacts } from "./trace-search.js";
+import type { SkipAt, TraceFacts } from "./trace-search.js";
 
 /** Everything that `bft explain` knows when it judges its subject. */
 export interface Situation extends Omit<QuorumSystem, "replicas">, ClusterModel {
@@ -40,6 +42,8 @@ export interface Situation extends Omit<QuorumSystem, "replicas">, ClusterModel 
   readonly answers: number;
   readonly needed: VotesToDecide;
   readonly trace: TraceFacts;
+  /** Set if replicas have skipped the request, or a request at the sequence number. */
+  readonly skip: SkipAt | null;
   readonly refusals: readonly Refusal[];
   readonly protocol: Protocol;
   readonly toleratesLies: boolean;
@@ -65,14 +69,15 @@ export function situationOf(config: ClusterConfig, model: ClusterModel, subject:
   const view = currentView(replicas);
   const leader = view === null ? null : protocol.leaderOf(view, replicas.length);
   const system = protocol.quorums(replicas.length, config.faults, config.stakes);
+  const skip = tellingSkip(trace, idsOf(replicas.filter(isLying)));
   return {
     ...system,
     needed: votesToDecide(protocol.plain?.module, system),
     ...model,
     config,
     subject,
-    // After a view change, a request can have two sequence numbers. Prefer the one at which it was executed.
-    seq: trace.seq ?? shownSeq(heard, subject),
+    seq: subject.kind === "seq" ? subject.seq : seqOfRequest(heard, subject, trace, skip),
+    skip,
     isOver: hasEnded(facts.dir),
     answers: rulesForClients(config).answers,
     trace,
@@ -92,6 +97,22 @@ export function situationOf(config: ClusterConfig, model: ClusterModel, subject:
   };
 }
 
+/** The skip that says most about the subject. A liar's counts only if no correct replica has one. */
+function tellingSkip({ skips }: TraceFacts, liars: readonly number[]): SkipAt | null {
+  const ofCorrect = skips.filter(({ replica }) => !liars.includes(replica));
+  const credible = ofCorrect.length > 0 ? ofCorrect : skips;
+  const having = (kind: SkipAt["fate"]["kind"]) => credible.find(({ fate }) => fate.kind === kind);
+  return having("skipped") ?? having("repeat") ?? credible.at(-1) ?? null;
+}
+
+/** A request can be in several batches. This prefers the number that has executed it, or skipped it for good. */
+function seqOfRequest(heard: readonly Reporter[], subject: Subject, trace: TraceFacts, skip: SkipAt | null): number | null {
+  if (trace.seq !== null) return trace.seq;
+  if (skip?.fate.kind === "repeat") return skip.fate.seq;
+  if (skip?.fate.kind === "skipped") return skip.seq;
+  return shownSeq(heard, subject, [...trace.passedOver, ...trace.skips.map(({ seq }) => seq)]);
+}
+
 export function slotOf({ status, answers }: Observation, seq: number | null): SlotStatus | undefined {
   return answers ? status?.machine.slots.find((slot) => slot.seq === seq) : undefined;
 }
@@ -109,10 +130,14 @@ export function voteAwaited({ toleratesLies, needed }: Situation, slot: SlotStat
     : ({ of: "commit", have: slot.commits, needed: needed.last } as const);
 }
 
-export function shownSeq(replicas: readonly Observation[], subject: Subject): number | null {
+/** @param without the sequence numbers that are known not to have executed the request */
+export function shownSeq(replicas: readonly Observation[], subject: Subject, without: readonly number[] = []): number | null {
   if (subject.kind === "seq") return subject.seq;
   const slots = replicas.flatMap(({ status }) => status?.machine.slots ?? []);
-  return slots.find(({ contains }) => isAmong(subject, contains))?.seq ?? null;
+  // A deceived replica, or a former leader, can still hold a proposal that has lost.
+  const hasLost = (slot: SlotStatus) =>
+    !slot.committed && slots.some(({ seq, digest, committed }) => seq === slot.seq && committed && digest !== slot.digest);
+  return slots.find((slot) => isAmong(subject, slot.contains) && !without.includes(slot.seq) && !hasLost(slot))?.seq ?? null;
 }
 
 /** The outcomes of `bft explain`, with their tones. docs/clusters/explain.md describes each one. */
@@ -134,6 +159,7 @@ export const KINDS = {
   "beyond-window": "warn",
   "not-shown": "warn",
   "fast-read": "warn",
+  skipped: "bad",
   "refused-by-service": "bad",
   unanswered: "warn",
   refused: "bad",
@@ -143,7 +169,7 @@ export const KINDS = {
 export type ExplainKind = keyof typeof KINDS;
 
 /** `unknown` means that the replica does not answer. */
-export type Phase = "unknown" | "nothing" | "requested" | "pre-prepared" | "prepared" | "committed" | "executed";
+export type Phase = "unknown" | "nothing" | "requested" | "pre-prepared" | "prepared" | "committed" | "executed" | "skipped";
 
 export interface Point {
   readonly text: string;

@@ -1,12 +1,15 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { replicasNamed } from "@bft/basics/format";
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
-import { type Account, Ledger, type Rules } from "@bft/observe/account";
+import { type Account, Ledger, type Rules, type Skip, skipOf } from "@bft/observe/account";
 import { ClusterTrace, type TraceWindow, traceNow } from "@bft/replica";
 import { rulesIn } from "../account/live-accounts.js";
 import { requestKey } from "../account/request-key.js";
-import { replicasNamed } from "../base/text.js";
 import { type Cluster, crashedIn } from "../folder/cluster.js";
 import { isAmong, type Subject } from "./subject.js";
+
+/** A request that one replica has skipped at `seq`. */
+export type SkipAt = Skip & Readonly<Record<"replica" | "seq", number>>;
 
 /** What the traces say about a request or a sequence number. */
 export interface TraceFacts {
@@ -22,6 +25,12 @@ export interface TraceFacts {
   readonly proposed: { readonly seq: number; readonly view: number } | null;
   readonly requests: readonly RequestName[];
   readonly executed: readonly { readonly replica: number; readonly view: number }[];
+  /** Where replicas have skipped the request, or what they have skipped at the sequence number. */
+  readonly skips: readonly SkipAt[];
+  /** Where a status shows the request, although a replica has executed that sequence number without it. */
+  readonly passedOver: readonly number[];
+  /** The id under which the request's client has submitted it again. */
+  readonly resentAs: RequestName | null;
   /** The service's message for the first operation that failed. */
   readonly serviceRefused: string | null;
   readonly invoked: boolean;
@@ -57,15 +66,25 @@ export function readTrace(cluster: Cluster, subject: Subject, seq: number | null
     // Replicas work on at most two checkpoint intervals at once (§4.3).
     // So all messages about `seq` are within this distance of it.
     const ahead = 2 * cluster.config.limits.checkpointInterval;
-    if (seq !== null) return read(seq, { kind: "seq", seq, ahead });
-    const recent = read(null, { kind: "end", bytes: END_BYTES });
-    const found = recent.executed.length + recent.took.length > 0 ? recent : read(null, { kind: "all" });
+    const around = (number: number) => read(number, { kind: "seq", seq: number, ahead });
+    if (subject.kind === "seq") return around(subject.seq);
+    const recent = seq === null ? read(null, { kind: "end", bytes: END_BYTES }) : around(seq);
+    // Only the whole traces show that a skipped request was not executed earlier.
+    const mightBeRepeat = recent.seq === null && (recent.skips.length > 0 || recent.refusals.some(isTooOld));
+    const isFound = seq !== null || recent.executed.length + recent.took.length > 0;
+    const found = isFound && !mightBeRepeat ? recent : read(seq, { kind: "all" });
     // An account needs its number from the beginning.
-    if (found.seq !== null) return { ...found, account: readTrace(cluster, subject, found.seq, withinMs).account };
+    const number = found.seq ?? found.skips.at(-1)?.seq ?? seq;
+    if (number !== null) return number === seq ? found : { ...found, account: around(number).account };
     return found.took.length === 0 ? found : { ...found, proposed: lastProposal(cluster, subject) };
   } catch (error) {
     return noTrace(`the traces cannot be read: ${reasonOf(error)}`);
   }
+}
+
+/** The request has been executed before, or never will be. The replica no longer knows which. */
+export function isTooOld({ reason }: { readonly reason: string }): boolean {
+  return reason === "request-too-old";
 }
 
 function lastProposal(cluster: Cluster, subject: Subject): TraceFacts["proposed"] {
@@ -130,7 +149,10 @@ export function searchFor(subject: Subject, seq: number | null, rules: Rules | n
     invoked: false,
     answered: false,
     readOnly: false,
+    resentAs: null as RequestName | null,
   };
+  const skips: SkipAt[] = [];
+  const passedOver = new Set<number>();
   let requests: readonly RequestName[] = [];
   const views = new Map<number, number>();
   const voted = new Map<number, { readonly kind: string; readonly view: number }>();
@@ -146,8 +168,14 @@ export function searchFor(subject: Subject, seq: number | null, rules: Rules | n
     return "view" in statement && "seq" in statement && statement.seq === found;
   }
 
-  function onExecuted({ replica, seq, view, requests: executed }: EventOf<"executed">): void {
+  function onExecuted({ replica, seq, view, requests: executed, skipped = [] }: EventOf<"executed">): void {
     const own = executed.find(names);
+    const wanted = skipped.filter((each) => (subject.kind === "seq" ? seq === found : names(each)));
+    // The account knows of executions that the replica has forgotten.
+    const account = subject.kind === "seq" && wanted.length > 0 ? ledger?.accountOf(seq) : null;
+    const ofAccount = account?.executions.find((each) => each.replica === replica)?.skipped;
+    for (const skip of ofAccount ?? wanted.map((each) => skipOf(each))) skips.push({ ...skip, replica, seq });
+    if (subject.kind === "request" && own === undefined && seq === found) passedOver.add(seq);
     if (subject.kind === "request" ? own === undefined : seq !== found) return;
     found = seq;
     views.set(replica, view);
@@ -182,6 +210,8 @@ export function searchFor(subject: Subject, seq: number | null, rules: Rules | n
       if (event.kind === "evidence" && isAbout(event.first)) accused.add(event.accused);
     },
     observeClient(event: TraceEvent): void {
+      if (event.kind === "fell-back" && names({ client: event.client, timestamp: event.from }))
+        request.resentAs = { client: event.client, timestamp: event.timestamp };
       if (!("client" in event) || !("timestamp" in event) || !names(event)) return;
       if (event.kind === "answered") request.answered = true;
       else request.invoked = true;
@@ -200,6 +230,8 @@ export function searchFor(subject: Subject, seq: number | null, rules: Rules | n
         proposed: null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),
+        skips,
+        passedOver: [...passedOver],
         ...request,
         voted,
         refusals: Array.from(alike.values(), (equal) => ({ ...equal[0], count: equal.length })),

@@ -1,6 +1,6 @@
+import { idsOf, prefixed, replicasNamed, timeSpan } from "@bft/basics/format";
 import { groupBy, idRanges, type MachineStatus, requestText, viewName } from "@bft/core";
 import { leaderOf, protocolNamed } from "@bft/core/protocols";
-import { idsOf, prefixed, replicasNamed, timeSpan } from "../base/text.js";
 import type { ClusterModel, Reporter } from "../model/model.js";
 import { blockerOf } from "./faults.js";
 import type { ExplainKind, Point, Situation } from "./situation.js";
@@ -93,7 +93,7 @@ function givingUp(timer: string, { view, viewChange, transfer, waiting }: Machin
   const [oldest] = waiting;
   const request = oldest === undefined ? "the waiting request" : `request ${requestText(oldest)}`;
   const leader = prefixed("replica ", leaderIn(model, view)) || "the new leader";
-  const missing = viewChange === null ? `${request} is not executed` : `${leader} has not sent a new-view`;
+  const missing = viewChange === null ? `${request} is not executed` : `no valid new-view from ${leader} has arrived`;
   return (names, many) => {
     const fire = `the view-change ${many ? "timers" : "timer"} of ${names} ${many ? "fire" : "fires"}`;
     if (viewChange === null && transfer !== null)

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
+import { idsOf } from "@bft/basics/format";
 import { ascending, distinct } from "@bft/core";
 import type { NodeCluster } from "@bft/nodes";
 import { accessTo, type ClusterConfig, ClusterPaths, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
-import { idsOf } from "../base/text.js";
 
 export interface Cluster {
   /** The folder, exactly as the user typed it. */

@@ -1,6 +1,6 @@
+import { printable, replicasNamed } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
-import { printable, replicasNamed } from "../base/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
 /** Copying stops after this time. The next command copies the rest. */

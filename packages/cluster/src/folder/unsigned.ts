@@ -1,8 +1,8 @@
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
+import { plural } from "@bft/basics/format";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import type { ClusterConfig } from "@bft/replica";
-import { plural } from "../base/text.js";
 
 /** Returns the messages that a cluster with MACs does not sign, such as `commits and replies`. */
 export function unsignedKinds(protocol: string): string {

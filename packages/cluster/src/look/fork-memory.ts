@@ -1,10 +1,14 @@
 import { reasonOf, whyUnwritable } from "@bft/basics/cli-error";
 import { classicNamed } from "@bft/core/protocols";
 import type { Account } from "@bft/observe/account";
-import { type Fork, isSpread, keepFork, keptFork } from "@bft/replica";
+import { adoptLiar, ClusterPaths, type Fork, isSpread, keepFork, keptFork, keptLiars, showsLie } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
-import { forkInAccount, saysMore } from "../model/fork.js";
+import { forkInAccount, saysMore, wasCorrectAt } from "../model/fork.js";
 import type { WatchAction } from "../model/observe.js";
+
+export function recallLiars(cluster: Cluster): WatchAction<"liars"> {
+  return { kind: "liars", atMs: Date.now(), liars: keptLiars(cluster) };
+}
 
 /**
  * Saves the fork that this program has `seen`, and returns the one that the folder has then.
@@ -22,16 +26,31 @@ export function rememberFork(cluster: Cluster, seen: Fork | null): WatchAction<"
     return known(seen, reasonOf(error));
   }
   if (seen === null || !saysMore(seen, kept)) return known(kept);
+  const fork = withUnrecordedLies(cluster, seen);
+  if (!saysMore(fork, kept)) return known(kept);
   try {
-    keepFork(cluster, seen);
-    return known(seen);
+    keepFork(cluster, fork, saysMore);
+    return known(keptFork(cluster) ?? fork);
   } catch (error) {
-    return known(seen, `the fork could not be saved for later commands: ${whyUnwritable(error)}`);
+    return known(fork, `the fork could not be saved for later commands: ${whyUnwritable(error)}`);
   }
 }
 
-/** Saves the first fork in these accounts. A lying host can forge its trace, so only `bft check` judges those. */
+/** Only the traces show a lie under an earlier release. They are slow to read, so only a new fork leads here. */
+function withUnrecordedLies(cluster: Cluster, fork: Fork): Fork {
+  if (!fork.areCorrect) return fork;
+  const recorded = keptLiars(cluster);
+  const isTracedLiar = (id: number) => showsLie(new ClusterPaths(cluster.dir).trace(id), cluster.config.clusterId);
+  const unrecorded = fork.replicas.filter((id) => !recorded.some((liar) => liar.id === id) && isTracedLiar(id));
+  for (const id of unrecorded) adoptLiar(cluster, id);
+  return { ...fork, areCorrect: unrecorded.length === 0 && fork.replicas.every((id) => wasCorrectAt(fork.seq, id, recorded)) };
+}
+
+/** Saves the fork that says most. A lying host can forge its trace, so only `bft check` judges those. */
 export function rememberForkIn(cluster: Cluster, accounts: readonly Account[]): void {
-  const [fork] = accounts.flatMap((account) => forkInAccount(account, Date.now()) ?? []);
-  if (fork !== undefined && !isSpread(cluster.config)) rememberFork(cluster, fork);
+  if (accounts.length === 0 || isSpread(cluster.config)) return;
+  const liars = keptLiars(cluster);
+  const forks = accounts.flatMap((account) => forkInAccount(account, liars, Date.now()) ?? []);
+  const best = forks.reduce<Fork | null>((known, fork) => (saysMore(fork, known) ? fork : known), null);
+  if (best !== null) rememberFork(cluster, best);
 }

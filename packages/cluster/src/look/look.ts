@@ -7,8 +7,9 @@ import { ONLY_OPERATOR } from "../model/links.js";
 import { type ClusterModel, factsOf } from "../model/model.js";
 import { stoppedView } from "../model/nodes.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
-import { verdictOf, WAITING_MS } from "../model/verdict.js";
-import { rememberFork } from "./fork-memory.js";
+import { WAITING_MS } from "../model/quorum.js";
+import { verdictOf } from "../model/verdict.js";
+import { recallLiars, rememberFork } from "./fork-memory.js";
 
 /** For callers that keep to a schedule, or that look again. */
 export const BRIEFLY_MS = 800;
@@ -34,7 +35,8 @@ export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
 
 async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
-  const model = seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
+  // A replica records its lie first, so a record that is read after the statuses covers all lies that they show.
+  const model = [recallLiars(cluster), ...seen.flat()].reduce(observe, before ?? newModel(factsOf(cluster)));
   return observe(model, rememberFork(cluster, model.fork));
 }
 

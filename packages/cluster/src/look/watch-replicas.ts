@@ -4,7 +4,7 @@ import { followedCluster } from "../folder/followed-cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
-import { rememberFork } from "./fork-memory.js";
+import { recallLiars, rememberFork } from "./fork-memory.js";
 import { lookAtProcess, stateIn, unreached, whyUnreached } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
@@ -41,10 +41,16 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     onAction({ ...known, problem: known.problem ?? (seen.fork && problem) });
   }
 
+  function learnOfLiars(): void {
+    const known = recallLiars(cluster);
+    if (known.liars.length > 0 && seen.facts.clusterId === cluster.config.clusterId) onAction(known);
+  }
+
   /** If `all` is false, skips the replicas that have just reported. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
+    learnOfLiars();
     exchangeFork(null);
     for (const { id } of cluster.config.replicas) {
       if (access[id] === "network") {

@@ -1,7 +1,7 @@
+import { replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { clamp, sum, truthy } from "@bft/core";
 import type { Crash } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
-import { replicasNamed, replicasThat, timeSpan } from "../base/text.js";
 import { mightBeSlow } from "../check/nodes/liveness.js";
 import type { CheckLine } from "../check/report.js";
 import { type Ballot, nonVotersIn } from "./non-voters.js";

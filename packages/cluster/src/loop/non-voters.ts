@@ -1,6 +1,6 @@
+import { replicasThat } from "@bft/basics/format";
 import { truthy } from "@bft/core";
 import type { NodeView } from "@bft/nodes";
-import { replicasThat } from "../base/text.js";
 
 /** By replica, its vote in the first phase of a round: a hash, "nil", or null if no node has one. */
 export type Ballot = readonly (string | null)[];

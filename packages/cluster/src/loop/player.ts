@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault, KillPoint } from "@bft/basics/faults";
-import { seriesOf } from "../base/spared-text.js";
+import { seriesOf } from "../folder/spared-text.js";
 import type { RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";

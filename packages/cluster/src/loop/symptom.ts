@@ -1,6 +1,6 @@
+import { replicasThat } from "@bft/basics/format";
 import { crashSymptom, withoutDetails } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
-import { replicasThat } from "../base/text.js";
 import { titleOf } from "../check/rules.js";
 import { wrongHashIn } from "./cause.js";
 import type { Violation } from "./judge.js";

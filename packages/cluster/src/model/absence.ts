@@ -1,7 +1,7 @@
 import { dirFlag } from "@bft/basics/errors";
+import { exact, idsOf, printable, replicasNamed, replicasThat } from "@bft/basics/format";
 import { firstWith, groupBy, type Said, truthy, without } from "@bft/core";
 import type { ReplayProgress } from "@bft/replica";
-import { exact, idsOf, printable, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { connectedTo } from "./links.js";
 import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";

@@ -10,6 +10,9 @@ type Ids = readonly number[];
  */
 export type VerdictCause = Readonly<CauseOfLog | CauseOfClassic | CauseOfNodes>;
 
+/** How many requests wait, and for how long none has been executed. */
+export type Backlog = Readonly<{ requests: number; waitedMs: number }>;
+
 /** `voters` are the replicas on which a quorum can count. */
 type CauseOfLog =
   /** This program has just begun to look, and has not heard all replicas yet. */
@@ -24,15 +27,23 @@ type CauseOfLog =
   | ({ kind: "fork" } & Fork)
   /** A replica that was set to lie might not have lied yet. */
   | { kind: "too-many-liars"; liars: Ids; hasLied: boolean }
-  /** If `isNetwork`, the real network loses the messages, and not a fault from `bft link`. */
-  | { kind: "links-cut"; isNetwork: boolean }
+  /**
+   * If `isNetwork`, the real network loses the messages, and not a fault from `bft link`.
+   * `message` is set if the links drop only some kinds of message. No decision is possible without that kind.
+   */
+  | { kind: "links-cut"; isNetwork: boolean; message?: string }
   | { kind: "no-quorum"; voters: Ids; unreached: Ids; remedy: Remedy | null }
   /** This folder lacks the operator's key, so it can ask only its own replicas. */
   | { kind: "only-own"; own: Ids }
   | { kind: "no-answer" }
-  /** A quorum needs the `doubtful` replicas, or faulty links if there are none. */
-  | { kind: "in-doubt" | "stuck-in-doubt"; voters: Ids; doubtful: Ids; areLiars: boolean; waitedMs: number }
-  | { kind: "requests-wait" | "requests-stuck"; requests: number; waitedMs: number }
+  /**
+   * A quorum needs the `doubtful` replicas, or faulty links if there are none.
+   * If `hasServed`, a request was executed after the latest fault, and none has waited for long.
+   */
+  | ({ kind: "in-doubt" | "stuck-in-doubt"; voters: Ids; doubtful: Ids; areLiars: boolean; hasServed: boolean } & Backlog)
+  | ({ kind: "requests-wait" | "requests-stuck" } & Backlog)
+  /** Too many replicas have reached their high water mark `seq`, because `checkpoint` is not stable (§4.3). */
+  | ({ kind: "window-full" | "window-stuck"; seq: number; checkpoint: number } & Backlog)
   | { kind: "view-change"; view: number; votes: number }
   | { kind: "no-leader"; view: number }
   | { kind: "leader-absent"; leader: number; absence: Absence | "cut off"; hasRequests: boolean };
@@ -85,6 +96,8 @@ export const PROSPECTS: Readonly<Record<VerdictCause["kind"], Prospect>> = {
   "stuck-in-doubt": STALLED,
   "requests-wait": WAITS,
   "requests-stuck": STALLED,
+  "window-full": WAITS,
+  "window-stuck": STALLED,
   "view-change": SERVES_LATER,
   "no-leader": SERVES_LATER,
   "leader-absent": SERVES_LATER,

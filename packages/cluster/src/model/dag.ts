@@ -1,7 +1,7 @@
+import { idsOf, replicasThat } from "@bft/basics/format";
 import { without } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { type Account, DagPicture, type Finding, findingsOf } from "@bft/observe/account";
-import { idsOf, replicasThat } from "../base/text.js";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { type ClusterModel, isHonest, votes } from "./model.js";
 
@@ -33,5 +33,5 @@ export function formerLiarsText({ facts, replicas }: Pick<ClusterModel, "facts" 
   const voters = replicas.filter(votes);
   const former = voters.filter(({ hasLied }) => hasLied);
   if (former.length === 0 || heldBy(facts, without(voters, ...former)) >= votersNeeded(facts)) return null;
-  return `${replicasThat(idsOf(former), "has", "have")} lied before, which can still count as a fault in a DAG`;
+  return `${replicasThat(idsOf(former), "was", "were")} set to lie before, which can still count as a fault in a DAG`;
 }

@@ -1,8 +1,8 @@
 import { dirFlag } from "@bft/basics/errors";
+import { counted, idsOf, replicasNamed } from "@bft/basics/format";
 import { listed, mostMissing, type Said, truthy, without } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
 import type { Fork } from "@bft/replica";
-import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being } from "./absence.js";
 import { isOfClassic } from "./classic.js";

@@ -1,8 +1,8 @@
+import { plural, prefixed, printable, replicasNamed } from "@bft/basics/format";
 import { ascending, operationText, untimedEventText, viewName, without, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { EMPTY_NAME, internalName } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
-import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
 import { isDag } from "./dag.js";
 import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";

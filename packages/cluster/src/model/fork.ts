@@ -4,18 +4,24 @@
  * A status has only a replica's latest slots and its latest checkpoint, so a fork soon leaves the statuses. A replica
  * can even replace its state by that of the others. But the answers that it gave meanwhile stay wrong. So the model
  * keeps the fork that it has seen, and look/fork-memory.ts saves it for later commands.
+ *
+ * A liar's own log can differ from what it has told the others, and stays so when the lie ends. So a difference counts
+ * against the protocol only if both replicas executed that number before they were first set to lie.
  */
 
+import { idsOf } from "@bft/basics/format";
 import { ascending, distinct, epochOf, groupBy, stakeOf } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type Account, correctExecutions } from "@bft/observe/account";
-import type { Fork } from "@bft/replica";
-import { idsOf } from "../base/text.js";
+import type { Fork, Liar } from "@bft/replica";
 import { heldBy } from "../folder/stakes.js";
 import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.js";
 
 /** What one replica says about one sequence number: the digest of the batch, or of the state after it. */
 type Testimony = Readonly<{ id: number; seq: number; digest: string }>;
+
+type Conflict = Pick<Fork, "seq" | "replicas" | "differs">;
+type Counts = (testimony: Testimony) => boolean;
 
 /** The fork that screens report. */
 export function forkOf(model: ClusterModel): Fork | null {
@@ -31,7 +37,7 @@ export function withSeenFork(model: ClusterModel): ClusterModel {
 /** A lying host can forge its trace, so on several hosts, only `bft check` judges traces. */
 export function withForksIn(model: ClusterModel, accounts: readonly Account[], atMs: number): ClusterModel {
   if (model.facts.isSpread) return model;
-  return accounts.flatMap((account) => forkInAccount(account, atMs) ?? []).reduce(withFork, model);
+  return accounts.flatMap((account) => forkInAccount(account, liarsIn(model), atMs) ?? []).reduce(withFork, model);
 }
 
 function withFork(model: ClusterModel, fork: Fork): ClusterModel {
@@ -41,46 +47,64 @@ function withFork(model: ClusterModel, fork: Fork): ClusterModel {
 /** A fork of correct replicas says more than one of a former liar, batches more than states, and the earliest most. */
 export function saysMore(fork: Fork, known: Fork | null): boolean {
   if (known === null) return true;
-  // After a restart, a replica no longer tells that it has lied.
-  const isSamePair = fork.replicas.join() === known.replicas.join();
-  if (fork.areCorrect !== known.areCorrect && !isSamePair) return fork.areCorrect;
+  // Whoever has seen `known` might have had a record of a lie that is lost by now.
+  const isKnownToHaveLiar = !known.areCorrect && fork.replicas.join() === known.replicas.join();
+  if (fork.areCorrect !== known.areCorrect && !isKnownToHaveLiar) return fork.areCorrect;
   return fork.differs === known.differs ? fork.seq < known.seq : fork.differs === "batch";
 }
 
-/** Traces show a fork even if one side was killed before it reported. */
-export function forkInAccount(account: Account, seenAtMs: number): Fork | null {
+/** Traces show a fork even if one side was killed before it reported. An account knows only its own number's liars. */
+export function forkInAccount(account: Account, liars: readonly Liar[], seenAtMs: number): Fork | null {
   const { seq } = account;
   const executed = correctExecutions(account).map(({ replica, digest }) => ({ id: replica, seq, digest }));
-  const conflict = conflictIn(executed.sort((a, b) => a.id - b.id));
-  return conflict && { ...conflict, differs: "batch", areCorrect: true, seenAtMs };
+  executed.sort((a, b) => a.id - b.id);
+  return bestFork((counts) => batchConflict(executed.filter(counts)), liars, seenAtMs);
 }
 
 /** For `bft status --log`, whose batches reach further back than a status. */
 export function withForkInLogs(model: ClusterModel, executed: readonly Testimony[]): ClusterModel {
-  const correct = idsOf(model.replicas.filter(isHonest).filter(({ hasLied }) => !hasLied));
-  const conflict = model.facts.isSpread ? null : conflictIn(executed.filter(({ id }) => correct.includes(id)));
-  return conflict === null ? model : withFork(model, { ...conflict, differs: "batch", areCorrect: true, seenAtMs: model.nowMs });
+  if (model.facts.isSpread) return model;
+  const honest = idsOf(model.replicas.filter(isHonest));
+  const ofHonest = executed.filter(({ id }) => honest.includes(id));
+  const fork = bestFork((counts) => batchConflict(ofHonest.filter(counts)), liarsIn(model), model.nowMs);
+  return fork === null ? model : withFork(model, fork);
 }
 
-function forkInStatuses({ replicas, nowMs }: ClusterModel): Fork | null {
-  const honest = replicas.filter(isHonest).filter(({ status }) => !status.asks);
-  const correct = honest.filter(({ hasLied }) => !hasLied);
-  const ofCorrect = conflictAmong(correct);
-  // A former liar is named only if the others agree.
-  const conflict = ofCorrect ?? (correct.length < honest.length ? conflictAmong(honest) : null);
-  return conflict && { ...conflict, areCorrect: ofCorrect !== null, seenAtMs: nowMs };
+function forkInStatuses(model: ClusterModel): Fork | null {
+  const honest = model.replicas.filter(isHonest).filter(({ status }) => !status.asks);
+  return bestFork((counts) => conflictAmong(honest, counts), liarsIn(model), model.nowMs);
 }
 
-function conflictAmong(replicas: readonly Reporter[]): Pick<Fork, "seq" | "replicas" | "differs"> | null {
+/** Names a former liar only if the others agree. `find` looks for a conflict among the testimonies that count. */
+function bestFork(find: (counts: Counts) => Conflict | null, liars: readonly Liar[], seenAtMs: number): Fork | null {
+  const ofCorrect = find(({ id, seq }) => wasCorrectAt(seq, id, liars));
+  const conflict = ofCorrect ?? (liars.length > 0 ? find(() => true) : null);
+  return conflict && { ...conflict, areCorrect: ofCorrect !== null, seenAtMs };
+}
+
+export function wasCorrectAt(seq: number, replica: number, liars: readonly Liar[]): boolean {
+  return !liars.some(({ id, afterSeq }) => id === replica && seq > afterSeq);
+}
+
+function liarsIn({ replicas }: ClusterModel): readonly Liar[] {
+  return replicas.flatMap(({ id, hasLied, liedAfterSeq }) => (hasLied ? { id, afterSeq: liedAfterSeq ?? 0 } : []));
+}
+
+function conflictAmong(replicas: readonly Reporter[], counts: Counts): Conflict | null {
   const all = machinesOf(replicas);
-  const ofBatches = conflictIn(executedBatches(all));
-  if (ofBatches !== null) return { ...ofBatches, differs: "batch" };
+  const ofBatches = batchConflict(executedBatches(all).filter(counts));
+  if (ofBatches !== null) return ofBatches;
   // While the members change, the last state of one epoch and the first of the next can have the same number.
   for (const machines of groupBy(all, ({ view }) => epochOf(view)).values()) {
-    const ofStates = stateConflict(machines);
+    const ofStates = stateConflict(machines, counts);
     if (ofStates !== null) return { ...ofStates, differs: "state" };
   }
   return null;
+}
+
+function batchConflict(executed: readonly Testimony[]): Conflict | null {
+  const conflict = conflictIn(executed);
+  return conflict && { ...conflict, differs: "batch" };
 }
 
 /** On several hosts, up to f of them can report anything. They must not be able to mark the cluster for good. */
@@ -105,8 +129,8 @@ function checkpointsOf(machines: readonly Machine[]): readonly Testimony[] {
   return machines.map(({ id, checkpoint }) => ({ id, seq: checkpoint.seq, digest: checkpoint.stateDigest }));
 }
 
-export function stateConflict(machines: readonly Machine[]) {
-  return conflictIn(checkpointsOf(machines).filter(({ seq }) => seq > 0));
+export function stateConflict(machines: readonly Machine[], counts: Counts = () => true) {
+  return conflictIn(checkpointsOf(machines).filter((each) => each.seq > 0 && counts(each)));
 }
 
 function conflictIn(testimonies: readonly Testimony[]): Pick<Fork, "seq" | "replicas"> | null {

@@ -1,10 +1,12 @@
-import { groupBy, truthy } from "@bft/core";
+import { affectsKind, kindsOf } from "@bft/basics/faults";
+import { timeSpan } from "@bft/basics/format";
+import { groupBy, listed, truthy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
-import { timeSpan } from "../base/text.js";
 import { isHonest, type Observation, type Reporter } from "./model.js";
 
-export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder, kind }: LinkFault): string {
+export function faultWords(fault: LinkFault): string {
+  const { cut, delayMs, jitterMs, drop, duplicate, reorder } = fault;
   if (cut) return "cut";
   const latest = timeSpan(delayMs + jitterMs);
   const late = jitterMs === 0 ? `${latest} late` : `${timeSpan(delayMs)} to ${latest} late`;
@@ -12,7 +14,8 @@ export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder, k
   const others = shares.map(([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`);
   const faults = truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ");
   if (faults === "") return "no faults";
-  return kind === undefined ? faults : `${kind} messages ${faults}`;
+  const kinds = kindsOf(fault);
+  return kinds === null ? faults : `${listed(kinds)} messages ${faults}`;
 }
 
 export function linksByFault(links: readonly ReplicaLink[] = []) {
@@ -27,6 +30,12 @@ export function linkOf(from: Observation, to: Pick<Observation, "id">) {
 export function isCut(from: Observation, to: Pick<Observation, "id">): boolean {
   const fault = linkOf(from, to)?.fault ?? null;
   return fault !== null && (fault.cut || (fault.drop === 1 && fault.kind === undefined));
+}
+
+/** Whether the link drops every message of this kind. */
+export function dropsKind(from: Observation, to: Pick<Observation, "id">, kind: string): boolean {
+  const fault = linkOf(from, to)?.fault ?? null;
+  return fault !== null && (fault.cut || (fault.drop === 1 && affectsKind(fault, kind)));
 }
 
 export function areCut(a: Observation, b: Observation): boolean {

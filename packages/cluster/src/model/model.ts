@@ -1,9 +1,9 @@
+import { idsOf } from "@bft/basics/format";
 import { type MachineStatus, median, type SlotStatus, stakesField, votesToDecide } from "@bft/core";
 import { protocolNamed, trustsLeader } from "@bft/core/protocols";
 import type { LinkFault } from "@bft/net";
 import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
 import { type ClusterConfig, type Fork, isSpread, quorumsOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
-import { idsOf } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import type { Tone } from "./tone.js";
 
@@ -50,8 +50,17 @@ export interface Observation extends ObservedProcess {
   readonly answers: boolean;
   /** True if the process is running but did not answer in time. */
   readonly busy: boolean;
-  /** Stays true even after the replica restarts. */
+  /** True if this member has ever been set to lie, also in an earlier process, or while nobody looked. */
   readonly hasLied: boolean;
+  /** What the replica had executed before its first lie. Null unless `hasLied`. */
+  readonly liedAfterSeq: number | null;
+  /**
+   * The others remember a replica's latest view-change for good. `now` is the highest view that they had from it at the
+   * latest look, and `before` the highest that an earlier process or an earlier lie might have asked for.
+   */
+  readonly wanted: Readonly<Record<"now" | "before", number>>;
+  /** If the replica's pool has dropped requests, the latest drop came after this uptime of the replica (pool.ts). */
+  readonly droppedAfterUptimeMs: number;
   readonly samples: readonly Sample[];
   readonly slots: readonly SlotStatus[];
 }

@@ -1,7 +1,7 @@
 import { dirFlag } from "@bft/basics/errors";
+import { counted, idsOf, replicasThat } from "@bft/basics/format";
 import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
 import { mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
-import { counted, idsOf, replicasThat } from "../base/text.js";
 import type { CauseOfNodes } from "./cause.js";
 import { withNote } from "./feed.js";
 import { isIsolated } from "./links.js";

@@ -1,8 +1,8 @@
+import { counted, prefixed, replicasNamed } from "@bft/basics/format";
 import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { NodesView } from "@bft/nodes";
-import type { Fork, StatusAnswer } from "@bft/replica";
-import { counted, prefixed, replicasNamed } from "../base/text.js";
+import type { Fork, Liar, ReplicaStatus, StatusAnswer } from "@bft/replica";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
 import { saysMore, withSeenFork } from "./fork.js";
 import {
@@ -17,8 +17,9 @@ import {
   throughput,
 } from "./model.js";
 import { withNodes } from "./nodes.js";
+import { droppedAfter } from "./pool.js";
 import type { Tone } from "./tone.js";
-import { viewChangeOf } from "./view-change.js";
+import { viewChangeOf, wantedAfter } from "./view-change.js";
 
 type Observed =
   | ({ kind: "status"; id: number } & StatusAnswer)
@@ -35,6 +36,8 @@ type Observed =
   | { kind: "settings"; facts: ClusterModel["facts"] }
   /** What the folder or the traces say about a fork. */
   | { kind: "fork"; fork: Fork | null; problem: string | null }
+  /** What the folder says about who has lied. */
+  | { kind: "liars"; liars: readonly Liar[] }
   | { kind: "nodes"; view: NodesView }
   | { kind: "note"; text: string; tone: Tone; fact?: FeedFact }
   | { kind: "tick" };
@@ -54,13 +57,14 @@ const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
 
 const QUIET = { answers: false, busy: false, samples: [] };
-const UNHEARD = { ...QUIET, status: null, heardAtMs: null, slots: [] };
+const UNHEARD = { ...QUIET, status: null, heardAtMs: null, droppedAfterUptimeMs: 0, slots: [] };
 
 export const nothingPast: Past = { moments: [], roundTrips: [] };
 
 function unseen(id: number): Observation {
   const process = { process: "unknown", pid: null, replay: null, whyDown: null, whyUnknown: null, stateSinceMs: null } as const;
-  return { id, hasLied: false, lookedAtMs: null, hasChanged: false, ...process, ...UNHEARD };
+  const wanted = { now: Number.POSITIVE_INFINITY, before: Number.POSITIVE_INFINITY };
+  return { id, hasLied: false, liedAfterSeq: null, wanted, lookedAtMs: null, hasChanged: false, ...process, ...UNHEARD };
 }
 
 export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): ClusterModel {
@@ -82,6 +86,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone, action.fact);
   if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
   if (action.kind === "fork") return onFork(model, action);
+  if (action.kind === "liars") return action.liars.reduce(withLiar, model);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "settings") return { ...model, facts: action.facts };
   if (action.kind === "members") return onMembers(model, action);
@@ -100,6 +105,19 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
 function onFork(model: ClusterModel, { fork, problem }: WatchAction<"fork">): ClusterModel {
   const knowsMore = model.fork !== null && saysMore(model.fork, fork);
   return { ...model, fork: knowsMore ? model.fork : fork, forkProblem: problem };
+}
+
+function withLiar(model: ClusterModel, { id, afterSeq }: Liar): ClusterModel {
+  const replica = model.replicas[id];
+  const isNews = replica !== undefined && afterSeq < (replica.liedAfterSeq ?? Number.POSITIVE_INFINITY);
+  return isNews ? withReplica(model, { ...replica, hasLied: true, liedAfterSeq: afterSeq }) : model;
+}
+
+function withOwnLies(model: ClusterModel, id: number, { lied, liesTold }: ReplicaStatus): ClusterModel {
+  // A replica of an earlier release only counts its lies.
+  if (lied === undefined) return liesTold > 0 ? withLiar(model, { id, afterSeq: 0 }) : model;
+  // After `bft replace`, the old member can answer for a moment in place of the new one.
+  return lied.clusterId === model.facts.clusterId ? withLiar(model, { id, afterSeq: lied.afterSeq }) : model;
 }
 
 function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction<"members">): ClusterModel {
@@ -130,11 +148,12 @@ function onStatus(model: ClusterModel, before: Observation, { id, atMs, status, 
     heardAtMs: atMs,
     answers: true,
     busy: false,
-    hasLied: before.hasLied || status.liesTold > 0,
+    wanted: wantedAfter(model, before, status),
+    droppedAfterUptimeMs: droppedAfter(before, status),
     samples: withSample(before.samples, sample),
     slots: remembered(before.slots, status.machine),
   };
-  const next = { ...withReplica(model, after), feed, nowMs: Math.max(model.nowMs, atMs) };
+  const next = { ...withOwnLies(withReplica(model, after), id, status), feed, nowMs: Math.max(model.nowMs, atMs) };
   const isBack = before.process === "elsewhere" && before.heardAtMs !== null;
   return isBack ? noted(next, atMs, `replica ${id} answers again`, "plain", { kind: "reached", replica: id }) : next;
 }

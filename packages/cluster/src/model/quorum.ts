@@ -1,7 +1,8 @@
-import { type Staked, without } from "@bft/core";
-import { trustsLeader } from "@bft/core/protocols";
+import { type Staked, truthy, without } from "@bft/core";
+import { ALL_PROTOCOL_NAMES, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { isCut, isUnreached, linkOf } from "./links.js";
+import { isDag } from "./dag.js";
+import { dropsKind, isCut, isUnreached, linkOf } from "./links.js";
 import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
 
 /** Whether a quorum can vote, and which replicas it could consist of. */
@@ -15,10 +16,14 @@ export interface QuorumOutlook {
   readonly unreached: readonly Observation[];
   /** True if the real network, and not a fault from `bft link`, drops all messages of a link. */
   readonly isLost: boolean;
+  /** Set if a quorum is impossible only because links drop this kind of message. */
+  readonly missingKind: string | null;
 }
 
-/** How long clients wait by default. A link with a longer delay counts as cut. */
+/** How long clients wait by default. A slower link counts as cut, unless the view timeout is longer still. */
 export const PATIENCE_MS = 10_000;
+/** Requests that wait for less than this are taken to be on their way. */
+export const WAITING_MS = 3000;
 /** With more delay or loss than this, a request can take longer than clients wait. */
 const SLOW_MS = 500;
 const LOSSY = 0.3;
@@ -40,16 +45,37 @@ export function quorumOutlook(model: ClusterModel): QuorumOutlook {
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
   // A decision needs a replica that receives a quorum of votes, including its own.
-  const heardBy = (to: Observation) => possible.filter((from) => from === to || (mightReach(from, to) && !areApart(from, to)));
+  const delayMsMax = Math.max(PATIENCE_MS, model.facts.viewTimeoutMs ?? 0);
+  const heardBy = (to: Observation) =>
+    possible.filter((from) => from === to || (mightReach(from, to, delayMsMax) && !areApart(from, to)));
   const canCount = (to: Observation) => heldBy(model.facts, heardBy(to)) >= needed;
-  const otherwise = () => (possible.some(canCount) ? "unknown" : "impossible");
+  const isCertain = heldBy(model.facts, connected) >= needed;
+  const isConnected = isCertain || possible.some(canCount);
+  const missingKind = isConnected && !isCertain ? missingKindIn(model, possible) : null;
+  const otherwise = isConnected && missingKind === null ? "unknown" : "impossible";
   return {
-    certainty: heldBy(model.facts, connected) >= needed ? "certain" : otherwise(),
+    certainty: isCertain ? "certain" : otherwise,
+    missingKind,
     connected,
     possible,
     unreached,
     isLost: possible.some((from) => possible.some((to) => isSilent(from, to))),
   };
+}
+
+/**
+ * The first kind of message that each decision needs, and that the links withhold: no proposal leaves its sender, or no
+ * replica can get enough votes. A user's protocol and a DAG might decide in other ways, so they get null.
+ */
+function missingKindIn({ facts }: ClusterModel, possible: readonly Observation[]): string | null {
+  if (!ALL_PROTOCOL_NAMES.includes(facts.protocol) || isDag(facts.protocol)) return null;
+  const { kinds } = wordsOf(facts.protocol);
+  const sendersTo = (to: Observation, kind: string) => possible.filter((from) => from === to || !dropsKind(from, to, kind));
+  const proposal = kinds["pre-prepare"] ?? kinds.accept;
+  const lacksAlone = (replica: Observation) => heldBy(facts, [replica]) < votersNeeded(facts);
+  if (proposal !== undefined && possible.every((to) => sendersTo(to, proposal).length === 1 && lacksAlone(to))) return proposal;
+  const isWithheld = (kind: string) => possible.every((to) => heldBy(facts, sendersTo(to, kind)) < votersNeeded(facts));
+  return truthy([kinds.prepare, kinds.accepted, kinds.commit]).find(isWithheld) ?? null;
 }
 
 /** Returns a quorum of voters without cut links between them, or an empty list. */
@@ -111,9 +137,9 @@ function isSound(from: Reporter, to: Reporter): boolean {
   return fault === null || !(fault.cut || fault.drop > LOSSY || fault.delayMs + fault.jitterMs > SLOW_MS);
 }
 
-function mightReach(from: Observation, to: Observation): boolean {
+function mightReach(from: Observation, to: Observation, delayMsMax: number): boolean {
   const { delayMs = 0, kind } = linkOf(from, to)?.fault ?? {};
-  const delaysAll = kind === undefined && delayMs >= PATIENCE_MS;
+  const delaysAll = kind === undefined && delayMs >= delayMsMax;
   return !isCut(from, to) && !isSilent(from, to) && !delaysAll;
 }
 

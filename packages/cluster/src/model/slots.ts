@@ -1,7 +1,7 @@
+import { idsOf } from "@bft/basics/format";
 import { ascending, clamp, range, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type Account, deceivedIn, liesIn } from "@bft/observe/account";
-import { idsOf } from "../base/text.js";
 import { isHonest, lastExecutedBy, type Observation } from "./model.js";
 
 export function executorsOf(replicas: readonly Observation[], seq: number): readonly number[] {

@@ -1,8 +1,8 @@
 import { dirFlag } from "@bft/basics/errors";
+import { counted, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { forkText } from "@bft/nodes";
-import { counted, prefixed, replicasNamed, replicasThat, timeSpan } from "../base/text.js";
 import { heldBy, neededText, stakeNote } from "../folder/stakes.js";
 import { absences, both, remedyText, replayText } from "./absence.js";
 import type { NodeTurnout, VerdictCause } from "./cause.js";
@@ -10,8 +10,9 @@ import { tooFewText } from "./classic.js";
 import { formerLiarsText } from "./dag.js";
 import { forkAdvice } from "./fault-count.js";
 import { isCutFrom } from "./links.js";
-import { absenceOf, type ClusterModel, type Observation } from "./model.js";
+import { absenceOf, type ClusterModel, type Observation, votes } from "./model.js";
 import { missingText, nodeFaults } from "./nodes.js";
+import { WAITING_MS } from "./quorum.js";
 
 /** The parts of a line such as `STALLED: 2 of 4 up, quorum 3; bring one back with: bft restart 2`. */
 export interface StatusWords {
@@ -66,6 +67,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
     case "too-many-liars":
       return liarWords(cause, model);
     case "links-cut": {
+      if (cause.message !== undefined) return { label: "STALLED", detail: missingKindText(cause.message), advice: heal };
       const next = cause.isNetwork ? { why: "check the network between the hosts" } : { advice: heal };
       return { label: "STALLED", detail: `links are cut or slow, ${neededText(facts)}`, ...next };
     }
@@ -77,11 +79,8 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
     }
     case "no-answer":
       return { label: "UNKNOWN", detail: "no replica answers here", why: "they might still serve others" };
-    case "in-doubt": {
-      const { voters } = cause;
-      const sure = `${voters.length} of ${all} are sure to vote${stakeNote(facts, stakeOf(facts, voters))}`;
-      return { label: "UNKNOWN", detail: `depends on ${doubtfulText(cause)}`, why: `${sure}, ${neededText(facts)}` };
-    }
+    case "in-doubt":
+      return doubtWords(cause, model);
     case "stuck-in-doubt": {
       const label = `STALLED for ${timeSpan(cause.waitedMs)}`;
       if (cause.doubtful.length === 0) return { label, advice: `heal the links with: bft heal${at}` };
@@ -98,6 +97,13 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
         why: openText(cause.requests) + prefixed("; ", formerLiarsText(model)),
         advice: `see: bft explain${at}`,
       };
+    case "window-full":
+    case "window-stuck": {
+      const { seq, checkpoint } = wordsOf(facts.protocol);
+      const label = `${cause.kind === "window-full" ? "WAITING" : "STALLED"} for ${timeSpan(cause.waitedMs)}`;
+      const why = `the window is full at ${seq} ${cause.seq}, because ${checkpoint} ${cause.checkpoint} is not stable`;
+      return { label, why, advice: `see: bft explain${at}` };
+    }
     case "view-change":
     case "no-leader":
     case "leader-absent":
@@ -154,6 +160,23 @@ function openText(requests: number): string {
   return `${counted(requests, "request")} not executed yet`;
 }
 
+export function missingKindText(kind: string): string {
+  return `links drop the ${kind} messages that a decision needs`;
+}
+
+/** Nobody knows what a liar or a faulty link does next. So this says what has happened to the requests so far. */
+function doubtWords(cause: Of<"in-doubt" | "stuck-in-doubt">, { replicas, facts }: ClusterModel): StatusWords {
+  const { voters, hasServed, requests, waitedMs } = cause;
+  const detail = `depends on ${doubtfulText(cause)}`;
+  if (requests > 0 && waitedMs >= WAITING_MS)
+    return { label: `WAITING for ${timeSpan(waitedMs)}`, detail, why: openText(requests) };
+  const label = hasServed ? "SERVES SO FAR" : "UNKNOWN";
+  // Replicas behind faulty links do vote. Only the arrival of their votes is in doubt.
+  if (voters.length < replicas.filter(votes).length) return { label, detail };
+  const sure = `${voters.length} of ${replicas.length} are sure to vote${stakeNote(facts, stakeOf(facts, voters))}`;
+  return { label, detail, why: `${sure}, ${neededText(facts)}` };
+}
+
 function doubtfulText({ doubtful, areLiars }: Of<"in-doubt" | "stuck-in-doubt">): string {
   if (doubtful.length === 0) return "faulty links";
   const which = doubtful.length === 1 ? ", which lies" : ", which lie";
@@ -196,8 +219,9 @@ function leaderWords(cause: Of<"view-change" | "no-leader" | "leader-absent">, {
   const trusting = trustsLeader(facts.protocol);
   if (cause.kind === "leader-absent") {
     const head = { label: "WAITING", detail: `${primary} ${cause.leader} is ${cause.absence}` };
-    if (trusting) return { ...head, why: `the others will soon elect another ${primary}` };
-    const why = cause.hasRequests ? "the backups will soon ask for a new view" : "the next request starts a view change";
+    if (trusting) return { ...head, why: `the others elect another ${primary} after a timeout` };
+    if (facts.protocol !== "pbft") return { ...head, why: `the others stop waiting for that ${primary} after a timeout` };
+    const why = cause.hasRequests ? "the backups ask for a new view after a timeout" : "the next request starts a view change";
     return { ...head, why };
   }
   const view = `${words.view} ${viewName(cause.view)}`;

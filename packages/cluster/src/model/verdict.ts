@@ -1,11 +1,12 @@
+import { idsOf, prefixed } from "@bft/basics/format";
 import { without } from "@bft/core";
-import { trustsLeader } from "@bft/core/protocols";
-import { idsOf, prefixed } from "../base/text.js";
+import { leaderOf, trustsLeader } from "@bft/core/protocols";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { remedyFor } from "./absence.js";
-import { PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
+import { type Backlog, PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
 import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { isDag } from "./dag.js";
+import { faultList } from "./fault-list.js";
 import { forkOf } from "./fork.js";
 import { isCutFrom, isUnreached, ONLY_OPERATOR } from "./links.js";
 import {
@@ -23,7 +24,8 @@ import {
   votes,
 } from "./model.js";
 import { causeOfNodes } from "./nodes.js";
-import { PATIENCE_MS, type QuorumOutlook, quorumOutlook } from "./quorum.js";
+import { PATIENCE_MS, type QuorumOutlook, quorumOutlook, WAITING_MS } from "./quorum.js";
+import { checkpointOf } from "./slots.js";
 import { statusWords } from "./verdict-words.js";
 import { awaitedView } from "./view-change.js";
 
@@ -34,15 +36,14 @@ export interface Verdict extends Prospect {
   readonly of: number;
   readonly quorum: number;
   readonly cause: VerdictCause;
+  /** All faults that are in effect, with the kinds and directions of those on links. */
+  readonly faults: readonly string[];
   /** When the cause became true. Null if nothing tells. */
   readonly sinceMs: number | null;
   /** The cause in the words of `bft status`. */
   readonly headline: string;
   readonly why: string | null;
 }
-
-/** Requests that wait for less than this are taken to be on their way. */
-export const WAITING_MS = 3000;
 
 export function verdictOf(model: ClusterModel): Verdict {
   const { replicas, facts } = model;
@@ -60,6 +61,7 @@ export function verdictOf(model: ClusterModel): Verdict {
     headline: label + prefixed(": ", detail),
     why: why === null ? advice : why + prefixed("; ", advice),
     cause,
+    faults: faultList(model),
     sinceMs: sinceOf(cause, model),
   };
 }
@@ -136,6 +138,8 @@ function availability(model: ClusterModel): VerdictCause {
   const { replicas, facts } = model;
   const outlook = quorumOutlook(model);
   const { certainty, connected } = outlook;
+  const window = certainty === "impossible" ? null : fullWindow(model);
+  if (window !== null) return window;
   if (certainty === "certain") {
     const delay = delayOf(model, connected);
     if (delay !== null) return delay;
@@ -146,6 +150,19 @@ function availability(model: ClusterModel): VerdictCause {
   if (certainty === "impossible") return noQuorum(model, outlook);
   const willSuffice = heldBy(facts, [...connected, ...replicas.filter(isStarting)]) >= votersNeeded(facts);
   return willSuffice ? { kind: "starting", replaying: slowestReplay(replicas) } : doubt(model, outlook);
+}
+
+/** Under load, a window is full for moments. So this waits until requests count as delayed. */
+function fullWindow(model: ClusterModel): VerdictCause | null {
+  const { replicas, facts } = model;
+  const backlog = backlogIn(model, replicas.filter(votes));
+  if (backlog.requests === 0 || backlog.waitedMs < WAITING_MS) return null;
+  const full = replicas.filter(votes).filter(({ status: { machine } }) => machine.lastExecuted >= machine.highWaterMark);
+  const [last] = full.toSorted((a, b) => b.status.machine.highWaterMark - a.status.machine.highWaterMark);
+  const checkpoint = last && checkpointOf(last);
+  if (!checkpoint || heldBy(facts, without(replicas, ...full)) >= votersNeeded(facts)) return null;
+  const kind = isOverdue(model) ? "window-stuck" : "window-full";
+  return { kind, seq: last.status.machine.highWaterMark, checkpoint: checkpoint.seq, ...backlog };
 }
 
 function aheadIn({ replicas, facts }: ClusterModel): readonly number[] {
@@ -160,7 +177,8 @@ function slowestReplay(replicas: readonly Observation[]): number | null {
   return last?.replay ? last.id : null;
 }
 
-function noQuorum(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook): VerdictCause {
+function noQuorum(model: ClusterModel, { possible, unreached, isLost, missingKind }: QuorumOutlook): VerdictCause {
+  if (missingKind !== null) return { kind: "links-cut", isNetwork: false, message: missingKind };
   const reached = without(possible, ...unreached);
   const lacking = votersNeeded(model.facts) - heldBy(model.facts, reached);
   if (lacking <= 0) return { kind: "links-cut", isNetwork: isLost };
@@ -183,8 +201,20 @@ function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOu
     voters: idsOf(connected),
     doubtful: idsOf(doubtful),
     areLiars: doubtful.length > 0 && doubtful.every(isLying),
-    waitedMs: waitedFor(model),
+    hasServed: waitedFor(model) < WAITING_MS && hasExecutedSinceFaults(model),
+    ...backlogIn(model, replicas.filter(votes)),
   };
+}
+
+/** A feed without any fault has lost that moment, or began after it. */
+function hasExecutedSinceFaults({ feed }: ClusterModel): boolean {
+  const isFault = ({ kind }: FeedFact) => kind !== "enters-view" && TURNING_POINTS.includes(kind);
+  const faultAt = feed.entries.findLastIndex(({ fact }) => isFault(fact));
+  return faultAt >= 0 && feed.entries.findLastIndex(({ fact }) => fact.kind === "executed") > faultAt;
+}
+
+function backlogIn(model: ClusterModel, voters: readonly Reporter[]): Backlog {
+  return { requests: Math.max(0, ...holdersIn(model, voters).map(({ queued }) => queued)), waitedMs: waitedFor(model) };
 }
 
 function waitedFor({ waitingSinceMs, nowMs }: ClusterModel): number {
@@ -210,9 +240,12 @@ function holdersIn({ waitingSinceMs, executedTo }: ClusterModel, connected: read
 function delayOf(model: ClusterModel, connected: readonly Reporter[]): VerdictCause | null {
   const { facts } = model;
   const change = isDag(facts.protocol) ? null : changeOfLeader(model, connected);
-  const holders = holdersIn(model, connected);
+  // The others keep a leader that they hear, even if it hears none of them, and so is not connected.
+  const leader = change === null ? currentPrimary(model.replicas) : null;
+  const serving = model.replicas.filter(votes).filter((replica) => replica === leader || connected.includes(replica));
+  const holders = holdersIn(model, serving);
   if (holders.length === 0) return change;
-  const wait = { requests: Math.max(...holders.map(({ queued }) => queued)), waitedMs: waitedFor(model) };
+  const wait = backlogIn(model, serving);
   // A faulty client might have sent its request to a few backups only.
   const isDue = heldBy(facts, holders) > facts.faults || holders.some(({ isPrimary }) => isPrimary);
   if (isDue && isOverdue(model)) return { kind: "requests-stuck", ...wait };
@@ -223,11 +256,16 @@ function changeOfLeader({ replicas, facts }: ClusterModel, connected: readonly R
   const machines = machinesOf(connected);
   const view = awaitedView(connected, facts.quorum);
   if (view !== null) {
-    const counts = machines.map(({ viewChange }) => (viewChange?.view === view ? viewChange.votes.length : 0));
-    return { kind: "view-change", view, votes: Math.max(...counts) };
+    // In Multi-Paxos, a promise counts only once the owner of the ballot has it.
+    const owner = trustsLeader(facts.protocol) ? leaderOf(facts.protocol, view, replicas.length) : null;
+    const counters = machines.filter(({ id }) => id === (owner ?? id));
+    const count = Math.max(0, ...counters.map(({ viewChange }) => (viewChange?.view === view ? viewChange.votes.length : 0)));
+    return owner !== null && count === 0 ? { kind: "no-leader", view } : { kind: "view-change", view, votes: count };
   }
   const primary = currentPrimary(replicas);
-  if (primary === null) return { kind: "no-leader", view: currentView(replicas) ?? 0 };
+  // The followers still name a leader that has restarted, and so no longer leads.
+  const hasResigned = trustsLeader(facts.protocol) && primary !== null && votes(primary) && !primary.status.machine.isPrimary;
+  if (primary === null || hasResigned) return { kind: "no-leader", view: currentView(replicas) ?? 0 };
   // A primary on another host might serve without answering this program.
   // It is gone only if no honest replica reaches it either.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;

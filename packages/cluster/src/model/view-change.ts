@@ -1,10 +1,12 @@
+import { idsOf } from "@bft/basics/format";
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
-import { idsOf } from "../base/text.js";
+import type { ReplicaStatus } from "@bft/replica";
 import {
   type ClusterModel,
   commonestView,
   currentView,
   isHonest,
+  isLying,
   type Machine,
   machinesOf,
   type Observation,
@@ -49,7 +51,11 @@ export function viewChangeOf({ replicas, facts }: ClusterModel): ViewChange | nu
     if (trustsLeader(facts.protocol)) return true;
     // Reports about another replica can be out of date. So if that replica answers, only its own status counts.
     const own = honest.find(({ id }) => id === replica);
-    return own === undefined ? view > present : own.viewChange?.view === view;
+    if (own !== undefined) return own.viewChange?.view === view;
+    const liar = replicas.filter(isLying).find(({ id }) => id === replica);
+    // A liar's status doesn't show what its lie has asked for.
+    const isOld = liar !== undefined && view <= liar.wanted.before && liar.status.machine.viewChange?.view !== view;
+    return view > present && !isOld;
   });
   const highestFirst = reports.toSorted((a, b) => b.view - a.view);
   const wanted = replicas.flatMap(({ id }) => highestFirst.find(({ replica }) => replica === id) ?? []);
@@ -73,6 +79,14 @@ export function viewChangeOf({ replicas, facts }: ClusterModel): ViewChange | nu
     others: wanted.filter((each) => each.view !== view),
     timer: firstTimer(replicas.filter(({ status }) => status?.machine.viewChange)),
   };
+}
+
+/** The next value of `Observation.wanted`, for a new status of that replica. */
+export function wantedAfter({ replicas }: ClusterModel, before: Observation, status: ReplicaStatus): Observation["wanted"] {
+  const wants = machinesOf(replicas.filter(isHonest)).flatMap((machine) => machine.wants);
+  const now = Math.max(0, ...wants.flatMap(({ replica, view }) => (replica === before.id ? view : [])));
+  if (before.status?.pid !== status.pid) return { now, before: before.hasChanged ? now : before.wanted.now };
+  return { now, before: before.status.behaviour === status.behaviour ? before.wanted.before : before.wanted.now };
 }
 
 function viewsWanted({ id, view, viewChange, wants }: Machine) {

@@ -5,19 +5,18 @@ import type { Discarded } from "@bft/nodes/faults";
 import type { ClusterConfig, SparedFiles, SubmitOutcome } from "@bft/replica";
 import type { NodesReport } from "../check/nodes/check.js";
 import type { CheckReport } from "../check/report.js";
-import type { Members } from "../folder/cluster.js";
+import type { AnyCluster, Cluster, Members } from "../folder/cluster.js";
 import type { Watcher } from "../look/watcher.js";
 import type { ClusterFacts, ClusterModel } from "../model/model.js";
 import type { WatchAction } from "../model/observe.js";
 import type { LinkChangeResult } from "./links.js";
-import type { NodeOutcome } from "./nodes/submit.js";
 import type { StartOutcome, StartReport } from "./start.js";
 
 /**
  * A cluster of bft's own replicas, or of another program's nodes, as commands, scenarios and benchmarks use it.
  * Its methods throw `CliError` or `ClusterError` for whatever the user can fix.
  */
-export interface RunningCluster {
+export interface RunningCluster<Outcome = OutcomeOf<AnyCluster>> {
   readonly dir: string;
   readonly config: Members;
   readonly facts: ClusterFacts;
@@ -56,7 +55,9 @@ export interface RunningCluster {
   /** Opens a client now, so that its first request leaves at once. Otherwise, `submit` opens it. */
   connect(client: string | null): Promise<void>;
   /** Throws if no answer comes in time. A request to nodes has one operation. */
-  submit(operations: readonly string[], options: RequestOptions): Promise<SubmitOutcome | NodeOutcome>;
+  submit(operations: readonly string[], options: RequestOptions): Promise<Outcome>;
+  /** Submits requests in order, and reports their outcomes in that order. Stops sending after the first failure. */
+  submitAll(stream: RequestStream, onOutcome: (outcome: Outcome) => unknown): Promise<StreamEnd>;
   /** A harmless operation, or null if none is known. `count` begins at 1. */
   sample(count: number): Promise<string | null>;
   /** The next operation of a client in the load of `bft test`. */
@@ -116,6 +117,29 @@ export interface RequestOptions {
   /** The node that gets the request. A client of our own replicas talks to all of them. */
   readonly replica?: number;
 }
+
+/** One node's acknowledgement. `seq` is the height of the block. */
+export interface NodeOutcome {
+  readonly operations: readonly [string];
+  readonly results: readonly [{ readonly ok: boolean; readonly value: string | null }];
+  readonly seq: number;
+  /** Set for a read, which is in no block. `seq` is then the height that it has seen. */
+  readonly isRead?: true;
+  readonly replica: number;
+  readonly latencyMs: number;
+}
+
+/** The answer to a request. Replicas agree on it, whereas a single node acknowledges it. */
+export type OutcomeOf<Kind extends AnyCluster> = Kind extends Cluster ? SubmitOutcome : NodeOutcome;
+
+/** Requests, each with its operations. */
+export type Requests = Iterable<readonly string[]> | AsyncIterable<readonly string[]>;
+
+/** Requests whose source must end at `stop`. Nodes get each operation as a request, and refuse `readOnly`. */
+export type RequestStream = Readonly<{ requestsUntil: (stop: AbortSignal) => Requests; timeoutMs: number; readOnly: boolean }>;
+
+/** How far a stream got. The `unanswered` requests follow the `answered` ones, and might still be executed. */
+export type StreamEnd = Readonly<{ answered: number; unanswered: number; accepted: boolean; failure: unknown }>;
 
 /** How long a check can search, and whom it tells what it is doing. */
 export interface CheckOptions {

@@ -1,8 +1,8 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { allGroups, type Fault } from "@bft/basics/faults";
+import { idsOf } from "@bft/basics/format";
 import { ascending } from "@bft/core";
 import type { LinkChange } from "@bft/replica";
-import { idsOf } from "../base/text.js";
 import { groupOf, type Members } from "../folder/cluster.js";
 
 /** Links between replicas, each in one direction. */

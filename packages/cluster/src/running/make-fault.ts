@@ -1,6 +1,6 @@
 import { CliError } from "@bft/basics/cli-error";
 import type { Fault } from "@bft/basics/faults";
-import { replicasNamed } from "../base/text.js";
+import { replicasNamed } from "@bft/basics/format";
 import type { RunningCluster } from "./interface.js";
 
 /**

@@ -1,11 +1,11 @@
 import { ClusterError } from "@bft/basics/errors";
 import type { KillOptions } from "@bft/basics/faults";
+import { counted } from "@bft/basics/format";
 import { groupBy, listed } from "@bft/core";
 import { type Discarded, SPARING_REASONS } from "@bft/nodes/faults";
 import { keepSpared, type Lineage, type SparedFiles } from "@bft/replica";
-import { filesNamed, sparedNamed } from "../base/spared-text.js";
-import { counted } from "../base/text.js";
 import type { CheckReport } from "../check/report.js";
+import { filesNamed, sparedNamed } from "../folder/spared-text.js";
 import type { Killed } from "./interface.js";
 
 const NAMED_MAX = 3;

@@ -1,9 +1,10 @@
 import { type AnyCluster, isNodes } from "../folder/cluster.js";
-import type { Programs, RunningCluster } from "./interface.js";
+import type { OutcomeOf, Programs, RunningCluster } from "./interface.js";
 import { runningNodes } from "./nodes/cluster.js";
 import { runningOwnReplicas } from "./replicas/cluster.js";
 
 /** The only place that chooses between the implementations. Both read `cluster.config` anew at each call. */
+export function runningCluster<Kind extends AnyCluster>(cluster: Kind, programs: Programs): RunningCluster<OutcomeOf<Kind>>;
 export function runningCluster(cluster: AnyCluster, programs: Programs): RunningCluster {
   return isNodes(cluster) ? runningNodes(cluster, programs.supervisor) : runningOwnReplicas(cluster, programs.replica);
 }

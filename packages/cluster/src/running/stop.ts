@@ -1,4 +1,5 @@
 import { dirFlag, ignoring, orNull, reasonOf, systemCode, userNamed } from "@bft/basics/errors";
+import { replicasNamed } from "@bft/basics/format";
 import { ascending, distinct, truthy } from "@bft/core";
 import { killNodes, stopNodes } from "@bft/nodes";
 import {
@@ -12,7 +13,6 @@ import {
   replicasIn,
   stopReplica,
 } from "@bft/replica";
-import { replicasNamed } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 
 type InFolder = Pick<Cluster, "dir">;

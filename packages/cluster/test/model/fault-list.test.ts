@@ -20,6 +20,6 @@ describe("the list of faults", () => {
 
   it("names a fault of all links once", () => {
     const replicas = [0, 1, 2, 3].map((id) => ({ links: faulty(id, 4, [0, 1, 2, 3], { drop: 0.5 }) }));
-    expect(explained(REQUEST, { replicas }).faults).to.deep.equal(["links between replicas 0 to 3: 50% dropped"]);
+    expect(explained(REQUEST, { replicas }).faults).to.deep.equal(["links between all replicas: 50% dropped"]);
   });
 });

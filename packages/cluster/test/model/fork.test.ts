@@ -1,6 +1,6 @@
 import { VIEWS_PER_EPOCH } from "@bft/core";
 import { expect } from "chai";
-import { forkOf } from "../../src/model/fork.js";
+import { forkOf, saysMore, withForkInLogs, withForksIn } from "../../src/model/fork.js";
 import { newModel, observe } from "../../src/model/observe.js";
 import { allUp, facts, START_MS, seen, slot, status } from "../support/fixtures.js";
 
@@ -30,6 +30,39 @@ describe("a fork in the model", () => {
   it("names correct replicas rather than former liars", () => {
     const model = seen(executing("abab", (id) => ({ liesTold: id < 2 ? 1 : 0 })));
     expect(forkOf(model)).to.deep.include({ replicas: [2, 3], areCorrect: true });
+  });
+
+  it("knows a former liar from the folder or from its status, in statuses, logs and accounts", () => {
+    const lied = { afterSeq: 1, clusterId: facts().clusterId };
+    const fromFolder = [{ kind: "liars", atMs: START_MS, liars: [{ id: 3, afterSeq: 1 }] }];
+    const fromStatus = allUp(1, (id) => status(id, 4, id === 3 ? { lied } : {}));
+    const executed = [..."aaab"].map((digest, id) => ({ id, replica: id, seq: 2, digest }));
+    for (const known of [fromFolder, fromStatus]) {
+      const model = seen([...known, ...allUp()]);
+      const models = [
+        seen([...known, ...executing("aaab")]),
+        seen([...known, ...atCheckpoint("aaab")]),
+        withForkInLogs(model, executed),
+        withForksIn(model, [{ seq: 2, liars: new Map(), executions: executed }], START_MS),
+      ];
+      for (const { fork } of models) expect(fork).to.deep.include({ replicas: [0, 3], areCorrect: false });
+    }
+  });
+
+  it("counts a liar as correct for what it had executed before its first lie", () => {
+    const liars = { kind: "liars", atMs: START_MS, liars: [{ id: 3, afterSeq: 2 }] };
+    expect(forkOf(seen([liars, ...executing("aaab")]))).to.include({ areCorrect: true });
+  });
+
+  it("doesn't take a new member for the liar that it replaces, although that liar still answers", () => {
+    const old = allUp(1, (id) => status(id, 4, id === 3 ? { lied: { afterSeq: 0, clusterId: facts().clusterId } } : {}));
+    const members = { kind: "members", atMs: START_MS, facts: { ...facts(), clusterId: "c1".repeat(16) }, seq: 1, added: [3] };
+    expect([seen(old), seen([...old, members, ...old])].map(({ replicas }) => replicas[3].hasLied)).to.deep.equal([true, false]);
+  });
+
+  it("of correct replicas is not replaced after one of them has lied", () => {
+    const ofCorrect = { seq: 128, replicas: [0, 3], differs: "state", areCorrect: true, seenAtMs: START_MS };
+    expect(saysMore({ ...ofCorrect, seq: 130, differs: "batch", areCorrect: false }, ofCorrect)).to.equal(false);
   });
 
   it("is shown but not kept if one lying host could have made it up", () => {

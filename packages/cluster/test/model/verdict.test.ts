@@ -80,7 +80,7 @@ describe("the verdict on a cluster", () => {
       "the primary is down while a request is waiting",
       [...[1, 2, 3].map((id) => reported(status(id, 4, { machine: { queued: 1 } }))), isDown(0)],
       "WAITING: primary 0 is down",
-      "the backups will soon ask for a new view",
+      "the backups ask for a new view after a timeout",
       null,
     ],
     [

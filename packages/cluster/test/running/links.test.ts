@@ -1,6 +1,7 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
 import { directionsOf, planPartition } from "../../src/running/links.js";
+import { refuseEarlierRelease } from "../../src/running/replicas/links.js";
 
 /** The part of a cluster's configuration that a plan needs. */
 const config = { replicas: [0, 1, 2, 3].map((id) => ({ id })) } as unknown as ClusterConfig;
@@ -8,6 +9,21 @@ const config = { replicas: [0, 1, 2, 3].map((id) => ({ id })) } as unknown as Cl
 function cuts(groups: readonly string[], oneWay = false): string[] {
   return planPartition(groups, oneWay, config).cuts.map(({ from, to }) => `${from}>${to}`);
 }
+
+describe("a link fault for some kinds of message", () => {
+  it("is refused if a sender's release would misread it, with the restart that helps", () => {
+    const senders = [
+      { id: 0, status: { filtersKinds: true, filtersKindLists: true } },
+      { id: 1, status: { filtersKinds: true } },
+      { id: 2, status: null },
+    ];
+    expect(() => refuseEarlierRelease("lab", senders, ["commit"])).not.to.throw();
+    expect(() => refuseEarlierRelease("lab", senders, ["prepare", "commit"])).to.throw(
+      "replica 1 runs an earlier release of bft, which takes no list for --kind; try: bft restart 1 --dir lab",
+    );
+    expect(() => refuseEarlierRelease("lab", [{ id: 3, status: {} }], ["commit"])).to.throw("which has no --kind");
+  });
+});
 
 describe("the planner for partitions and link faults", () => {
   it("cuts the links between groups in both directions", () => {

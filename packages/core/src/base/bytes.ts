@@ -26,10 +26,23 @@ export function writeHex(target: Uint8Array, at: number, hex: string): void {
   if (!valid) throw new RangeError(`expected hexadecimal digits, got "${hex.slice(0, 80)}"`);
 }
 
+/** For fewer bytes, creating two views takes longer than comparing byte by byte. */
+const VIEWED_BYTES_MIN = 256;
+
 export function bytesEqual(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false;
+  if (a.length >= VIEWED_BYTES_MIN) return wordsEqual(a, b);
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
+}
+
+/** Compares four bytes at a time. The last word can overlap the word before it. */
+function wordsEqual(a: Uint8Array, b: Uint8Array): boolean {
+  const first = new DataView(a.buffer, a.byteOffset, a.length);
+  const second = new DataView(b.buffer, b.byteOffset, b.length);
+  const last = a.length - 4;
+  for (let at = 0; at < last; at += 4) if (first.getInt32(at, true) !== second.getInt32(at, true)) return false;
+  return first.getInt32(last, true) === second.getInt32(last, true);
 }
 
 const SLAB_BYTES = 4096;
@@ -50,7 +63,15 @@ export function newBytes(length: number): Uint8Array {
 }
 
 export function copyBytes(bytes: Uint8Array): Uint8Array {
+  // This constructor doesn't fill the array with zeros first.
+  if (bytes.length > PIECE_BYTES_MAX) return new Uint8Array(bytes);
   const copy = newBytes(bytes.length);
   copy.set(bytes);
   return copy;
+}
+
+/** Copies `bytes` only if they would keep a larger buffer in memory. Nobody may change `bytes` afterwards. */
+export function compactBytes(bytes: Uint8Array): Uint8Array {
+  const fillsBuffer = bytes.length > PIECE_BYTES_MAX && bytes.length === bytes.buffer.byteLength;
+  return fillsBuffer ? bytes : copyBytes(bytes);
 }

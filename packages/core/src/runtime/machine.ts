@@ -62,11 +62,14 @@ export type Encoded = Pick<Signed, "signer" | "payload" | "attachment">;
 /** The kinds of messages that a replica would send, and whether it would execute, enter a view or start a timer. */
 export type Rehearsal = Readonly<{ kinds: readonly string[]; advances: boolean }>;
 
+/** Who has delivered a message, and its encoding. */
+export type Arrival = Readonly<{ via: Principal; payload: Uint8Array }>;
+
 /** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only on a bug. */
 export interface Machine<M extends MessageBase = MessageBase> {
   reasonToLeaveUnread?(via: Principal, encoded: Encoded): Readonly<{ message: M["kind"]; reason: string }> | null;
-  /** Called before the signature is checked. Has no side effects. */
-  reasonToDrop(from: Principal, message: M): string | null;
+  /** Called before the signature is checked. Has no side effects. With `arrival`, it can drop more requests. */
+  reasonToDrop(from: Principal, message: M, arrival?: Arrival): string | null;
   step(input: Input<M>): readonly Effect<M>[];
   inspect(): MachineStatus;
   /** The replicated state. The service's keys begin with `s/`. */

@@ -137,11 +137,11 @@ class ToyRules {
     for (let slot = r.values.get(this.#next); slot !== undefined && r.lastExecuted < last; slot = r.values.get(this.#next)) {
       const seq = this.#next;
       r.save({ kind: "decided", seq });
-      const requests = executeRequests(r, seq, slot.value.commands, (command, executed) => {
+      const outcome = executeRequests(r, seq, slot.value.commands, (command, executed) => {
         if (r.self === LEADER) reply(r, VIEW, command, executed);
       });
       r.lastExecuted = seq;
-      r.emit({ kind: "executed", seq, view: VIEW, digest: slot.value.digest, requests });
+      r.emit({ kind: "executed", seq, view: VIEW, digest: slot.value.digest, ...outcome });
     }
   }
 

@@ -2,7 +2,7 @@ import { distinct, getOrCreate, type Protocol, range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { keptTranscript, type Plan, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
 import type { Counterexample } from "../report/counterexample.js";
-import { explainRecording } from "../report/explain.js";
+import { reportOf } from "../report/explain.js";
 import { Chips } from "./chips.js";
 import { type Compiled, compile } from "./compile.js";
 import type { BoardJudgement } from "./cutoff.js";
@@ -146,7 +146,7 @@ export class BoardPosition {
   /** Null without a violation. This repeats the run several times, and needs a position from `play`. */
   report(): Counterexample | null {
     const { plan, recording, violation } = this.#run;
-    return violation && explainRecording(plan, recording.run, violation);
+    return violation && reportOf(plan, recording.run, violation);
   }
 
   /** Where `other` first departs from this run. */

@@ -1,6 +1,6 @@
 import type { Signed, TraceEvent } from "@bft/core";
 import type { EventOf } from "@bft/observe";
-import type { BlockNames, Move, Place, TimedLie } from "@bft/sim";
+import type { BlockNames, InventedMessage, Move, Place, TimedLie } from "@bft/sim";
 import type { ProgramExchange } from "@bft/sim/program";
 
 // What a `Recording` notes about a run.
@@ -63,8 +63,8 @@ export interface ReportedMessage extends Place {
   readonly value: string | null;
   /** The name of the lie, if the message is one. */
   readonly lie: string | undefined;
-  /** Only if bft has invented that lie. `topic` is that of the true message. */
-  readonly invention: Readonly<{ lie: string; topic: Place }> | undefined;
+  /** Only if bft has invented that lie. */
+  readonly invention: InventedMessage<Place> | undefined;
   readonly blocks: BlockNames;
 }
 

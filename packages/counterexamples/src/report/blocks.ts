@@ -17,6 +17,7 @@ export class ReportBlocks {
   /** True if votes must agree in the id of their block, so that those for one batch need not add up. */
   readonly #hasIds: boolean;
   readonly #proposals: ReadonlyMap<string, readonly SliceMessage[]>;
+  readonly #byPlace: ReadonlyMap<string, readonly SliceMessage[]>;
   readonly #byId: ReadonlyMap<unknown, readonly SliceMessage[]>;
   readonly #mentionsIn: (details: MessageFields) => readonly BlockMention[];
   readonly #roots = new Map<SliceMessage, string | null>();
@@ -30,6 +31,7 @@ export class ReportBlocks {
     this.#isDeclared = chainKind !== null;
     this.#hasIds = slice.certificates.some(({ same }) => same.includes("id"));
     this.#proposals = groupBy(proposals, ({ seq, digest }) => `${seq} ${digest}`);
+    this.#byPlace = groupBy(proposals.filter(isReal), ({ seq, view }) => `${seq} ${viewInEpoch(view)}`);
     this.#byId = groupBy(proposals.filter(isReal), ({ details }) => details["id"]);
     this.#mentionsIn = mentionsIn;
   }
@@ -54,6 +56,15 @@ export class ReportBlocks {
     const real = all.filter((id) => this.#byId.has(id));
     const index = real.indexOf(about.details?.["id"]);
     return real.length > 1 && index >= 0 ? index : null;
+  }
+
+  /** The same for a later block, if its view has several on the same root, with different batches. */
+  siblingIndexOf(about: BlockMention): number | null {
+    const { seq, view, digest } = about;
+    if (seq === null || seq <= this.#slice.seq || view === null) return null;
+    const inPlace = this.#byPlace.get(`${seq} ${viewInEpoch(view)}`) ?? [];
+    const digests = distinct(inPlace.filter((each) => this.rootOf(each) === this.rootOf(about)).map((each) => each.digest));
+    return digests.length > 1 && digests.includes(digest) ? digests.indexOf(digest) : null;
   }
 
   /** Whether this proposal only passes on an equal one that its sender has got. */

@@ -30,7 +30,7 @@ export interface Counterexample {
   readonly loopRows: readonly number[];
   /** The views that the cause refers to, the most important first. */
   readonly keyViews: readonly number[];
-  /** What was sent in the views that matter, and by liars, the most important first. It can stand in for the grid. */
+  /** The sentences of the views once more, for programs that read the JSON. */
   readonly recap: readonly Recap[];
   /** The opening, the views, and last the cause. */
   readonly scenes: readonly ReportSection[];
@@ -41,10 +41,9 @@ export interface Counterexample {
 
 export type ReportVerdict = Pick<Counterexample, "violation" | "needsVerdict" | "verdict">;
 
-/** A sentence that lists messages. `view` is null for those that belong to no view of the grid. */
+/** A sentence of the story by views. */
 export interface Recap extends Words {
   readonly view: number | null;
-  /** False if lines of code matter more. */
   readonly isVital: boolean;
 }
 
@@ -61,7 +60,11 @@ export interface Beat extends Words {
   readonly quote?: Quote;
   /** Set if the report's `loopRows` say the same. */
   readonly isDrawn?: true;
-  /** Set if the sentence defines the names of batches. A short report needs only some of them. */
+  /** Set if the picture shows the same, and the cause doesn't rest on it. A long report can do without. */
+  readonly isOptional?: true;
+  /** Set if a sentence of the views says the same. */
+  readonly isRepeat?: true;
+  /** Set if the sentence defines the names of batches. A screen can need only some of them. */
   readonly definitions?: Definitions;
   readonly arrows: readonly Arrow[];
   /** Each replica's state after this beat. */
@@ -99,7 +102,11 @@ export interface Quote {
   readonly code: string;
   /** What its condition or its expression gave, in the report's words. Null if people can't read that. */
   readonly value: string | null;
-  /** 0 for a suspect's own line. A short report leaves out the highest ranks. */
+  /** The positions in `code` at which the statement goes on into its next line. */
+  readonly breaks?: readonly number[];
+  /** The part of `code` whose sides `value` gives. */
+  readonly focus?: Readonly<{ start: number; end: number }>;
+  /** 0 for a suspect's own line. The lines of its context have higher ranks. */
   readonly rank: number;
 }
 

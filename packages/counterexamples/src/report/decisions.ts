@@ -14,7 +14,7 @@ import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
 import { ids, type ReportNames, sendersOf } from "./names.js";
 import { whyAccepted, whyExecuted } from "./questions.js";
-import { groundsOf, hasOtherProof } from "./views.js";
+import { executionFact, groundsOf, hasOtherProof } from "./views.js";
 
 // The two decisions of a fork, and the votes behind them.
 
@@ -115,13 +115,12 @@ export function executionDraft(slice: TraceSlice, names: ReportNames, execution:
   const by = decidedByText(slice, names, execution);
   const rest = by === null ? `${isInProof ? "" : (after ?? "")}.${proof}` : `${by}.`;
   const text = `Replica ${replica} executes ${names.batch({ digest, view: null, seq: null })}${rest}`;
-  return draft(
-    text,
-    "decision",
-    WEIGHTS.vital,
-    tick + 0.5,
-    arrowsOf(slice, names, grounds).filter(({ to }) => to === replica),
-  );
+  const arrows = arrowsOf(slice, names, grounds).filter(({ to }) => to === replica);
+  return {
+    ...draft(text, "decision", WEIGHTS.vital, tick + 0.5, arrows),
+    fact: executionFact(execution),
+    ...((by !== null || proof !== "") && { saysMore: true }),
+  };
 }
 
 /** Says so if no correct replica has a part in both decisions. */

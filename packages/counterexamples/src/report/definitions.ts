@@ -1,4 +1,4 @@
-// Long batches and the blocks of programs are called A, B, …, A1. A report can be abridged after it is written, so the
+// Long batches and the blocks of programs are called A, B, …, A1. A screen can leave out parts of a report, so the
 // sentence that defines these names is made from the texts that are really shown.
 import type { Beat, Counterexample, Definitions } from "./counterexample.js";
 
@@ -19,7 +19,7 @@ export function definitionsText(definitions: Definitions, texts: readonly string
 
 /** The report, in which the opening and the grid's legend define only the names that its other parts use. */
 export function withDefinitions(report: Counterexample): Counterexample {
-  const { headline, verdict, needsVerdict, grid, recap, scenes } = report;
+  const { headline, verdict, needsVerdict, grid, scenes } = report;
   const beats = scenes.flatMap((scene) => scene.beats);
   const sentence = beats.find((beat) => beat.definitions !== undefined);
   if (sentence?.definitions === undefined) return report;
@@ -28,7 +28,7 @@ export function withDefinitions(report: Counterexample): Counterexample {
   const texts = [
     headline,
     needsVerdict ? verdict : "",
-    ...[...grid.rows.flatMap((row) => row.cells?.flat() ?? row), ...recap].map(({ text }) => text),
+    ...grid.rows.flatMap((row) => row.cells?.flat() ?? row).map(({ text }) => text),
     ...grid.legend.filter((entry) => grid.rows.length > 0 && nameIn(entry) === undefined),
     ...beats.filter((beat) => beat !== sentence).map(({ text, quote }) => (quote === undefined ? text : (quote.value ?? ""))),
   ];

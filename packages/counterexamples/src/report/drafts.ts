@@ -20,12 +20,18 @@ export interface BeatDraft {
   readonly arrows: readonly Arrow[];
   /** The picture shows the senders of these messages in the view of their message. */
   readonly sent?: readonly SliceMessage[];
+  /** The lies that it tells, apart from those in `sent`. */
+  readonly lies?: readonly SliceMessage["signed"][];
   /** What the grid shows of it. */
   readonly marks?: readonly GridMark[];
   readonly quote?: Quote;
   readonly definitions?: Definitions;
   /** True if the picture of a loop's turn says the same. */
   readonly isDrawn?: true;
+  /** The same fact has the same key in the views and in the cause. */
+  readonly fact?: string;
+  /** Set if the views should tell that fact in these words. */
+  readonly saysMore?: true;
   /** Only for crashes and restarts: the replicas that stop. */
   readonly stopped?: readonly number[];
 }
@@ -45,7 +51,7 @@ export interface GridMark extends Words {
   readonly about?: BlockMention;
   readonly claims?: readonly Claim[];
   readonly phase?: number | null;
-  readonly term?: "hears" | "signed" | "leftOut" | "late" | "cause";
+  readonly term?: "hears" | "signed" | "signs" | "leftOut" | "late" | "cause";
 }
 
 export type PlacedDraft = BeatDraft & { readonly view: number };
@@ -74,8 +80,8 @@ export interface LastSection {
   readonly turn?: DrawnTurn;
 }
 
-/** `lies` are the messages that a move has told. */
-export type TurnStep = PlacedDraft & Readonly<{ lies?: readonly SliceMessage["signed"][] }>;
+/** Its `lies` are the messages that a move has told. */
+export type TurnStep = PlacedDraft;
 
 /** What the grid shows of a loop, besides the messages of its views. */
 export interface DrawnTurn {
@@ -128,6 +134,8 @@ export interface SourceQuestion {
   readonly about?: Pick<Saying, "view" | "seq" | "digest">;
   /** For `accept`: the message. */
   readonly signed?: SliceMessage["signed"];
+  /** For `accept`: true if the message is unlike those of correct replicas. */
+  readonly isOdd?: boolean;
   /** For `commit`: the leader that replicas have decided differently. */
   readonly disputed?: Readonly<{ round: number; from: number }>;
 }

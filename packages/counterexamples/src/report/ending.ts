@@ -69,7 +69,7 @@ function strayParentOf(slice: TraceSlice, names: ReportNames) {
     const subject = names.dated(block, `The ${block.kind} of ${names.replica(block.from, block.view)}`);
     const text = `${subject} names the ${names.dated(parent)} as its parent, but carries a certificate of ${names.dated(rival)}${rival.view === parent.view ? " for another block" : ""}.`;
     const taker = [...block.taken].find(([id]) => !slice.lies(id));
-    const question = taker && slice.lies(block.from) && whyAccepted(block, ...taker);
+    const question = taker && slice.lies(block.from) && { ...whyAccepted(block, ...taker), isOdd: true };
     return { question, draft: draft(text, "fatal", WEIGHTS.vital, block.tick - 0.25) };
   }
   return null;

@@ -9,7 +9,8 @@ import type { Quote } from "./counterexample.js";
 export type RuleAction = "tell" | "execute" | "write" | "accept" | "refuse" | "skip" | "commit" | "wait";
 
 /** A statement in a user's file, whose quote ends in `lastLine`. An editor in the current folder can open `path`. */
-export type QuotedSource = Omit<Quote, "value" | "rank"> & Readonly<{ path: string; lastLine: number }>;
+export type QuotedSource = Required<Pick<Quote, "file" | "line" | "code" | "breaks">> &
+  Readonly<{ path: string; lastLine: number }>;
 
 export function placeOf(source: Pick<Quote, "file" | "line"> | null | undefined): string {
   return `${source?.file}:${source?.line}`;
@@ -45,8 +46,8 @@ export interface Evaluation {
   readonly erases: boolean;
   /** The ways in which it, its operands and its writes have gone. No other statement has the same strings. */
   readonly outcomes: ReadonlySet<string>;
-  /** True if it has compared two numbers or digests. */
-  readonly compares: boolean;
+  /** Its comparisons of numbers or digests, in the order of time. */
+  readonly comparisons: readonly Comparison[];
   /** The statement that has called its function. */
   readonly caller: Evaluation | undefined;
   /** The conditions under which it stands. */
@@ -57,6 +58,19 @@ export interface Evaluation {
   readonly tests: readonly Evaluation[];
   /** True if it has asked a timer, itself or in a function that it calls. */
   readonly isTimed: boolean;
+}
+
+/** A comparison, as it has run once. The codes are those of the bundler, which can rename a variable. */
+export interface Comparison {
+  /** The same for all runs of one comparison. */
+  readonly position: number;
+  /** One of the `outcomes` of its statement. */
+  readonly outcome: string;
+  readonly leftCode: string;
+  readonly operator: string;
+  readonly rightCode: string;
+  readonly left: unknown;
+  readonly right: unknown;
 }
 
 /** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */

@@ -1,49 +1,34 @@
-import {
-  capital,
-  distinct,
-  epochOf,
-  getOrCreate,
-  groupBy,
-  listed,
-  range,
-  runsOf,
-  sum,
-  truthy,
-  VIEWS_PER_EPOCH,
-  viewName,
-} from "@bft/core";
+import { distinct, getOrCreate, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
-import { lyingReplicas, ON_CUE, type Plan, simulate } from "@bft/sim";
-import { pathsText, sizesText } from "../recording/certificates.js";
+import { lyingReplicas, type Plan, simulate } from "@bft/sim";
 import { forkedChainOf } from "../recording/forked-chain.js";
 import { RunRecording } from "../recording/recording.js";
 import { TraceSlice } from "../recording/trace-slice.js";
 import { ChainReport } from "./chain.js";
-import type { Beat, Card, Counterexample, ReportSection, ReportVerdict } from "./counterexample.js";
+import type { Beat, Card, Counterexample, Recap, ReportSection, ReportVerdict } from "./counterexample.js";
 import { dagScenesOf } from "./dag.js";
 import { decisiveStepOf } from "./decisive-step.js";
-import { definitionsText, withDefinitions } from "./definitions.js";
-import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
+import { withDefinitions } from "./definitions.js";
+import { type BeatDraft, type LastSection, type SourceQuestion, WEIGHTS } from "./drafts.js";
 import { completed } from "./ending.js";
 import { fatalOf } from "./fatal.js";
-import { glossaryOf } from "./glossary.js";
 import { pictureOf, type ReportPicture } from "./grid.js";
 import { headlineOf, needsVerdict } from "./headline.js";
-import { restartsOf } from "./incidents.js";
 import { Locks } from "./locks.js";
-import { ids, ReportNames } from "./names.js";
-import { recapOf } from "./recap.js";
+import { ReportNames } from "./names.js";
+import { definitionsOf, opening } from "./opening.js";
 import { rowsOf } from "./rows.js";
 import { lassoOf } from "./stalls/lasso.js";
 import { timesOf } from "./stalls/ruling.js";
 import { type StallEvidence, stuckOf } from "./stalls/stuck.js";
-import { suspectsOf } from "./suspects/suspects.js";
+import { type SuspectSection, suspectsOf } from "./suspects/suspects.js";
 import type { Technique } from "./suspects/techniques.js";
 import type { Tracer } from "./tracer.js";
+import { untoldOf } from "./untold.js";
 import { chaptersOf, summaryOf, type ViewChapter } from "./views.js";
 
-/** A report should have at most so many rows of so many characters, besides the labels of its scenes. */
+/** The sentences should take at most so many rows of so many characters. What the violation might need comes on top. */
 export const REPORT_SIZE = { rows: 22, columns: 108 };
 
 /** Runs the plan, and tells its violation. Null if there is none. @throws RangeError as `simulate` does */
@@ -66,6 +51,21 @@ export function explainRecording(
   tracer?: Tracer,
   without: readonly Technique[] = [],
 ): Counterexample {
+  if (tracer === undefined) return reportOf(plan, recording, violation);
+  const suspectsIn: SourceReader["suspectsIn"] = (slice, names, questions) =>
+    suspectsOf(slice, names, questions, tracer, without);
+  return reportOf(plan, recording, violation, { tracer, suspectsIn });
+}
+
+/** What a report can learn from the source of a user's protocol. */
+interface SourceReader {
+  readonly tracer: Tracer;
+  suspectsIn(slice: TraceSlice, names: ReportNames, questions: readonly SourceQuestion[]): SuspectSection;
+}
+
+/** `bft play` can't trace a file. It calls this directly, so that its page needn't carry the code for suspects. */
+export function reportOf(plan: Plan, recording: RunRecording, violation: Violation, source?: SourceReader): Counterexample {
+  const tracer = source?.tracer;
   const { lasso, slice, chain, names } = subjectOf(plan, recording, violation);
   const { replicas, liars, protocol } = slice;
   const times = timesOf(slice, recording);
@@ -73,10 +73,13 @@ export function explainRecording(
     if (chain !== null) return aboutChain(slice, chain, times);
     return protocol.hasLinks ? aboutDag(slice, names, times) : aboutViews(slice, names, times, { lasso, tracer });
   };
-  const { ending, told, ...picture } = outline();
-  const { suspects = [], drafts: quotes = [] } = tracer ? suspectsOf(slice, names, ending.questions, tracer, without) : {};
+  const { ending, told: main, drawn, ...picture } = outline();
+  const told = withUntold(slice, names, main, drawn);
+  const { suspects = [], drafts: quotes = [] } = source?.suspectsIn(slice, names, ending.questions) ?? {};
   const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
   const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : slice.viewAt(each.tick + 1, [each.from])));
+  const keyViews = distinct([...marked, ...ending.views, ...(ending.loop?.views ?? ending.voted ?? [])]);
+  const isOptional = (each: BeatDraft) => isPictured(each, drawn, ending.turn === undefined ? keyViews : []);
   const decisiveStep = decisiveStepOf(slice, ending, recording);
   return withDefinitions({
     title: protocol.title,
@@ -91,9 +94,9 @@ export function explainRecording(
     needsVerdict: needsVerdict(slice),
     ...picture,
     ...(chain && { isChain: true }),
-    keyViews: distinct([...marked, ...ending.views, ...(ending.loop?.views ?? ending.voted ?? [])]),
-    recap: protocol.hasLinks || chain !== null ? [] : recapOf(slice, names, ending),
-    scenes: scenesOf(slice, names, [...told, ...lines]),
+    keyViews,
+    recap: told.flatMap(recapOf),
+    scenes: scenesOf(slice, names, [...told, ...lines], isOptional),
     violation,
     verdict: names.withNames(violation.what),
   });
@@ -123,8 +126,29 @@ function atEarlierFork(plan: Plan, { executions, reports }: RunRecording, violat
   return fork === undefined ? violation : { ...violation, seq: fork[0].seq };
 }
 
-type Drafted = Omit<ReportSection, "beats"> & { readonly drafts: readonly BeatDraft[] };
+/** `view` is the first one that the section tells. */
+type Drafted = Omit<ReportSection, "beats"> & Readonly<{ drafts: readonly BeatDraft[]; view?: number }>;
 type Outline = ReportPicture & Readonly<{ ending: LastSection; told: readonly Drafted[] }>;
+
+/** Adds a section before the cause, if the others and the picture leave out a lie or a restart. */
+function withUntold(
+  slice: TraceSlice,
+  names: ReportNames,
+  told: readonly Drafted[],
+  drawn: Outline["drawn"],
+): readonly Drafted[] {
+  const sentences = told.flatMap(({ drafts }) => drafts);
+  const drafts = untoldOf(slice, names, sentences, drawn);
+  const cause = told.findIndex(({ kind }) => kind === "cause");
+  return drafts.length === 0
+    ? told
+    : told.toSpliced(cause < 0 ? told.length : cause, 0, { kind: "views", label: "also", drafts });
+}
+
+function recapOf({ kind, drafts, view }: Drafted): readonly Recap[] {
+  if (kind !== "views") return [];
+  return drafts.map(({ text, tone, weight }) => ({ view: view ?? null, text, tone, isVital: weight === WEIGHTS.vital }));
+}
 
 function aboutDag(slice: TraceSlice, names: ReportNames, times: readonly BeatDraft[]): Outline {
   const dag = dagScenesOf(slice, names);
@@ -133,6 +157,7 @@ function aboutDag(slice: TraceSlice, names: ReportNames, times: readonly BeatDra
     ending,
     grid: dag.grid,
     loopRows: [],
+    drawn: [],
     told: [
       { kind: "opening", label: "", drafts: [...dag.opening, ...definitionsOf(names, [])] },
       { kind: "cause", ...ending },
@@ -143,10 +168,10 @@ function aboutDag(slice: TraceSlice, names: ReportNames, times: readonly BeatDra
 function aboutChain(slice: TraceSlice, chain: ChainReport, times: readonly BeatDraft[]): Outline {
   const ending = completed(slice, chain.names, chain.ending, times);
   const told: readonly Drafted[] = [
-    { kind: "opening", label: "", drafts: opening(slice, chain.names, [], () => "") },
+    { kind: "opening", label: "", drafts: opening(slice, chain.names, []) },
     { kind: "cause", ...ending },
   ];
-  return { ending, told, grid: chain.grid, loopRows: [] };
+  return { ending, told, grid: chain.grid, loopRows: [], drawn: [] };
 }
 
 function aboutViews(slice: TraceSlice, names: ReportNames, times: readonly BeatDraft[], evidence: StallEvidence): Outline {
@@ -154,7 +179,17 @@ function aboutViews(slice: TraceSlice, names: ReportNames, times: readonly BeatD
   const isStall = harmOf(slice.violation.checker) === "stall";
   const ending = completed(slice, names, isStall ? stuckOf(slice, names, locks, evidence) : fatalOf(slice, names, locks), times);
   const chapters = chaptersOf(slice, names, ending.views).filter(({ view }) => view <= lastViewOf(slice, evidence));
-  return { ending, told: shortened(slice, names, chapters, ending), ...pictureOf(slice, names, locks, chapters, ending) };
+  // The cause has a sentence for each view of a loop's turn, and the picture draws them.
+  const firstInTurn = (ending.turn && ending.loop?.views[0]) ?? Number.POSITIVE_INFINITY;
+  const last = ending.label === "stuck" ? undefined : chapters.findLast(hasPart);
+  const before = chapters.filter(({ view }) => view < firstInTurn && view <= (last?.view ?? view));
+  return { ending, told: shortened(slice, names, before, ending), ...pictureOf(slice, names, locks, chapters, ending) };
+}
+
+/** After a violation of safety, replicas can enter further views in which nothing else happens. */
+function hasPart({ weight, messages, drafts }: ViewChapter): boolean {
+  const isEvent = ({ tone, marks }: BeatDraft) => tone === "decision" || (tone !== "plain" && marks !== undefined);
+  return weight === WEIGHTS.vital || messages.some(({ phase }) => phase !== null) || drafts.some(isEvent);
 }
 
 /** The report of a loop ends with its turn. In a loop within one view, only lies name the later ones. */
@@ -164,8 +199,23 @@ function lastViewOf(slice: TraceSlice, { lasso }: StallEvidence): number {
   return Math.max(slice.viewAt(slice.end + 1), ...slice.correct.map((id) => slice.standingOf(id)));
 }
 
-function scenesOf(slice: TraceSlice, names: ReportNames, told: readonly Drafted[]): readonly ReportSection[] {
+/** Whether the sentence is about messages of correct replicas that the picture draws, outside the `keyViews`. */
+function isPictured({ tone, sent = [], marks = [] }: BeatDraft, drawn: Outline["drawn"], keyViews: readonly number[]): boolean {
+  const isDrawn = marks.length > 0 && marks.every((mark) => drawn.includes(mark));
+  return tone === "plain" && isDrawn && sent.length > 0 && sent.every(({ view }) => !keyViews.includes(view));
+}
+
+function scenesOf(
+  slice: TraceSlice,
+  names: ReportNames,
+  told: readonly Drafted[],
+  isOptional: (beat: BeatDraft) => boolean,
+): readonly ReportSection[] {
   const start: readonly Moment[] = range(slice.replicas).map(() => ({ tick: 0, view: -1 }));
+  const facts = new Set(told.flatMap(({ kind, drafts }) => (kind === "views" ? drafts.flatMap(({ fact }) => fact ?? []) : [])));
+  const fuller = new Map(
+    told.flatMap(({ drafts }) => drafts.flatMap(({ fact, text, saysMore }) => (saysMore ? [[fact, text] as const] : []))),
+  );
   let moments = start;
   return told.map(({ kind, label, drafts }) => ({
     kind,
@@ -176,12 +226,14 @@ function scenesOf(slice: TraceSlice, names: ReportNames, told: readonly Drafted[
       moments = (looksBack ? start : moments).map((before, id) => momentOf(slice, each, id, before));
       const { text, tone, arrows, quote, isDrawn, definitions } = each;
       return {
-        text,
+        text: fuller.get(each.fact) ?? text,
         tone,
         arrows,
         ...(quote && { quote }),
         ...(definitions && { definitions }),
         ...(isDrawn && { isDrawn }),
+        ...(isOptional(each) && { isOptional: true }),
+        ...(kind === "cause" && facts.has(each.fact ?? "") && { isRepeat: true }),
         cards: moments.map((moment, id) => cardOf(slice, names, id, moment)),
       };
     }),
@@ -224,24 +276,35 @@ function shortened(
   // Views that only repeat earlier ones are tedious, even if they fit.
   for (const run of runsOf(chapters, ([first], each) => Math.max(first.weight, each.weight) <= usual))
     if (run.length > 2) for (const each of run.slice(1)) folded.add(each);
-  const glossary = glossaryOf(slice, names);
   const summaries = new Map<string, readonly BeatDraft[]>();
   const sceneOf = (run: readonly [ViewChapter, ...ViewChapter[]]): Drafted => {
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
       first === last ? names.view(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
-    if (!folded.has(first)) return { kind: "views", label, drafts: first.drafts };
+    const section = { kind: "views", label, view: first.view } as const;
+    if (!folded.has(first)) return { ...section, drafts: first.drafts };
     const drafts = getOrCreate(summaries, label, () => summaryOf(slice, names, run));
-    return { kind: "views", label, drafts: drafts.filter(({ weight }) => weight >= lightestSummary) };
+    return { ...section, drafts: drafts.filter(({ weight }) => weight >= lightestSummary) };
   };
   const scenes = (): readonly Drafted[] => {
     const all = [
       ...runsOf(chapters, ([first], each) => folded.has(first) && folded.has(each)).map(sceneOf),
-      { kind: "cause" as const, ...ending },
+      { kind: "cause" as const, label: ending.label, drafts: ending.drafts },
     ];
-    const kept = all.map(({ kind, label, drafts }) => ({ kind, label, drafts: drafts.filter((each) => !omitted.has(each)) }));
+    const kept = all.map((section) => ({ ...section, drafts: section.drafts.filter((each) => !omitted.has(each)) }));
     const body = kept.filter(({ drafts }) => drafts.length > 0);
-    return [{ kind: "opening", label: "", drafts: opening(slice, names, body, glossary) }, ...body];
+    return [
+      {
+        kind: "opening",
+        label: "",
+        drafts: opening(
+          slice,
+          names,
+          body.flatMap(({ drafts }) => drafts),
+        ),
+      },
+      ...body,
+    ];
   };
   const light = [routine, usual].flatMap((weight) => [...omit(weight), ...fold(weight), skip]);
   for (const cut of [...light, ...fold(telling), skip, ...omit(telling)]) {
@@ -249,70 +312,6 @@ function shortened(
     cut();
   }
   return scenes();
-}
-
-/** The text is only for measuring the report. `withDefinitions` writes the final one. */
-function definitionsOf({ definitions, hasLetters }: ReportNames, told: readonly BeatDraft[]): readonly BeatDraft[] {
-  const texts = told.map(({ text }) => text);
-  return hasLetters ? [{ ...draft(definitionsText(definitions, texts), "plain", WEIGHTS.vital, 0), definitions }] : [];
-}
-
-/** The cluster, its liars, and the batches and fields that `scenes` mention. */
-function opening(
-  slice: TraceSlice,
-  names: ReportNames,
-  scenes: readonly Drafted[],
-  glossary: (told: readonly BeatDraft[]) => string,
-): readonly BeatDraft[] {
-  const { protocol, replicas } = slice;
-  const stakes = slice.plan.stakes ? ` with stakes ${slice.plan.stakes}` : "";
-  const sizes = truthy([sizesText(slice), pathsText(slice)]).join("; ");
-  // The rounds of a chain belong to no single height. The headline names that of a fork or stall.
-  const subject = slice.isChainedProgram ? protocol.title : `${protocol.title}, ${names.seq()}`;
-  const cluster = `${subject}: ${replicas} replicas${stakes}, ${sizes}.`;
-  const tick = slice.beginning - 1;
-  const down = range(replicas).filter((id) => slice.index.isDown(id, tick));
-  const told = scenes.flatMap(({ drafts }) => drafts);
-  const fields = glossary(told);
-  const epoch = epochOf(slice.messages.findLast(({ from }) => !slice.lies(from))?.view ?? 0);
-  const notation = `${capital(names.view(epoch * VIEWS_PER_EPOCH))} is ${names.view(0)} of epoch ${epoch}.`;
-  return truthy([
-    draft(cluster, "plain", WEIGHTS.vital, 0),
-    draft(liarsText(slice), slice.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
-    slice.plan.network.fastLiars && draft("The links of liars are faster than the others.", "lie", WEIGHTS.vital, 0),
-    down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
-    ...(slice.isChainedProgram ? restartsOf(slice) : []),
-    ...definitionsOf(names, told),
-    notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
-    fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
-  ]);
-}
-
-function liarsText({ plan, liars, letters }: TraceSlice): string {
-  const later = plan.actions.flatMap((each) => (each.kind === "behave" && each.behaviour !== null ? each : []));
-  const waysOf = (id: number) => {
-    const named = [...plan.liars, ...later].flatMap(({ replica, behaviour }) => (replica === id ? (behaviour ?? []) : []));
-    // A search writes all messages of its liars into the script.
-    const isScripted =
-      plan.actions.some((each) => each.kind === "tell" && each.replica === id) ||
-      plan.heal.moves?.some((each) => each.kind === "lie" && each.liars.includes(id));
-    const twin = plan.twins.includes(id) && "it runs as two copies with one key";
-    const ways = distinct(truthy([twin, ...named.filter((name) => name !== ON_CUE && (!isScripted || name !== "silent"))])).join(
-      ", ",
-    );
-    const hasLied = letters.some(({ from, program }) => from === id && (program?.lie ?? program?.invention) !== undefined);
-    return ways === "silent" && hasLied ? "silent for a part of the run" : ways;
-  };
-  const groups = runsOf(
-    liars.toSorted((a, b) => a - b),
-    ([first], id) => waysOf(first) === waysOf(id),
-  );
-  const parts = groups.map((some) => {
-    const ways = waysOf(some[0]);
-    if (ways === "silent") return `${ids(some)} ${some.length > 1 ? "are" : "is"} faulty (silent)`;
-    return `${ids(some)} ${some.length > 1 ? "lie" : "lies"}${ways && ` (${ways})`}`;
-  });
-  return parts.length === 0 ? "No replica lies." : `Replica${(groups[0]?.length ?? 0) > 1 ? "s" : ""} ${listed(parts)}.`;
 }
 
 /** The time at which the picture shows a replica. `view` is -1 until it has sent something. */

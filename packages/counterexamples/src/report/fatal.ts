@@ -23,7 +23,8 @@ import type { Locks } from "./locks.js";
 import { ids, type ReportNames, sendersOf, votesBehind, votesWithin } from "./names.js";
 import { whyAccepted, whyExecuted, whySent } from "./questions.js";
 import { disjointQuorumsOf, shortQuorumOf } from "./quorums.js";
-import { restartBehind } from "./restarts.js";
+import { isRepeatOf, restartBehind } from "./restarts.js";
+import { talkFact } from "./talk.js";
 import { groundsOf } from "./views.js";
 
 /** The last scene of a report about a broken rule of safety. */
@@ -45,7 +46,9 @@ function causeText(slice: TraceSlice, names: ReportNames, reaction: RecordedReac
   const message = slice.causeOf(reaction);
   if (message === undefined) return `after a message from ${cause.from}`;
   if (slice.isRelay(message)) return `after ${message.kind} from ${message.from}`;
-  const senders = sendersOf([message, ...slice.had(message, replica, tick)]);
+  // What the replica sends in this step is no cause of it.
+  const had = slice.had(message, replica, tick).filter((each) => each.from !== replica || each.tick < tick);
+  const senders = sendersOf([message, ...had]);
   return names.dated(message, `after ${names.kindFor(message)} from ${ids(senders)}`);
 }
 
@@ -215,11 +218,8 @@ function leaderBehind(slice: TraceSlice, names: ReportNames, turn: Turn) {
   );
   const sends = `In ${names.view(view)}, ${names.replica(from, view)} sends ${names.kindFor(proposal)}.`;
   const text = truthy([sends, evidenceText(slice, names, { ...turn, message: proposal })]).join(" ");
-  return {
-    proposal,
-    hasKnown,
-    draft: draft(text, hasKnown ? "fatal" : "plain", WEIGHTS.vital, tick - 0.25, arrowsOf(slice, names, [proposal])),
-  };
+  const sentence = draft(text, hasKnown ? "fatal" : "plain", WEIGHTS.vital, tick - 0.25, arrowsOf(slice, names, [proposal]));
+  return { proposal, hasKnown, draft: { ...sentence, ...(text === sends && !hasKnown && { fact: talkFact(proposal) }) } };
 }
 
 /** The claims in the memory of a message's sender, and in the messages of this view that it has got before. */
@@ -287,7 +287,11 @@ function lastStepOf(slice: TraceSlice, names: ReportNames): LastSection {
   // A replica crashes in its last step. Earlier steps can have the same time.
   const steps = checker === "broke" ? [...slice.lastSteps.values()] : slice.reactions;
   const reaction = steps.findLast((each) => replicas.includes(each.replica) && Math.abs(each.at - at) < 0.001) ?? null;
-  const message = slice.messages.findLast((each) => reaction !== null && each.reaction === reaction);
+  const sent = slice.messages.filter((each) => reaction !== null && each.reaction === reaction);
+  // A step that casts a second vote can go on to send other messages.
+  const isSecondVote = (one: SliceMessage) =>
+    slice.sentBy(one.from).some((each) => isRepeatOf(one, each) && each.digest !== one.digest);
+  const message = sent.find(isSecondVote) ?? sent.at(-1);
   const execution = slice.executions.find((each) => reaction !== null && each.reaction === reaction);
   const did = truthy([
     message && `sends ${names.dated(message)}`,

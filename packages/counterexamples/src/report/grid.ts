@@ -3,17 +3,9 @@ import { NIL } from "../recording/reading.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import type { Counterexample, Row, Tone, Words } from "./counterexample.js";
 import { harmName } from "./counterfactual.js";
-import {
-  type BeatDraft,
-  type DrawnTurn,
-  type GridMark,
-  type LastSection,
-  type LeaderLoop,
-  type TurnStep,
-  WEIGHTS,
-} from "./drafts.js";
+import { type BeatDraft, type DrawnTurn, type GridMark, type LastSection, type LeaderLoop, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
-import { claimSigns, idsText, isReport, TERMS, VERBS } from "./marks.js";
+import { claimSigns, idsText, showsMemory, TERMS, VERBS } from "./marks.js";
 import type { ReportNames } from "./names.js";
 import { inTrueOrder } from "./order.js";
 import { likenessText } from "./stalls/loop.js";
@@ -22,8 +14,10 @@ import { summaryOf, type ViewChapter } from "./views.js";
 
 /** The grid summarizes views until it has at most so many lines, apart from the views that the cause refers to. */
 const LINES_MAX = 30;
-/** More columns don't fit into 80 characters. */
-const COLUMNS_MAX = 6;
+/** More columns don't fit into 100 characters. */
+const COLUMNS_MAX = 7;
+/** In a larger cluster, replicas that act alike share a column. */
+const SEPARATE_COLUMNS_MAX = 4;
 
 /** The way into a loop gets fewer lines, because the turn matters more. */
 const WAY_IN_LINES = 14;
@@ -31,7 +25,8 @@ const WAY_IN_LINES = 14;
 /** A row before the replicas have their columns. `kind` is set if the row shows reports. */
 type Step = Words & Readonly<{ label: string; view?: number; marks: readonly GridMark[] | null; kind?: string | undefined }>;
 
-export type ReportPicture = Pick<Counterexample, "grid" | "loopRows">;
+/** `drawn` has the lines of all cells. */
+export type ReportPicture = Pick<Counterexample, "grid" | "loopRows"> & Readonly<{ drawn: readonly GridMark[] }>;
 
 export function pictureOf(
   slice: TraceSlice,
@@ -65,13 +60,16 @@ export function pictureOf(
   ];
   const { columns, hidden } = columnsOf(slice, steps, ending);
   const cellsOf = ({ marks }: Step) => marks && columns.map(({ replicas }) => cellOf(marks, replicas[0] ?? 0));
+  const isInColumn = ({ replica }: GridMark) => !hidden.includes(replica);
+  const visible = steps.map((step) => ({ ...step, marks: step.marks?.filter(isInColumn) ?? null }));
   const shown = steps.filter((step) => !cellsOf(step)?.every(({ length }) => length === 0));
   const rows = shown.map(
     (step): Row => ({ label: step.label, view: step.view ?? null, text: step.text, tone: step.tone, cells: cellsOf(step) }),
   );
   const ofLoop = turn === undefined ? [] : [...wayIn, ...again];
   return {
-    grid: { columns, rows, legend: legendOf(slice, names, steps, hidden) },
+    grid: { columns, rows, legend: legendOf(slice, names, visible, hidden) },
+    drawn: visible.flatMap(({ marks }) => marks ?? []),
     loopRows: shown.flatMap((step, index) => (ofLoop.includes(step) ? index : [])),
   };
 }
@@ -108,7 +106,7 @@ function stepsOf(
   const label = names.view(view);
   // A mere timeout only shows that the view begins. But a stall can consist of just these.
   const isBare = ({ sent }: BeatDraft) =>
-    sent?.every((one) => one.digest === null && one.phase === null && !isReport(names, one));
+    sent?.every((one) => one.digest === null && one.phase === null) && !showsMemory(slice, names, sent);
   // A vote without a batch can also end a view, or decide it.
   const opened = drafts.find((each) => each.sent !== undefined && !isBare(each))?.tick ?? 0;
   const isTelling = ({ sent = [], tick }: BeatDraft) =>
@@ -116,8 +114,8 @@ function stepsOf(
   const hasMore = drafts.some((each) => each.sent !== undefined && !isBare(each));
   const lastTalk = slice.lacksProposal(view) ? drafts.findLast(({ sent }) => sent !== undefined) : undefined;
   // A row has all messages of its kind, so the move that has told one of them follows it.
-  const tickOf = (one: TurnStep | BeatDraft) => {
-    const row = "lies" in one ? drafts.find(({ sent }) => sent?.some(({ signed }) => one.lies?.includes(signed))) : undefined;
+  const tickOf = (one: BeatDraft) => {
+    const row = one.lies && drafts.find(({ sent }) => sent?.some(({ signed }) => one.lies?.includes(signed)));
     return (row ?? one).tick;
   };
   const all = [...drafts, ...changes].sort((a, b) => tickOf(a) - tickOf(b));
@@ -148,7 +146,7 @@ function stepsOf(
         text,
         tone,
         marks: [...[...done, ...pointers].sort((a, b) => (a.tick ?? 0) - (b.tick ?? 0)), ...heard, ...idle],
-        kind: sent?.find((one) => isReport(names, one))?.kind,
+        kind: marks.some((one) => one.text.startsWith("shows ")) ? sent?.[0]?.kind : undefined,
       },
     ];
   });
@@ -215,10 +213,10 @@ function aroundLoop(
   ];
 }
 
-/** If there are too many replicas, those that act alike share a column, and those with the smallest part have none. */
+/** Replicas that act alike can share a column. If there are still too many, those with the smallest part have none. */
 function columnsOf(slice: TraceSlice, steps: readonly Step[], { causes = [] }: LastSection) {
   const partOf = (id: number) => JSON.stringify([slice.lies(id), steps.map(({ marks }) => cellOf(marks ?? [], id))]);
-  const groups = [...groupBy(range(slice.replicas), slice.replicas > COLUMNS_MAX ? partOf : String).values()];
+  const groups = [...groupBy(range(slice.replicas), slice.replicas > SEPARATE_COLUMNS_MAX ? partOf : String).values()];
   const deciders = [...groupBy(slice.executions, ({ digest }) => digest).values()].map(([{ replica }]) => replica);
   const named = [causes[0]?.from, ...deciders.slice(0, 2), ...slice.violation.replicas.slice(0, 2), ...slice.liars.slice(0, 2)];
   const isNamed = (group: readonly number[]) => Number(group.some((id) => named.includes(id)));
@@ -254,10 +252,12 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
     later.some((each) => names.root(each) !== null) && `${letter}+1 = a block on top of ${letter}`,
     later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
     mentions.some((each) => names.blocks.twinIndexOf(each)) && `${letter}' = another block with the batch of ${letter}`,
+    later.some((each) => names.blocks.siblingIndexOf(each)) && `${letter}+1' = a rival of ${letter}+1`,
     ...kinds.map(({ verb, kind }, phase) => cells.some((each) => each.phase === phase) && `${verb} = sends ${kind}`),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
     uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 ${slice.isChainedProgram ? "at some time" : "in time"}`,
     uses("signed") && `${TERMS.signed} 1,2 = a certificate of their votes, sent or not`,
+    uses("signs") && `${TERMS.signs} = only inside a certificate`,
     uses("leftOut") && `${TERMS.leftOut} = the liar sends it no proposal`,
     uses("late") && `${TERMS.late} = after it speaks of a later ${slice.protocol.words.view}`,
     uses("cause") && `${TERMS.cause} = no ${harmName(slice)} without it`,

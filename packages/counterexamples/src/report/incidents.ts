@@ -58,16 +58,16 @@ export function incidentsOf(slice: TraceSlice): readonly PlacedDraft[] {
 /** Of more restarts than this, a sentence gives only the last time. */
 const RESTART_TIMES_MAX = 3;
 
-/** A sentence for each replica that restarts. The short report of a chain often omits the rounds with restarts. */
-export function restartsOf(slice: TraceSlice): readonly BeatDraft[] {
+/** A sentence for each replica that restarts, unless the report tells all its restarts elsewhere. */
+export function restartsOf(slice: TraceSlice, isTold: (replica: number, tick: number) => boolean): readonly BeatDraft[] {
   return range(slice.replicas).flatMap((replica) => {
     const own = slice.events.filter((each) => "replica" in each && each.replica === replica);
     const firstCrash = own.findIndex(({ kind }) => kind === "crashed");
     const restarts = firstCrash < 0 ? [] : own.slice(firstCrash).filter(({ kind }) => kind === "started");
     const times = restarts.map(({ at }) => `${Math.round(at)} ms`);
-    if (times.length === 0) return [];
+    if (restarts.every(({ tick }) => isTold(replica, tick))) return [];
     const when = times.length > RESTART_TIMES_MAX ? `${times.length} times, last at ${times.at(-1)}` : `at ${listed(times)}`;
-    return draft(`Replica ${replica} restarts ${when}.`, "fault", WEIGHTS.vital, 0);
+    return draft(`Replica ${replica} restarts ${when}.`, "fault", WEIGHTS.vital, slice.end);
   });
 }
 

@@ -1,5 +1,5 @@
-import { ascending, distinct, groupBy, truthy } from "@bft/core";
-import { hasCertificate, thresholdOf } from "../recording/certificates.js";
+import { ascending, distinct, groupBy, runsOf, truthy } from "@bft/core";
+import { certificatesIn, hasCertificate, thresholdOf } from "../recording/certificates.js";
 import type { MessageFields } from "../recording/notes.js";
 import { NIL } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
@@ -12,7 +12,14 @@ import { BARE, type Claim, isBlank, type ReportNames, sendersOf, votesBehind } f
 export const VERBS = ["proposes", "votes", "commits"] as const;
 
 /** The other terms that the legend explains if a cell has them. */
-export const TERMS = { hears: "hears", signed: "signed by", leftOut: "left out", late: "late", cause: "the cause" } as const;
+export const TERMS = {
+  hears: "hears",
+  signed: "signed by",
+  signs: "signs",
+  leftOut: "left out",
+  late: "late",
+  cause: "the cause",
+} as const;
 
 /** A cell has room for so many different things that a liar says. */
 const VERSIONS_MAX = 3;
@@ -32,9 +39,9 @@ export function marksOfTalk(
   const [first] = messages;
   if (first === undefined || isRoutine(slice, names, messages)) return [];
   const talk = { slice, names, first, messages, inView, collector: collectorOf(slice, messages) };
-  const areReports = isReport(names, first);
+  const areReports = showsMemory(slice, names, messages);
   const said = [...groupBy(messages, ({ from }) => from)].flatMap(([replica, own]) => {
-    const lines = areReports ? reportedBy(talk, own) : saidBy(talk, own);
+    const lines = areReports ? betweenRestarts(slice, own).flatMap((some) => reportedBy(talk, some)) : saidBy(talk, own);
     return lines.map((line): GridMark => ({ replica, ...line, tone: lying.includes(replica) ? "lie" : "plain" }));
   });
   const hearing = areReports ? reportsHeard : first.phase === 0 ? proposalHeard : first.phase === null ? () => null : votesHeard;
@@ -68,6 +75,21 @@ export function isReport(names: ReportNames, { kind, phase, digest }: SliceMessa
   return phase === null && digest === null && names.claimingFields(kind).length > 0;
 }
 
+/**
+ * Whether these messages of one kind are drawn by what they show. An empty one says something if another one isn't
+ * empty, or if its sender lies or has voted for a batch before. One that only carries a certificate says nothing.
+ */
+export function showsMemory(slice: TraceSlice, names: ReportNames, messages: readonly SliceMessage[]): boolean {
+  const hasVoted = ({ from, tick }: SliceMessage) =>
+    slice.sentBy(from).some((each) => each.tick < tick && (each.phase ?? 0) > 0 && names.root(each) !== null);
+  const isMereCertificate = ({ details }: SliceMessage) => certificatesIn(details).length > 0;
+  const isTelling = (each: SliceMessage) =>
+    !names.showsNothing(each) ||
+    names.emptinessOf(each) !== "nothing" ||
+    (!isMereCertificate(each) && (slice.lies(each.from) || hasVoted(each)));
+  return messages.some((each) => isReport(names, each) && isTelling(each));
+}
+
 /** Second votes for nil only end a view. If a leader passes on a certificate, the locks show who has got it. */
 function isRoutine(slice: TraceSlice, names: ReportNames, messages: readonly SliceMessage[]): boolean {
   const isRelay = ({ phase, view, details, from }: SliceMessage) =>
@@ -97,8 +119,11 @@ function saidBy({ slice, names, collector }: Talk, own: readonly SliceMessage[])
     const [{ from, phase, view, tick }] = all;
     const [what = "", ...flags] = linesOf(all[0]);
     const to = distinct(all.flatMap((each) => [...each.to])).filter((id) => id !== from && id < slice.replicas);
-    // Whom a liar's only vote reaches shows in what the others hear.
-    const isTwoFaced = to.length > 0 && to.length < slice.replicas - 1 && (versions.length > 1 || phase === 0);
+    // Whom a liar's only vote reaches shows in what the others hear. In a stall, they often hear too few to show that.
+    const isSelective =
+      slice.lies(from) && slice.violation.checker === "liveness" && slice.correct.some((id) => !to.includes(id));
+    const isTwoFaced =
+      to.length > 0 && to.length < slice.replicas - 1 && (versions.length > 1 || phase === 0 || (isSelective && phase !== null));
     const isPassedOn = collector !== undefined && collector !== slice.leaderOf(view) && !slice.lies(from);
     return [isPassedOn ? `${what} to ${collector}` : isTwoFaced ? `${what} to ${idsText(to)}` : what, ...flags].map((text) => ({
       text,
@@ -115,6 +140,11 @@ function proposalOf({ inView }: Talk, replica: number | null): SliceMessage | un
   return inView.find(({ phase, from }) => phase === 0 && from === replica);
 }
 
+/** What a replica has reported before a restart can be the promise that it breaks afterwards. */
+function betweenRestarts(slice: TraceSlice, own: readonly SliceMessage[]): readonly (readonly SliceMessage[])[] {
+  return runsOf(own, ([first], each) => slice.index.restartOf(each.from, first.tick, each.tick - 1) === undefined);
+}
+
 /** A liar can report many things. The one that counts is the last one that the leader has got before it proposes. */
 function reportedBy(talk: Talk, own: readonly SliceMessage[]): readonly Line[] {
   const { slice, names, first } = talk;
@@ -124,10 +154,9 @@ function reportedBy(talk: Talk, own: readonly SliceMessage[]): readonly Line[] {
   const counted = inTime.sort((a, b) => arrivalOf(a) - arrivalOf(b)).at(-1) ?? own.at(-1);
   // A field can also be about an earlier number, for which the grid has no sign.
   const unsigned = names.claimingFields(first.kind).find((name) => !isBlank(counted?.details[name]));
-  const [sign = unsigned ?? (counted === undefined ? "nothing" : names.emptinessOf(counted)), ...more] = claimSigns(
-    names,
-    counted?.details ?? {},
-  );
+  const empty = counted === undefined ? "nothing" : names.emptinessOf(counted);
+  const [sign = unsigned ?? empty, ...more] = claimSigns(names, counted?.details ?? {});
+  const isMereCertificate = sign === "nothing" && certificatesIn(counted?.details).length > 0;
   // The rows above show how a correct replica has got its certificate. A liar can have kept its own vote to itself.
   const signed = counted !== undefined && slice.lies(counted.from) ? signersIn(slice, names, counted, more.length > 0) : [];
   const facts = {
@@ -136,7 +165,9 @@ function reportedBy(talk: Talk, own: readonly SliceMessage[]): readonly Line[] {
     index: counted && slice.messages.indexOf(counted),
     claims: names.claimsIn(counted?.details ?? {}),
   };
-  const shown = [`shows ${sign}`, ...more.map((each) => `and ${each}`)].map((text) => ({ text }));
+  const shown = [isMereCertificate ? first.kind : `shows ${sign}`, ...more.map((each) => `and ${each}`)].map((text) => ({
+    text,
+  }));
   return [...shown, ...signed].map((line) => ({ ...line, ...facts }));
 }
 

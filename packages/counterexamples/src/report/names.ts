@@ -27,6 +27,7 @@ import { isLink } from "./odd/traits.js";
 const NAME_MAX = 16;
 /** Longer lists of replicas have ranges. */
 const IDS_MAX = 5;
+const SIGN_DIGITS = 4;
 const TEXT_MAX = 24;
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -83,11 +84,15 @@ export function isBlank(value: unknown): boolean {
   return Array.isArray(value) ? value.length === 0 : !value;
 }
 
-/** A search submits `set x a` and `set x b`. So a batch whose operation ends with a letter gets that one. */
+/**
+ * A search submits `set x a` and `set x b`. So a batch whose operation ends with a letter gets that one. If no message
+ * has a batch, the sentences call it by its digest, and the grid by the beginning of that.
+ */
 function lettersFor({ reader }: TraceSlice, digests: readonly string[]): ReadonlyMap<string, string> {
   const wishes = digests.map((digest) => {
     const operations = reader.batches.get(digest);
-    return operations?.length === 0 ? "n" : /\s([a-z])$/.exec(operations?.join() ?? "")?.[1];
+    if (operations === undefined) return digest.slice(0, SIGN_DIGITS);
+    return operations.length === 0 ? "n" : /\s([a-z])$/.exec(operations.join())?.[1];
   });
   const free = [...LETTERS.toLowerCase()].filter((letter) => !wishes.includes(letter));
   return new Map(digests.map((digest, i) => [digest, (wishes.indexOf(wishes[i]) === i && wishes[i]) || free.shift() || `z${i}`]));
@@ -150,11 +155,11 @@ export class ReportNames {
   }
 
   view(view: number): string {
-    return `${this.#slice.protocol.words.view} ${this.#viewNumber(view)}`;
+    return `${this.#slice.protocol.words.view} ${this.viewNumber(view)}`;
   }
 
   /** A liar can name a view of an epoch that has never begun, and programs have no epochs. */
-  #viewNumber(view: number): string {
+  viewNumber(view: number): string {
     const hasEpoch = epochOf(view) <= this.#slice.lastEpoch;
     return hasEpoch ? viewName(view) : `${view}`;
   }
@@ -191,7 +196,7 @@ export class ReportNames {
   /** A later block of a chain is named after the batch that it extends. */
   batch(about: Mention): string {
     const name = this.#batchName(about);
-    return this.blocks.twinIndexOf(about) === null ? name : `${name} (block ${this.sign(about)})`;
+    return this.#primesOf(about) === null ? name : `${name} (block ${this.sign(about)})`;
   }
 
   #batchName(about: Mention): string {
@@ -211,7 +216,12 @@ export class ReportNames {
 
   /** A batch in the grid. `a+2` is a block two numbers after `a` in the same chain, and `#7` any block at number 7. */
   sign(about: Mention): string {
-    return this.#batchSign(about) + "'".repeat(this.blocks.twinIndexOf(about) ?? 0);
+    return this.#batchSign(about) + "'".repeat(this.#primesOf(about) ?? 0);
+  }
+
+  /** Null unless the block would share its name with another one. */
+  #primesOf(about: Mention): number | null {
+    return this.blocks.twinIndexOf(about) ?? this.blocks.siblingIndexOf(about);
   }
 
   #batchSign(about: Mention): string {
@@ -224,7 +234,7 @@ export class ReportNames {
 
   /** Returns text such as `a@0`. */
   datedSign(about: Mention): string {
-    return `${this.sign(about)}${about.view === null ? "" : `@${this.#viewNumber(about.view)}`}`;
+    return `${this.sign(about)}${about.view === null ? "" : `@${this.viewNumber(about.view)}`}`;
   }
 
   /** Returns text such as `prepare for "set x 1"`. */

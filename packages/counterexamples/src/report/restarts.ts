@@ -70,9 +70,9 @@ export function isRepeatOf(message: SliceMessage, earlier: SliceMessage): boolea
 }
 
 function restartText({ protocol }: TraceSlice, replica: number, lost: readonly string[]): string {
-  const keeps = protocol.usesRuntime === true && "keeps no variable outside remember()";
-  if (lost.length === 0) return `Replica ${replica} restarts${keeps ? `, and ${keeps}` : ""}.`;
-  return `Replica ${replica} restarts, and loses ${listed(lost)}${keeps ? `; it ${keeps}` : ""}.`;
+  const resets = protocol.usesRuntime === true ? ", which resets each variable outside remember()" : "";
+  if (lost.length === 0) return `Replica ${replica} restarts${resets}.`;
+  return `Replica ${replica} restarts, and loses ${listed(lost)}.`;
 }
 
 function lostFromMemory(names: ReportNames, replica: number, tick: number): readonly string[] {

@@ -1,7 +1,7 @@
-import { capital, distinct, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
+import { capital, distinct, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, viewInEpoch, without } from "@bft/core";
 import { falsehoodOf } from "@bft/observe/account";
 import { familyOf } from "@bft/sim";
-import { hasCertificate, thresholdOf } from "../recording/certificates.js";
+import { hasCertificate, thresholdOf, votesIn } from "../recording/certificates.js";
 import { NIL, type Saying, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, WEIGHTS } from "./drafts.js";
@@ -37,8 +37,13 @@ export function talkOf(slice: TraceSlice, names: ReportNames, inView: readonly S
     const { tick } = messages.find(({ from, phase }) => phase === null || !slice.lies(from)) ?? first;
     const arrows = arrowsOf(slice, names, messages);
     const marks = marksOfTalk(slice, names, messages, inView, lying);
-    return { ...draft(text, isLie ? "lie" : "plain", weight, isProposal ? tick - 0.25 : tick, arrows), sent: messages, marks };
+    const sentence = draft(text, isLie ? "lie" : "plain", weight, isProposal ? tick - 0.25 : tick, arrows);
+    return { ...sentence, sent: messages, marks, fact: talkFact(first) };
   });
+}
+
+export function talkFact({ kind, view }: SliceMessage): string {
+  return `${kind} in ${view}`;
 }
 
 /** If a liar tells each replica something else about the past, what it tells the leader matters most. */
@@ -99,9 +104,21 @@ export function extrasOf(slice: TraceSlice, names: ReportNames, { details, phase
         names.claimsIn({ [name]: value }).length === 0 &&
         stakeOf(slice.plan, votesWithin(value)?.signers ?? []) >= slice.quorum &&
         !Array.isArray(value);
-  const shown = Object.entries(details).filter(([name, value]) => !isNoise(name, value));
+  const shown = Object.entries(details).filter(
+    ([name, value]) => !isNoise(name, value) && !isUsualOpener(slice, names, value, view),
+  );
   const carried = names.details(Object.fromEntries(shown), view);
   return carried.length === 0 ? "" : ` with ${carried.join(", ")}`;
+}
+
+/** A quorum of the view before, if all such votes are alike. Then it doesn't matter whose votes it has. */
+function isUsualOpener(slice: TraceSlice, names: ReportNames, value: unknown, view: number | null): boolean {
+  const votes = votesIn(value);
+  if (votes === null || view === null || "digest" in votes.fields || stakeOf(slice.plan, votes.signers) < slice.quorum)
+    return false;
+  const isOfViewBefore = slice.reader.viewIn(votes.fields) === viewInEpoch(view) - 1;
+  const isBlank = (each: SliceMessage) => each.kind !== votes.kind || each.view !== view - 1 || names.showsNothing(each);
+  return isOfViewBefore && slice.messages.every(isBlank);
 }
 
 function noteOn(slice: TraceSlice, names: ReportNames, message: SliceMessage, others: readonly SliceMessage[]): string | null {

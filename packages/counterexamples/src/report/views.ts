@@ -4,6 +4,7 @@ import type { RecordedExecution } from "../recording/notes.js";
 import { NIL, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type GridMark, type PlacedDraft, WEIGHTS } from "./drafts.js";
+import { hiddenVoteDrafts } from "./hidden-votes.js";
 import { incidentsOf, merged } from "./incidents.js";
 import { holdersText } from "./kept.js";
 import { idsText, signersIn } from "./marks.js";
@@ -21,9 +22,13 @@ export interface ViewChapter {
 /** @param vital the views that the report's ending refers to */
 export function chaptersOf(slice: TraceSlice, names: ReportNames, vital: readonly number[]): readonly ViewChapter[] {
   const messages = groupBy(slice.messages, ({ view }) => view);
-  const others = groupBy([...executionsOf(slice, names), ...incidentsOf(slice)], ({ view }) => view);
+  const others = groupBy(
+    [...executionsOf(slice, names), ...incidentsOf(slice), ...hiddenVoteDrafts(slice, names)],
+    ({ view }) => view,
+  );
   const remembered = new Map<number, readonly string[]>();
   const told = new Set<string>();
+  const isFork = distinct(slice.executions.map(({ digest }) => digest)).length > 1;
   const cited = vital.flatMap((view) => messages.get(view) ?? []).flatMap(({ details }) => names.viewsIn(details));
   const views = ascending(new Set([...messages.keys(), ...others.keys()]));
   return views.map((view) => {
@@ -31,13 +36,15 @@ export function chaptersOf(slice: TraceSlice, names: ReportNames, vital: readonl
     const memories = memoriesAfter(slice, names, view, remembered);
     // In the views that the ending refers to, even a timeout can be the cause.
     const least = vital.includes(view) ? WEIGHTS.telling : WEIGHTS.routine;
-    const talk = talkOf(slice, names, inView).map((each) => ({ ...each, weight: Math.max(each.weight, least) }));
+    const news = talkOf(slice, names, inView).filter(({ sent = [] }) => !sent.every((each) => onlyOpensView(slice, names, each)));
+    const talk = news.map((each) => ({ ...each, weight: Math.max(each.weight, least) }));
     const drafts = truthy([...talk, idleLeaderOf(slice, names, view, talk), ...merged(others.get(view) ?? [])]);
     drafts.sort((a, b) => a.tick - b.tick);
     const votes = inView.filter(({ from, digest }) => digest !== null && !slice.lies(from));
     const firsts = votes.map((each) => `${each.kind} ${names.root(each)}`).filter((each) => !told.has(each));
     for (const each of firsts) told.add(each);
-    const isTelling = memories.length > 0 || firsts.length > 0 || cited.includes(view);
+    const backsExecution = votes.some((each) => slice.executions.some(({ digest }) => digest === names.root(each)));
+    const isTelling = memories.length > 0 || firsts.length > 0 || cited.includes(view) || (isFork && backsExecution);
     const isVital = vital.includes(view) || drafts.some(({ tone, weight }) => tone === "decision" && weight === WEIGHTS.vital);
     const usual = votes.length > 0 || drafts.some(({ tone }) => tone === "lie") ? WEIGHTS.usual : WEIGHTS.routine;
     const weight = isVital ? WEIGHTS.vital : isTelling ? WEIGHTS.telling : usual;
@@ -45,6 +52,13 @@ export function chaptersOf(slice: TraceSlice, names: ReportNames, vital: readonl
     const certificates = holders === null ? [] : [draft(holders, "plain", WEIGHTS.telling, drafts.at(-1)?.tick ?? 0)];
     return { view, messages: inView, drafts: [...drafts, ...certificates, ...memories], weight };
   });
+}
+
+/** Whether a message only passes on the certificate that ends the view before. In a stall, that can be the point. */
+function onlyOpensView(slice: TraceSlice, names: ReportNames, message: SliceMessage): boolean {
+  const { phase, digest, details } = message;
+  const isBare = phase === null && digest === null && !slice.isVote(message) && names.showsNothing(message);
+  return slice.violation.checker !== "liveness" && isBare && certificatesIn(details).length > 0;
 }
 
 /** Names the leader of a view that has ended without a proposal. */
@@ -75,6 +89,10 @@ export function hasOtherProof(slice: TraceSlice, execution: RecordedExecution): 
   return certificatesIn(execution.proof).some((votes) =>
     votes.signers.some((signer) => !grounds.some((each) => each.from === signer && isMadeOf(slice, votes, each))),
   );
+}
+
+export function executionFact({ replica, digest }: RecordedExecution): string {
+  return `${replica} executes ${digest}`;
 }
 
 function executionsOf(slice: TraceSlice, names: ReportNames): readonly PlacedDraft[] {
@@ -115,7 +133,12 @@ function executionsOf(slice: TraceSlice, names: ReportNames): readonly PlacedDra
     const grounds = [...proofMarks(slice, names, replica, first.grounds), ...decidingMarks(slice, names, first.execution)];
     const marks = [...grounds.map((each) => ({ ...each, tick })), ...marksOf([replica])];
     return truthy([
-      { ...draft(text, "decision", WEIGHTS.vital, tick + 0.5, arrows), view: first.view, marks },
+      {
+        ...draft(text, "decision", WEIGHTS.vital, tick + 0.5, arrows),
+        view: first.view,
+        marks,
+        fact: executionFact(first.execution),
+      },
       last !== undefined &&
         followers.length > 0 && {
           ...draft(`By now, ${idsDo(followers, "execute")} ${name}, too.`, "decision", WEIGHTS.usual, last.execution.tick + 0.5),

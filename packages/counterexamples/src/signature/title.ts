@@ -2,7 +2,7 @@ import { distinct, listed, truthy } from "@bft/core";
 import { type CertificateVotes, namedIn, sayingIn } from "../recording/certificates.js";
 import { NIL } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { isStep, lastStepOf } from "../report/recap.js";
+import { isStep, lastStepOf } from "../report/last-step.js";
 
 // A finding in a few words. They use the protocol's own names for messages, and give them no meaning.
 
@@ -14,12 +14,14 @@ export function forkTitle(slice: TraceSlice): string {
   const votes = slice.messages.filter(({ from, phase, seq }) => !slice.lies(from) && (phase ?? 0) > 0 && seq === slice.seq);
   const kind = votes.toSorted((a, b) => (b.phase ?? 0) - (a.phase ?? 0))[0]?.kind;
   if (kind === undefined) return "replicas execute different batches";
-  const [one = [], other = []] = digests.map((digest) =>
-    votes.filter((vote) => vote.digest === digest && vote.kind === kind).map(({ view }) => view),
-  );
+  const [one = [], other = []] = digests.map((digest) => votes.filter((vote) => vote.digest === digest && vote.kind === kind));
   if (one.length === 0 || other.length === 0) return `no ${kind} of a correct replica is seen for an executed batch`;
   const { view } = slice.protocol.words;
-  return `correct replicas send ${kind} for both batches, in ${one.some((each) => other.includes(each)) ? `the same ${view}` : `different ${view}s`}`;
+  if (!one.some((each) => other.some((vote) => vote.view === each.view)))
+    return `correct replicas send ${kind} for both batches, in different ${view}s`;
+  const isDouble = one.some((each) => other.some((vote) => vote.view === each.view && vote.from === each.from));
+  if (isDouble) return `a correct replica sends ${kind} for both batches, in the same ${view}`;
+  return `the correct replicas are split in one ${view}: some send ${kind} for one batch, and some for the other`;
 }
 
 /** If a protocol has several ways to decide, its last kind of votes need not be what has decided. */

@@ -190,6 +190,13 @@ export function claimsIn(
         idsIn(ids).every((id) => events.some((one) => one.kind === "crashed" && one.replica === id)),
       );
       each(`^Liars? (${IDS})`, (ids) => idsIn(ids).every((id) => liars.includes(id)));
+      each(`^Liar (\\d+) also sends ([\\w-]+)[^,]*? to (${IDS})(?=\\.$|, and)`, (liar, kind, ids) =>
+        idsIn(ids).every((id) => sent.some((one) => one.from === Number(liar) && one.kind === kind && hasGot(id, one))),
+      );
+      // The hidden vote is no message of the trace, but its carrier is.
+      each(`^Liar (\\d+) signs .*; it reaches (${IDS}) only inside a certificate in its ([\\w-]+)`, (liar, ids, kind) =>
+        idsIn(ids).some((id) => sent.some((one) => one.from === Number(liar) && one.kind === kind && hasGot(id, one))),
+      );
       each(`^In \\w+ (\\S+), [a-z ]+ (\\d+) sends (\\S+) for ("[^"]*")?`, (view, id, kind, name) =>
         sent.some((one) => one.from === Number(id) && one.view === view && one.kind === kind && isNamed(one.digest, name)),
       );
@@ -237,17 +244,6 @@ export function claimsIn(
         idsIn(ids).every((id) => countAt(id) < 2 * plan.faults + 1),
       );
     }
-  for (const { view, text } of report.recap) {
-    const [, liar] = /^From liar (\d+)/.exec(text) ?? [];
-    for (const [whole, kind, name, ids] of text.matchAll(/[:;] ([a-z-]+)(?: for ("[^"]*"))? (?:by|to) (\d+(?:,\d+)*)/g)) {
-      const inView = sent.filter((one) => view !== null && one.view === viewName(view) && one.kind === kind);
-      const all = inView.filter(({ digest }) => name === undefined || digest === null || names.get(digest) === name);
-      // Traces don't show a vote that a collector only tells itself.
-      const hasSent = (id: number) => all.some(({ from, to }) => from === id || to.join() === String(id));
-      const wasTold = (id: number) => all.some((one) => one.from === Number(liar) && hasGot(id, one));
-      if (inView.length > 0) claims.push([`view ${view}${whole}`, idsIn(ids).every(liar === undefined ? hasSent : wasTold)]);
-    }
-  }
   const { columns, rows, legend } = report.grid;
   const phases = wordsOf(plan.protocol).phases.map(({ name }) => name);
   const isLetter = (digest: string | null, letter = "") =>
@@ -257,10 +253,10 @@ export function claimsIn(
       for (const { text } of cell) {
         const [replica = 0] = columns[column]?.replicas ?? [];
         const inView = sent.filter((one) => view !== null && one.view === viewName(view));
-        const [, verb, letter] = /^(proposes|votes|commits) (\w)(?: |$)/.exec(text) ?? [];
+        const [, verb, letter] = /^(proposes|votes|commits) (\w|[\da-f]{4})(?: |$)/.exec(text) ?? [];
         const kind = phases[["proposes", "votes", "commits"].indexOf(verb ?? "")];
         const [, heard] = /^hears (?:\S+ from )?([\d,]+)$/.exec(text) ?? [];
-        const [, executed] = /^EXECUTES (\w)$/.exec(text) ?? [];
+        const [, executed] = /^EXECUTES (\w|[\da-f]{4})$/.exec(text) ?? [];
         const claim = (holds: boolean) => claims.push([`${label}, ${replica}: ${text}`, holds]);
         // Traces have no name for the empty batch, and don't show a vote that a replica only tells itself.
         const isNameless = legend.some((each) => each.startsWith(`${letter ?? executed} = a `));

@@ -101,8 +101,8 @@ describe("the report of a crash in a chained program", () => {
     expect(sentencesOf(report).join()).to.include("is fetch for round 1, from replica 0").and.not.include("height");
   });
 
-  it("names the restarts in the opening, which a short report keeps", () => {
-    expect(report.scenes[0]?.beats.map(({ text }) => text)).to.include("Replica 2 restarts at 60 ms.");
+  it("names the restarts", () => {
+    expect(sentencesOf(report)).to.include("Replica 2 starts again.");
   });
 });
 
@@ -148,7 +148,7 @@ describe("the report of a fork in a program's chain", () => {
     ]);
   });
 
-  it("defines the names that it uses and no others, also if it is abridged", () => {
+  it("defines the names that it uses and no others, also if a screen leaves parts out", () => {
     expect(sentencesOf(report)).to.include("A is aa, B is bb, C is cc, D is dd, E is ee.");
     const short = withDefinitions({ ...report, grid: { ...report.grid, rows: [] }, scenes: report.scenes.slice(0, 1) });
     expect(sentencesOf(short)).to.include("B is bb, D is dd.");

@@ -85,9 +85,9 @@ export function roundClaimsIn(
     [`(\\d+) (?:sends|has sent) ${dated}`, hasSent],
     [`(\\d+) sends [^.]*, although it has sent ${dated}`, hasSent],
     [`a child of ("[^"]*") (?:in|of) ${round}`, isChild],
-    [`^(?:In|Sent in) ${round}[^.]*? for a child of ("[^"]*")(?! (?:in|of) )`, (view, name) => isChild(name, view)],
+    [`^In ${round}[^.]*? for a child of ("[^"]*")(?! (?:in|of) )`, (view, name) => isChild(name, view)],
   ];
-  const sentences = all.length === 0 ? [] : [...report.scenes.flatMap(({ beats }) => beats), ...report.recap];
+  const sentences = all.length === 0 ? [] : report.scenes.flatMap(({ beats }) => beats);
   return sentences.flatMap(({ text }) =>
     checks.flatMap(([pattern, holds]) =>
       [...text.matchAll(new RegExp(pattern, "g"))].map(([whole, ...parts]) => [whole, holds(...parts)] as const),

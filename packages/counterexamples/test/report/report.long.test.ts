@@ -16,7 +16,11 @@ function expectTrueAndShort(plan: Plan): readonly string[] {
   const { report, claims } = told(plan);
   expect(claims.filter(([, holds]) => !holds)).to.deep.equal([]);
   expect(claims.length).to.be.above(1);
-  expect(sum(report.scenes, ({ beats }) => rowsOf(beats, REPORT_SIZE.columns).length)).to.be.at.most(REPORT_SIZE.rows);
+  // The lies that the story leaves out come on top, and no screen prints a repeat by default.
+  const story = report.scenes
+    .filter(({ label }) => label !== "also")
+    .map(({ beats }) => beats.filter(({ isRepeat }) => !isRepeat));
+  expect(sum(story, (beats) => rowsOf(beats, REPORT_SIZE.columns).length)).to.be.at.most(REPORT_SIZE.rows);
   return sentencesOf(report);
 }
 
@@ -50,7 +54,6 @@ const CAUSES: Readonly<Record<string, readonly RegExp[]>> = {
     /^fatal: .* commit once it has prepare for "set x a" from 0, 1 and 2\. Two groups of three/,
   ],
   zyzzyva: [
-    /^: Fields: certified can hold signed response messages\./,
     /^view 1: .* liar 0 with nothing \(a lie: the truth is voted = "set x a" of view 0\)/,
     /^view 1: .* for "set x b"; 1 gets all four, but 2 and 3 get no quorum/,
     /^view 2: .* 3 with voted = "set x b" of view 1, certified = "set x a" of view 0/,

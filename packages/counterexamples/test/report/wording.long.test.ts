@@ -23,6 +23,6 @@ describe("the words of a story", () => {
   for (const view of [1_000_001, 2 ** 32, 2 ** 53 - 1])
     it(`don't take a liar's view ${view} for one of another epoch`, () => {
       const { recap } = storyIn("huge-view", (text) => text.replaceAll(`${2 ** 53 - 1}`, `${view}`));
-      expect(recap.map(({ text }) => text)).to.include(`Also from liar 3: change-view in view ${view} to 0,2.`);
+      expect(recap.map(({ text }) => text)).to.include(`Liar 3 also sends change-view in view ${view} to 0 and 2.`);
     });
 });

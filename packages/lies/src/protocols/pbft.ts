@@ -19,7 +19,7 @@ const PBFT = protocolNamed("pbft") as unknown as Protocol<PbftMessage>;
 
 /**
  * For a new lie, add an entry to a file in ../pbft, and a test to packages/lies/test.
- * A new lie changes all random plans: if a seed then misses its bug, run `npm run mutants -- --missing`.
+ * A new lie changes all random plans: if a seed then misses its bug, run `npm run campaign -- mutants --missing`.
  */
 const LIES: readonly Lie<PbftMessage>[] = [
   ...inGroup("primary", {

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, relative, resolve } from "node:path";
+import { requireUtf8, TextError } from "@bft/basics/decode";
 import { orNull, reasonOf } from "@bft/basics/errors";
 import { objectOf } from "@bft/core";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, OutputFile, Plugin } from "esbuild";
-import { requireUtf8, TextError } from "../text.js";
 import { isInLibrary, type Mappings, splitOrigin, withOrigin } from "./origin.js";
 import { type PackageType, packageTypeOf } from "./package-type.js";
 

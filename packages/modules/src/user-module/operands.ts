@@ -5,7 +5,7 @@ const COMPARING = ["<", "<=", ">", ">=", "==", "!=", "===", "!=="];
 
 /**
  * Makes the decisions within an expression report to the slicer, each under its position in the code. `a && b` runs as
- * `slicer.operand(7, a) && b`, and `a < b` as `slicer.side(a) < slicer.related(9, b)`.
+ * `slicer.operand(7, a) && b`, and `a < b` as `slicer.side(a) < slicer.related(9, "a", "<", "b", b)`.
  * Call this for inner nodes first.
  */
 export function probeOperands(node: AnyNode, text: MagicString): void {
@@ -15,5 +15,7 @@ export function probeOperands(node: AnyNode, text: MagicString): void {
   if (node.type === "ConditionalExpression") around(node.test, `operand(${node.consequent.start}, `);
   if (node.type !== "BinaryExpression" || !COMPARING.includes(node.operator)) return;
   around(node.left, "side(");
-  around(node.right, `related(${node.right.start}, `);
+  const codeOf = ({ start, end }: AnyNode) => text.original.slice(start, end);
+  const spelling = [codeOf(node.left), node.operator, codeOf(node.right)].map((each) => JSON.stringify(each));
+  around(node.right, `related(${node.right.start}, ${spelling.join(", ")}, `);
 }

@@ -85,7 +85,7 @@ export function probed(built: string): Probed {
     const assigned = target ? syntax.declarationOf(target) : undefined;
     return {
       ...source,
-      role: roleOf(node, expression, path),
+      role: roleOf(node, expression, path, syntax),
       isReturn: node.type === "ReturnStatement" || node.type === "ArrowFunctionExpression",
       reads: indexesOf(partsOf(expression).map((part) => syntax.declarationOf(part))),
       sets: indexesOf([assigned])[0] ?? index,
@@ -144,13 +144,18 @@ function expressionOf(node: AnyNode, parent: AnyNode | undefined): AnyNode | nul
   }
 }
 
-function roleOf(node: AnyNode, expression: AnyNode | null, path: readonly AnyNode[]): Statement["role"] {
+function roleOf(node: AnyNode, expression: AnyNode | null, path: readonly AnyNode[], syntax: Syntax): Statement["role"] {
   if (node.type === "IfStatement") return "condition";
   const [declaration, owner] = [path.at(-2), path[path.findLastIndex(isFunction) - 1]];
   const isInStart = owner?.type === "Property" && owner.key.type === "Identifier" && owner.key.name === "start";
   const isVariable =
     declaration?.type === "VariableDeclaration" && (declaration.kind !== "const" || MUTABLE.includes(expression?.type ?? ""));
-  if (isInStart && isVariable) return "volatile";
+  const isTemplate = () =>
+    declaration?.type === "VariableDeclaration" &&
+    declaration.kind === "const" &&
+    expression?.type === "ObjectExpression" &&
+    syntax.isOnlyCopied(node);
+  if (isInStart && isVariable && !isTemplate()) return "volatile";
   const parts = partsOf(expression);
   return parts.some(isChoice) && !parts.some((part) => /^(tell|execute)$/.test(methodOf(part))) ? "choice" : "plain";
 }
@@ -185,6 +190,16 @@ class Syntax {
     if (node.type !== "Identifier") return undefined;
     const scope = this.#paths.get(node)?.findLast((each) => this.#declared.get(each)?.has(node.name));
     return scope && this.#declared.get(scope)?.get(node.name);
+  }
+
+  /** Whether an object is only copied, as in `Object.assign(my, atFirst)`, and so never changes. */
+  isOnlyCopied(declaration: AnyNode): boolean {
+    return [...this.#paths].every(([node, path]) => {
+      if (this.declarationOf(node) !== declaration) return true;
+      const parent = path.at(-2);
+      if (parent?.type !== "CallExpression") return parent === declaration || parent?.type === "SpreadElement";
+      return /^remember/.test(methodOf(parent)) || (methodOf(parent) === "assign" && parent.arguments[0] !== node);
+    });
   }
 
   /** The parts of the node, and of all local functions that it can call. */

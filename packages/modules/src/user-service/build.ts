@@ -2,6 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Script } from "node:vm";
+import { TextError } from "@bft/basics/decode";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { sha256 } from "@bft/net";
 import {
@@ -16,7 +17,6 @@ import {
 import { simple } from "acorn-walk";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
-import { TextError } from "../text.js";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
 import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
 import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";

@@ -11,7 +11,16 @@ export function selectScheme(name: "auto" | "noble" | "none"): SignatureScheme {
   if (name === "none") return noneScheme(selectScheme("auto"));
   if (name === "noble") return passing(nobleScheme());
   const scheme = sodiumScheme();
-  return scheme !== null && failedSelfTest(scheme) === null ? scheme : passing(nodeScheme());
+  return scheme !== null && failedSelfTest(scheme) === null ? signingLongWithOpenSsl(scheme) : passing(nodeScheme());
+}
+
+/** libsodium is faster on the curve, but OpenSSL has the faster SHA-512, and signing hashes the message twice. */
+const LONG_MESSAGE_BYTES = 32 << 10;
+
+/** Signing is deterministic, so both libraries make the same signature. Only `sodium` gives verdicts. */
+function signingLongWithOpenSsl(sodium: SignatureScheme): SignatureScheme {
+  const openSsl = nodeScheme();
+  return { ...sodium, sign: (seed, bytes) => (bytes.length < LONG_MESSAGE_BYTES ? sodium : openSsl).sign(seed, bytes) };
 }
 
 function passing(scheme: SignatureScheme): SignatureScheme {

@@ -1,5 +1,5 @@
 import { orNull } from "@bft/basics/errors";
-import { sizeOfFile } from "@bft/modules";
+import { sizeOfFile } from "@bft/basics/files";
 import { HIDING_CALLS, linesOf, type TrackedDisk, tracesOf } from "../tracked-disk.js";
 
 const DENIED = new RegExp(`^\\d+ +(?:<\\.\\.\\. )?(${HIDING_CALLS.replaceAll(",", "|")})\\b`);

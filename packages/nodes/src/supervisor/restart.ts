@@ -1,6 +1,6 @@
 import { ClusterError } from "@bft/basics/errors";
 import type { NodePart, RestartOptions } from "@bft/basics/faults";
-import { replaceFile } from "@bft/modules";
+import { replaceFile } from "@bft/basics/files";
 import { whyNoRestart } from "../limits.js";
 import { requireOwnFolder } from "../own-folder.js";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";

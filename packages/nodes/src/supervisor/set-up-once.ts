@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/errors";
-import { replaceFile } from "@bft/modules";
+import { replaceFile } from "@bft/basics/files";
 import { ClusterPaths } from "@bft/replica";
 import type { NodeProcess, Owner } from "./node-process.js";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
-import { linkAt, namesIn, numbersIn } from "@bft/modules";
+import { linkAt, namesIn, numbersIn } from "@bft/basics/files";
 
 // Which process has which TCP socket, according to proc(5). On other systems than Linux, all lists are empty.
 

@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError } from "@bft/basics/errors";
+import { textIfThere } from "@bft/basics/files";
 import { type QuorumSystem, range, stakeIn } from "@bft/core";
-import { readJson, textIfThere } from "@bft/modules";
 import { ClusterPaths } from "@bft/replica";
 import { type NodeCluster, quorumsOfNodes } from "../config.js";
 import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";

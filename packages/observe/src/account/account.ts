@@ -12,6 +12,7 @@ import {
   stakeIn,
   stakeOf,
 } from "@bft/core";
+import type { Skip } from "./fate.js";
 import { neededIn, type Rules } from "./rules.js";
 
 /**
@@ -35,6 +36,10 @@ export interface Account {
   readonly liars: ReadonlyMap<number, string>;
   /** The replicas that have not executed this number because they are down, or were down when it was decided. */
   readonly down: readonly number[];
+  /** The replicas that went down only after the decision, but before they had executed this number. */
+  readonly downLater?: readonly number[];
+  /** The replicas of which the ledger has no trace. Nobody can say that they have not sent a message. */
+  readonly untraced?: readonly number[];
   /** The lying leaders that were replaced while `request` waited, also under earlier numbers. */
   readonly deposed?: readonly Deposition[];
   /** The other numbers under which liars have proposed the executed batch. */
@@ -80,6 +85,8 @@ export interface Act {
   /** In a change: the replicas that have entered the view. */
   readonly entered: readonly number[];
   readonly down: readonly number[];
+  /** After a new-view of PBFT: whose view-changes carry the certificate that forces the proposal. */
+  readonly carried?: Readonly<{ view: number; by: readonly number[] }>;
 }
 
 export interface Phase {
@@ -113,6 +120,8 @@ export interface Execution {
   readonly digest: string;
   /** The first requests that took effect. A request that was executed before is not among them. */
   readonly requests: readonly Executed[];
+  /** The first requests that had no effect here. Traces of earlier releases don't name them. */
+  readonly skipped?: readonly Skip[];
   /** Set if it took the votes for a later block to commit this one. */
   readonly chain?: readonly CertifiedBlock[];
   /** Set if the trace names the certificates that have decided it. */
@@ -193,7 +202,8 @@ export function correctExecutions({ executions, liars }: Account): readonly Exec
 /** True once every correct replica that is up has executed the number. */
 export function isComplete(account: Account): boolean {
   const executors = correctExecutions(account).map(({ replica }) => replica);
-  return executors.length > 0 && correctIn(account).every((id) => executors.includes(id) || account.down.includes(id));
+  const done = [...executors, ...account.down, ...(account.downLater ?? [])];
+  return executors.length > 0 && correctIn(account).every((id) => done.includes(id));
 }
 
 /** True if nobody proposed or executed anything but empty batches. */
@@ -212,9 +222,22 @@ export function isInternal({ batches }: Account): boolean {
   return batches.length > 0 && batches.every(({ internal }) => internal !== undefined);
 }
 
-/** True if a batch had requests, but the replica took them all for repeats of earlier ones. */
+/** True if a batch had requests, but the replica has executed none of them. */
 export function isSkipped({ batches }: Account, { digest, requests }: Execution): boolean {
   return requests.length === 0 && batches.some((batch) => batch.digest === digest && batch.count > 0 && !batch.internal);
+}
+
+/** True if the number has only repeated requests that were executed before. */
+export function hasOnlyRepeats(account: Account): boolean {
+  const executions = correctExecutions(account);
+  const repeats = ({ requests, skipped }: Execution) =>
+    requests.length === 0 && skipped?.every(({ fate }) => fate.kind === "repeat");
+  return executions.length > 0 && executions.every(repeats);
+}
+
+/** A request that nobody has proposed is only filed under the next number. It might get another one. */
+export function hasNumber({ acts, executions }: Account): boolean {
+  return executions.length > 0 || acts.some(({ kind }) => kind === "round");
 }
 
 /** What a replica that has executed the number should reply. */

@@ -95,10 +95,12 @@ export class Entry {
   readonly liars: Map<number, string>;
   down: readonly number[];
   /**
-   * The replicas that came back only after the decision.
+   * The replicas that came back only after the decision, or went down after it without executing the number.
    * What they send and receive while they catch up had no part in it.
    */
   readonly absent = new Set<number>();
+  /** The absent replicas that were still up at the decision. */
+  readonly downLater: number[] = [];
   /** How many of the digests each replica was the first to send. */
   readonly #introduced = new Map<number, number>();
   readonly #rules: Rules;
@@ -167,6 +169,11 @@ export class Entry {
     if (isUp !== this.down.includes(replica) || this.absent.has(replica)) return false;
     if (isUp && this.isDecided) this.absent.add(replica);
     if (isUp ? this.isDecided : this.hasExecuted(replica) || this.isOver) return false;
+    if (this.isDecided) {
+      this.absent.add(replica);
+      this.downLater.push(replica);
+      return true;
+    }
     this.down = isUp ? without(this.down, replica) : ascending([...this.down, replica]);
     const latest = this.attempts.at(-1);
     if (latest !== undefined) latest.down = this.down;

@@ -2,7 +2,9 @@ export * from "./account.js";
 export { Arrivals } from "./arrivals.js";
 export { type Chain, chainOf, chainText } from "./chain.js";
 export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
+export { isDroppedBy } from "./dropped.js";
 export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
+export { type RequestFate, type Skip, skipOf, skipText, skipWords } from "./fate.js";
 export { type Finding, findingsOf } from "./findings.js";
 export type * from "./grid.js";
 export { hiddenLiesIn } from "./hidden-lies.js";
@@ -11,6 +13,7 @@ export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
 export { SHORT_NEW_VIEW } from "./post.js";
 export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
+export { type Race, raceText } from "./races.js";
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { neededIn, type Rules, rulesOf } from "./rules.js";
 export { type AccountSentence, type AccountStep, awaitedChange, stepsOf } from "./steps.js";
@@ -19,11 +22,13 @@ export {
   answerText,
   batchName,
   batchText,
+  carriedText,
   countsProposal,
   divergenceText,
   EMPTY_NAME,
   operationsName,
   resultsText,
+  skipName,
   subjectName,
   versionsText,
 } from "./words.js";

@@ -7,16 +7,19 @@ import {
   getOrCreate,
   LatestMap,
   type Protocol,
+  range,
   replicaIn,
   requestText,
   type Statement,
   sameResults,
   type TraceEvent,
 } from "@bft/core";
-import type { Account, Batch, Request } from "./account.js";
+import type { Account, Batch, Execution, Request } from "./account.js";
 import { Entry } from "./entry.js";
+import { type Skip, skipOf } from "./fate.js";
 import { internalName, JOIN_NAME } from "./internal.js";
 import { Post } from "./post.js";
+import { type Race, racesAfter } from "./races.js";
 import { Reigns } from "./reigns.js";
 import { protocolOr, type Rules } from "./rules.js";
 
@@ -49,9 +52,14 @@ export class Ledger {
   readonly #requests = new LatestMap<string, Request>(REQUESTS_MAX, REQUESTS_MAX / 2);
   /** The requests that were submitted, but not executed. */
   readonly #waiting = new LatestMap<string, true>(REQUESTS_MAX, REQUESTS_MAX / 2);
-  readonly #executed = new LatestMap<string, true>(REQUESTS_MAX, REQUESTS_MAX / 2);
+  /** The number under which a correct replica has executed each request. */
+  readonly #executed = new LatestMap<string, number>(REQUESTS_MAX, REQUESTS_MAX / 2);
+  /** The requests that their clients have submitted again under another id. */
+  readonly #resent = new LatestMap<string, true>(ENTRIES_MAX);
   readonly #liars = new Map<number, string>();
   readonly #down = new Set<number>();
+  readonly #traced = new Set<number>();
+  #races: readonly Race[] = [];
   readonly #changed = new Set<number>();
   /** The highest numbers that a correct replica has executed, and has mentioned. */
   #executedTo = 0;
@@ -80,6 +88,10 @@ export class Ledger {
 
   observe(event: TraceEvent): void {
     if ("replica" in event && !(event.replica < this.rules.replicas)) return;
+    if ("replica" in event) {
+      this.#traced.add(event.replica);
+      this.#reigns.acts(event.replica, event.at);
+    }
     this.#post.observe(event);
     switch (event.kind) {
       case "sent":
@@ -99,6 +111,11 @@ export class Ledger {
       default:
         return this.#onStanding(event);
     }
+  }
+
+  /** The latest races. The list is replaced whenever one of them changes. */
+  get races(): readonly Race[] {
+    return this.#races;
   }
 
   name(batch: BatchName): void {
@@ -156,19 +173,27 @@ export class Ledger {
     const decidedAt = entry.executions.find(({ replica }) => !entry.liars.has(replica))?.at ?? Number.POSITIVE_INFINITY;
     const deposed = request === null ? [] : this.#reigns.depositionsBetween(begunAt, decidedAt);
     const copies = this.#copiesOf(entry);
+    const untraced = range(this.rules.replicas).filter((id) => !this.#traced.has(id));
     return {
       seq,
       rules: this.rules,
       batches,
       request,
       acts: entry.attempts.map(({ entry: _, phases, ...act }) => ({ ...act, phases: phases.map((phase) => phase.read()) })),
-      executions: [...entry.executions],
+      executions: entry.executions.map((each) => this.#withResent(each)),
       replies: request === null ? [] : [...(entry.replies.get(requestText(request)) ?? [])],
       liars: new Map(entry.liars),
       down: entry.down,
+      ...(entry.downLater.length > 0 && { downLater: [...entry.downLater] }),
+      ...(untraced.length > 0 && { untraced }),
       ...(deposed.length > 0 && { deposed }),
       ...(copies.length > 0 && { copies }),
     };
+  }
+
+  #withResent(execution: Execution): Execution {
+    const marked = (skip: Skip) => (this.#resent.has(requestText(skip)) ? { ...skip, isResent: true } : skip);
+    return execution.skipped === undefined ? execution : { ...execution, skipped: execution.skipped.map(marked) };
   }
 
   #copiesOf({ seq, liars }: Entry): NonNullable<Account["copies"]> {
@@ -233,8 +258,9 @@ export class Ledger {
     return entry;
   }
 
-  #onExecuted({ replica, at, seq, view, digest, requests, chain, proof }: EventOf<"executed">): void {
+  #onExecuted({ replica, at, seq, view, digest, requests, skipped = [], chain, proof }: EventOf<"executed">): void {
     const isLiar = this.#liars.has(replica);
+    const skips = skipped.map((each) => skipOf(each, each.executedAt ?? this.#executedBefore(requestText(each), seq)));
     const entry = this.#entry(seq, replica);
     if (!isLiar) {
       this.#changed.add(this.waitingSeq);
@@ -243,18 +269,28 @@ export class Ledger {
       if (requests.length > 0 && !this.#numbers.has(digest)) this.#onFirstExecution(digest, seq, requests);
       for (const key of requests.map(requestText)) {
         this.#waiting.delete(key);
-        this.#executed.set(key, true);
+        if (!this.#executed.has(key)) this.#executed.set(key, seq);
       }
+      for (const skip of skips) if (skip.fate.kind !== "waiting") this.#waiting.delete(requestText(skip));
     }
     // The event omits requests that were executed before, so the proposal names the batch better.
     if (requests.length > 0 && !this.#names.has(digest))
       this.name(batchNameOf({ digest, operations: requests.flatMap(({ operations }) => operations) }));
+    const [lost] = skips.filter(({ fate }) => fate.kind === "skipped");
+    if (lost !== undefined && !this.#names.has(digest)) this.name({ digest, operations: [lost.operation], count: lost.count });
     // After a power failure, a replica can execute a number again.
     if (entry === null || entry.executions.some((each) => each.replica === replica && each.digest === digest)) return;
     entry.digests.set(digest, true);
     const grounds = { ...(chain && { chain }), ...(proof && { proof: { view, parts: proof } }) };
-    entry.executions.push({ replica, at, digest, requests: requests.slice(0, REQUESTS_KEPT), ...grounds });
+    // A request that is lost for good matters more than a repeat.
+    const kept = skips.length > 0 && { skipped: distinct([lost ?? [], skips].flat()).slice(0, REQUESTS_KEPT) };
+    entry.executions.push({ replica, at, digest, requests: requests.slice(0, REQUESTS_KEPT), ...kept, ...grounds });
     this.#changed.add(seq);
+  }
+
+  #executedBefore(request: string, seq: number): number | undefined {
+    const executedAt = this.#executed.get(request);
+    return executedAt !== undefined && executedAt < seq ? executedAt : undefined;
   }
 
   /** A later number can have the same requests, for example from a liar. They no longer wait there. */
@@ -289,6 +325,7 @@ export class Ledger {
   #onClient(event: EventOf<"invoked" | "fell-back" | "answered">): void {
     const { at, client, timestamp } = event;
     const key = requestText(event);
+    this.#races = racesAfter(this.#races, event);
     if (event.kind === "answered") {
       const asked = this.#requests.get(key);
       if (asked !== undefined) this.#requests.set(key, { ...asked, answer: { at, seq: event.seq, results: event.results } });
@@ -301,11 +338,18 @@ export class Ledger {
     const asked = event.kind === "invoked" ? { operations: event.operations, askedAt: at } : this.#requests.get(earlier);
     if (asked === undefined) return;
     this.#waiting.delete(earlier);
+    if (event.kind === "fell-back") this.#onResent(earlier);
     this.#requests.set(key, { ...asked, client, timestamp, answer: null });
     if (this.#executed.has(key) || (event.kind === "invoked" && event.readOnly)) return;
     this.#waiting.set(key, true);
     this.#entry(this.waitingSeq);
     this.#changed.add(this.waitingSeq);
+  }
+
+  #onResent(request: string): void {
+    this.#resent.set(request, true);
+    const hasSkipped = ({ skipped = [] }: Execution) => skipped.some((skip) => requestText(skip) === request);
+    for (const { seq, executions } of this.#entries.values()) if (executions.some(hasSkipped)) this.#changed.add(seq);
   }
 
   #onStanding(event: TraceEvent): void {

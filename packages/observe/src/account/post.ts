@@ -1,5 +1,6 @@
-import { LatestMap, type Protocol, range, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
+import { ascending, LatestMap, type Protocol, range, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
 import { Arrivals } from "./arrivals.js";
+import { isDroppedBy } from "./dropped.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
 import { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 import type { Rules } from "./rules.js";
@@ -55,7 +56,8 @@ export class Post {
   readonly #announcements = new Map<number, Announcement>();
   /** Links as `from>to`. */
   readonly #cut = new Set<string>();
-  readonly #faulty = new Set<string>();
+  /** For each link with a fault: the kinds of message that it drops. */
+  readonly #faulty = new Map<string, readonly string[] | undefined>();
   /** The replicas whose latest input is a timer. */
   readonly #timedOut = new Set<number>();
   readonly #arrivals = new Arrivals((id, { replica }) => this.#underWay(id, replica));
@@ -100,7 +102,7 @@ export class Post {
         return this.#onLinks(event);
       case "started":
         for (const links of [this.#cut, this.#faulty])
-          for (const link of links) if (link.startsWith(`${event.replica}>`)) links.delete(link);
+          for (const link of links.keys()) if (link.startsWith(`${event.replica}>`)) links.delete(link);
     }
   }
 
@@ -112,7 +114,8 @@ export class Post {
     if (statement.kind === "prepare") this.#inferShortForm(replica, at, statement);
     const claims = this.#claimsOf(statement, replica, at).filter(({ attempt }) => !attempt.entry.absent.has(replica));
     if (claims.length > 0) this.#claims.set(id, claims);
-    for (const claim of claims) this.#send(claim, to);
+    const lostFor = to.filter((other) => isDroppedBy(this.#faulty.get(`${replica}>${other}`), statement, this.#rules.words));
+    for (const claim of claims) this.#send(claim, to, lostFor);
   }
 
   #sendShortForm(primary: number, to: readonly number[]): void {
@@ -150,7 +153,7 @@ export class Post {
     }
   }
 
-  #send({ attempt, exchange, from, says }: Claim, to: readonly number[]): void {
+  #send({ attempt, exchange, from, says }: Claim, to: readonly number[], lostFor: readonly number[] = []): void {
     const { entry, phases } = attempt;
     const { proposalIsVote, replicas } = this.#rules;
     const isProposal = attempt.kind === "round" && exchange === phases[0];
@@ -161,9 +164,10 @@ export class Post {
     // A vote that goes only to the leader is not counted by its sender. A candidate votes for itself.
     if (exchange.isVote && (to.length !== 1 || phases.length > 2)) exchange.keep(from, says);
     if (!exchange.isVote && phases[1]?.isVote && (proposalIsVote || !isProposal)) phases[1].keep(from, says);
+    const isLost = (receiver: number) => lostFor.includes(receiver) || this.#cut.has(`${from}>${receiver}`);
     for (const receiver of to)
       if (receiver < replicas && this.#concerns({ attempt, exchange }, receiver))
-        exchange.send(from, receiver, says, this.#cut.has(`${from}>${receiver}`) ? "lost" : "sent");
+        exchange.send(from, receiver, says, isLost(receiver) ? "lost" : "sent");
     this.#entries.touch(entry);
   }
 
@@ -188,7 +192,9 @@ export class Post {
       case "new-view": {
         const announced = claimIn(this.#change(view, at, "view-change", "new-view"), 1, from);
         for (const { attempt } of announced) attempt.leader ??= from;
-        return [...announced, ...inRounds()];
+        const proposals = inRounds();
+        if (this.#entries.lieOf(from) === undefined) for (const claim of proposals) noteCertificate(claim, statement);
+        return [...announced, ...proposals];
       }
       case "candidate":
       case "promise":
@@ -311,10 +317,10 @@ export class Post {
     return claimed.flatMap((exchange) => exchange.find(leader, replica, says) ?? []).map((message) => ({ message }));
   }
 
-  #onLinks({ replica, towards, fault }: EventOf<"link-fault">): void {
+  #onLinks({ replica, towards, fault, drops }: EventOf<"link-fault">): void {
     for (const to of towards) {
       if (fault === null) this.#faulty.delete(`${replica}>${to}`);
-      else this.#faulty.add(`${replica}>${to}`);
+      else this.#faulty.set(`${replica}>${to}`, drops);
       if (fault === "cut") this.#cut.add(`${replica}>${to}`);
       else if (this.#cut.delete(`${replica}>${to}`)) this.#reconnected(to);
     }
@@ -342,4 +348,14 @@ export class Post {
 function claimIn(attempt: Attempt | null, place: number, from: number, says: string | null = null): readonly Claim[] {
   const exchange = attempt?.phases[place];
   return attempt === null || exchange === undefined ? [] : [{ attempt, exchange, from, says }];
+}
+
+/** A new primary must propose the batch of the highest prepared certificate in the view-changes (§4.4). */
+function noteCertificate({ attempt, says }: Claim, { viewChanges }: Extract<Statement, { kind: "new-view" }>): void {
+  const certificates = viewChanges.flatMap(({ replica, prepared }) =>
+    prepared.flatMap(({ seq, view, digest }) => (seq === attempt.entry.seq && digest === says ? { replica, view } : [])),
+  );
+  if (certificates.length === 0) return;
+  const view = Math.max(...certificates.map((each) => each.view));
+  attempt.carried = { view, by: ascending(certificates.flatMap((each) => (each.view === view ? each.replica : []))) };
 }

@@ -9,11 +9,17 @@ export class Reigns {
   readonly #rules: Rules;
   readonly #protocol: Protocol;
   #latest: Readonly<{ view: number; primary: number }> | null = null;
-  #depositions: readonly Deposition[] = [];
+  #depositions: readonly (Deposition & { readonly activeAt: number })[] = [];
+  /** The time of each replica's latest event. */
+  readonly #activeAt = new Map<number, number>();
 
   constructor(rules: Rules, protocol: Protocol) {
     this.#rules = rules;
     this.#protocol = protocol;
+  }
+
+  acts(replica: number, at: number): void {
+    this.#activeAt.set(replica, at);
   }
 
   /**
@@ -24,14 +30,17 @@ export class Reigns {
     if (view <= (this.#latest?.view ?? -1)) return;
     const deposed = this.#leadersBefore(view).flatMap((replica) => {
       const behaviour = lieOf(replica);
-      return behaviour === undefined || replica === primary ? [] : { at, replica, behaviour };
+      return behaviour === undefined || replica === primary
+        ? []
+        : { at, replica, behaviour, activeAt: this.#activeAt.get(replica) ?? 0 };
     });
     this.#depositions = [...this.#depositions, ...deposed].slice(-DEPOSITIONS_MAX);
     this.#latest = { view, primary };
   }
 
+  /** Omits a liar that has done nothing since `from`, because it might have been paused. */
   depositionsBetween(from: number, to: number): readonly Deposition[] {
-    return this.#depositions.filter(({ at }) => at >= from && at <= to);
+    return this.#depositions.flatMap(({ activeAt, ...each }) => (activeAt >= from && each.at <= to ? each : []));
   }
 
   /** If primaries take turns, each view that nobody has entered had a primary too. */

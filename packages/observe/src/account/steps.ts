@@ -20,7 +20,6 @@ import {
   answerOf,
   correctExecutions,
   correctIn,
-  isSkipped,
   type Phase,
   sendersIn,
   tallyOf,
@@ -35,9 +34,11 @@ import { neededIn } from "./rules.js";
 import {
   answerText,
   batchText,
+  carriedText,
   caughtUpText,
   countsProposal,
   divergenceText,
+  executionWords,
   operationsName,
   votesNameIn,
   winnersIn,
@@ -115,11 +116,19 @@ export function awaitedChange(account: Account): { readonly view: number; readon
   return mood === "waits" && collector !== null && view !== null ? { view, text } : null;
 }
 
-/** An open number rests at the phase that lacks votes. A change that too few replicas ask for does not hide it. */
+/**
+ * An open number rests at the phase that lacks votes. A change that too few replicas ask for does not hide that phase,
+ * and after a change that has succeeded, the number waits for a proposal again.
+ */
 function waiting(account: Account, steps: readonly AccountStep[]): readonly AccountStep[] {
   const last = steps.at(-1) as AccountStep;
   const stuck = steps.findLast(({ act }) => account.acts[act]?.kind === "round");
   const change = account.acts[last.act];
+  if (change?.kind === "change" && change.view !== null && stakeOf(account.rules, change.entered) >= account.rules.quorum) {
+    const { view: viewWord, phases } = account.rules.words;
+    const text = `The traces show no ${phases[0]?.name} for it in ${viewWord} ${viewName(change.view)}.`;
+    return [...steps, { name: "request", act: -1, reached: 0, text, mood: "waits" }];
+  }
   const [asking] = change?.kind === "change" && change.leader === null ? change.phases : [];
   if (
     stuck === undefined ||
@@ -166,7 +175,7 @@ function requestStep(account: Account): AccountStep {
     request === null
       ? `${capital(seqName(account))} is next.`
       : `The client asks for ${operationsName(request.operations, request.operations.length)}.`;
-  const waits = acts.length + executions.length === 0 && "No replica has proposed it yet.";
+  const waits = acts.length + executions.length === 0 && "The traces show no proposal of it yet.";
   const [first] = acts;
   const speakers = first?.phases.flatMap(sendersIn) ?? [];
   const absent = (first?.down ?? down).filter((id) => !speakers.includes(id));
@@ -218,12 +227,14 @@ function proposalText(account: Account, act: Act, phase: Phase, isLie: boolean):
   const isLong = account.batches.some((batch) => batch.digest === digest && batch.count > 2);
   const what = isLong ? `${seqName(account)} to ${name}` : `${name} ${seqName(account)}`;
   const gives = `Replica ${leader}, the ${rules.words.primary}, gives ${what}`;
-  const isRefused = (id: number) => phase.messages.some(({ to, fate }) => to === id && fate === "refused");
-  const missed = lacking.filter((id) => told.includes(id) && !isRefused(id));
+  const hasArrived = (id: number) => phase.messages.some(({ to, fate }) => to === id && (fate === "refused" || fate === "late"));
+  const missed = lacking.filter((id) => told.includes(id) && !hasArrived(id));
   return sentences(
-    versions.length < 2 && !isLie && (told.length === 0 ? `${gives}.` : `${gives}, and tells ${toWhom}.`),
+    versions.length < 2 &&
+      !isLie &&
+      (carriedText(account, act) ?? (told.length === 0 ? `${gives}.` : `${gives}, and tells ${toWhom}.`)),
     versions.length > 1 && !isLie && `Replica ${leader} proposes several things for ${seqName(account)}.`,
-    missed.length > 0 && `${capital(replicasDo(missed, "do", "does"))} not get it in time.`,
+    missed.length > 0 && `${capital(replicasDo(missed, "have", "has"))} not received it.`,
   );
 }
 
@@ -288,7 +299,7 @@ function lackText(account: Account, act: Act, phase: Phase): string {
   );
   if (best === undefined) {
     const addressed = countersIn(phase);
-    const why = addressed.length > 0 ? `${replicaList(addressed)} can't count them` : "no replica has sent one";
+    const why = addressed.length > 0 ? `${replicaList(addressed)} can't count them` : "the traces show none";
     return sentences(`It takes ${needed}, but ${why}.`, downText(act.down));
   }
   if (best.hasQuorum && act.kind === "round") return `Replica ${best.id}, a liar, gets ${needed}, but no correct replica does.`;
@@ -297,8 +308,9 @@ function lackText(account: Account, act: Act, phase: Phase): string {
     const message = phase.messages.find(({ from, to }) => from === id && to === best.id);
     if (best.contrary.includes(id)) return `for ${batchText(account, message?.says ?? null)}`;
     if (message !== undefined)
-      return { sent: "not arrived", lost: "lost", refused: "refused", late: "too late", counted: "" }[message.fate];
-    return act.down.includes(id) ? "down" : "not sent";
+      return { sent: "not arrived", lost: "lost", refused: "refused", late: "ignored", counted: "" }[message.fate];
+    if (act.down.includes(id)) return "down";
+    return account.untraced?.includes(id) ? "not arrived" : "not sent";
   };
   const missing = [...groupBy(without(range(rules.replicas), ...best.voters), whyMissing)];
   const reasons = missing.map(([why, ids]) => `${replicaList(ids)} (${why})`).join(", ");
@@ -350,7 +362,7 @@ function viewChangeTexts(account: Account, act: Act): readonly string[] {
       return [sentences(asks, `Replica ${collector}, the next ${primary}, is down.`)];
     const hasQuorum = collector !== null && tallyOf(rules, act, asking, collector).hasQuorum;
     if (!hasQuorum) return [sentences(asks, lackText(account, act, asking))];
-    return [asks, sentences(`No replica has sent the ${announcing.name} for ${view}.`, downText(act.down))];
+    return [asks, sentences(`The traces show no ${announcing.name} for ${view}.`, downText(act.down))];
   }
   const sends = sendersIn(announcing).includes(leader) ? `, and sends the ${announcing.name}` : "";
   const enter = entered.length === 0 ? "No replica has entered it yet." : `${capital(replicasDo(entered, "enter"))} it.`;
@@ -363,11 +375,10 @@ function executionText(account: Account): string {
   const executions = correctExecutions(account);
   const ids = ascending(executions.map(({ replica }) => replica));
   const now = without(ids, ...account.down);
-  const name = batchText(account, executions[0]?.digest ?? null);
-  const isRepeat = executions.every((execution) => isSkipped(account, execution));
+  const [first] = executions;
+  const verbs = now.length === 1 ? { execute: "executes", skip: "skips" } : { execute: "execute", skip: "skip" };
   return sentences(
-    now.length > 0 &&
-      capital(isRepeat ? `${replicasDo(now, "skip")} ${name} as a repeat.` : `${replicasDo(now, "execute")} ${name}.`),
+    first !== undefined && now.length > 0 && `${capital(replicaList(now))} ${executionWords(account, first, verbs)}.`,
     learnedText(account),
     caughtUpText(account),
   );

@@ -10,14 +10,14 @@ import {
   truthy,
   without,
 } from "@bft/core";
-import { type Account, type Act, answerOf, correctExecutions, isSkipped, tallyOf, toldIn } from "./account.js";
+import { type Account, type Act, answerOf, correctExecutions, tallyOf, toldIn } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
 import { type Finding, findingsOf, lieFinding } from "./findings.js";
 import { hiddenLiesIn } from "./hidden-lies.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.js";
 import type { AccountSentence } from "./steps.js";
-import { answerText, batchText, caughtUpText, winnersIn } from "./words.js";
+import { answerText, batchText, carriedText, caughtUpText, executionWords, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
 export interface SummarySentence extends AccountSentence {
@@ -36,7 +36,7 @@ export function summaryOf(account: Account): readonly SummarySentence[] {
   if (isTold || findings.some(({ kind }) => kind === "broken")) return lieSummary(account, lies, findings);
   const round = shownRound(account);
   return truthy([
-    plain(round !== undefined && proposalText(account, round), 1),
+    plain(round !== undefined && (carriedText(account, round) ?? proposalText(account, round)), 1),
     plain(round !== undefined && decisionText(account, round), 1),
     plain(executedText(account), 0),
     plain(learnedText(account), 1),
@@ -79,9 +79,8 @@ function decisionText(account: Account, round: Act): string | false {
 function executedText(account: Account): string | false {
   const executions = correctExecutions(account).filter(({ replica }) => !account.down.includes(replica));
   const who = capital(replicaList(ascending(executions.map(({ replica }) => replica))));
-  const name = batchText(account, executions[0]?.digest ?? null);
-  const isRepeat = executions.every((execution) => isSkipped(account, execution));
-  return executions.length > 0 && (isRepeat ? `${who} skipped ${name} as a repeat.` : `${who} executed ${name}.`);
+  const [first] = executions;
+  return first !== undefined && `${who} ${executionWords(account, first, { execute: "executed", skip: "skipped" })}.`;
 }
 
 function acceptedText(account: Account): string | false {

@@ -1,4 +1,4 @@
-import { capital, distinct, groupBy, type OperationResult, operationText, plural, replicaList } from "@bft/core";
+import { capital, distinct, groupBy, type OperationResult, operationText, plural, replicaList, viewName } from "@bft/core";
 import {
   type Account,
   type Act,
@@ -9,7 +9,9 @@ import {
   isSkipped,
   type Phase,
   tallyOf,
+  toldIn,
 } from "./account.js";
+import { type Skip, skipText, skipWords } from "./fate.js";
 
 // The sentences about batches and votes. They can contain what clients wrote, so a terminal must escape them.
 
@@ -139,9 +141,9 @@ export function divergenceText(account: Account, groups: readonly (readonly [Exe
     const results = group[0].requests.flatMap((request) => request.results);
     const result = results.length > 0 && distinct(names).length < names.length ? ` with the result ${answerText(results)}` : "";
     const who = replicaList(group.map(({ replica }) => replica));
-    return isSkipped(account, group[0])
-      ? `${who} skipped ${names[index]} as a repeat`
-      : `${who} executed ${names[index]}${result}`;
+    if (!isSkipped(account, group[0])) return `${who} executed ${names[index]}${result}`;
+    const [skip] = group[0].skipped ?? [];
+    return `${who} skipped ${names[index]}${skip === undefined ? "" : ` ${skipWords(skip.fate, account.rules.words.seq).how}`}`;
   });
   return parts.join(", but ");
 }
@@ -149,4 +151,30 @@ export function divergenceText(account: Account, groups: readonly (readonly [Exe
 export function caughtUpText({ down, executions }: Account): string | false {
   const ids = down.filter((id) => executions.some(({ replica }) => replica === id));
   return ids.length > 0 && `${capital(replicaList(ids))} caught up after a restart.`;
+}
+
+export function skipName({ operation, count, isResent }: Skip): string {
+  return `${isResent ? "the first attempt of " : ""}${operationsName([operation], count)}`;
+}
+
+/** Continues a sentence about some replicas, such as `execute "set x 1"` or `skip "set x 1" as a repeat of index 2`. */
+export function executionWords(account: Account, execution: Execution, verbs: Readonly<Record<"execute" | "skip", string>>) {
+  const name = batchText(account, execution.digest);
+  const [skip, other] = execution.skipped ?? [];
+  const isWhole = isSkipped(account, execution);
+  if (skip === undefined) return `${isWhole ? verbs.skip : verbs.execute} ${name}`;
+  const how = skipText(skip.fate, account.rules.words.seq);
+  if (execution.requests.length > 0) return `${verbs.execute} a part of ${name}, and ${verbs.skip} ${skipName(skip)} ${how}`;
+  return other === undefined
+    ? `${verbs.skip} ${skipName(skip)} ${how}`
+    : `${verbs.skip} all of ${name}, ${skipName(skip)} ${how}`;
+}
+
+/** Why PBFT's new primary had no choice (§4.4). Null unless a certificate has forced the proposal of this round. */
+export function carriedText(account: Account, round: Act): string | null {
+  const { carried, leader } = round;
+  if (carried === undefined || leader === null) return null;
+  const again = `propose ${batchText(account, toldIn(round, leader))} again as ${account.rules.words.seq} ${account.seq}`;
+  const carriers = `the view-change${carried.by.length > 1 ? "s" : ""} of ${replicaList(carried.by)}`;
+  return `Replica ${leader} had to ${again}: ${carriers} carried its prepared certificate from view ${viewName(carried.view)}.`;
 }

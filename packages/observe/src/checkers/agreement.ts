@@ -18,7 +18,8 @@ function compare(knowledge: Knowledge, first: Executed, event: Executed): Findin
   const { replica, seq, digest, requests } = event;
   const report = (what: string) => ({ what, replicas: [first.replica, replica], seq });
   if (first.digest !== digest) {
-    const text = (each: Executed, rival: Executed) => `${batchIn(each, rival)} (${knowledge.viewWord} ${viewName(each.view)})`;
+    const text = (each: Executed, rival: Executed) =>
+      `${batchIn(each, rival)} (${knowledge.viewWord} ${viewName(decidingView(each))})`;
     const [one, other] = [text(event, first), text(first, event)];
     const conflict = explainConflict(knowledge, first, event);
     return report(
@@ -34,6 +35,11 @@ function compare(knowledge: Knowledge, first: Executed, event: Executed): Findin
     );
   }
   return null;
+}
+
+/** A replica can have left the view of the deciding votes before it executes their batch. */
+function decidingView({ view, proof }: Executed): number {
+  return proof?.[0]?.view ?? view;
 }
 
 /** Names a batch by its operations. If its rival has the same ones, its requests or its digest tell them apart. */
@@ -64,7 +70,9 @@ function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): 
   if (first.length === 0 || second.length === 0) return "";
   const areProven = one.proof !== undefined || other.proof !== undefined;
   const [groups, votes] = areProven ? ["deciding certificates", "votes"] : ["quorums", "commits"];
-  const views = one.view === other.view ? "" : ` (${votes} of views ${viewName(one.view)} and ${viewName(other.view)})`;
+  const [view, otherView] = [decidingView(one), decidingView(other)];
+  const word = areProven ? knowledge.viewWord : "view";
+  const views = view === otherView ? "" : ` (${votes} of ${word}s ${viewName(view)} and ${viewName(otherView)})`;
   return `The ${groups} ${setOf(first)} and ${setOf(second)}${views} ${intersection(knowledge, first, second)}`;
 }
 

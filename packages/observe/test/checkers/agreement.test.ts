@@ -74,6 +74,15 @@ describe("the agreement checker", () => {
     );
   });
 
+  it("names the views of the deciding certificates, and not those that the replicas have entered since", () => {
+    const proven = (view: number, voters: readonly number[]) => [{ certificate: "final", of: "finalize", voters, view }];
+    const trace = [
+      { ...executes(0, 1, "A", { view: 2 }), proof: proven(1, [0, 1, 2]) },
+      { ...executes(3, 1, "B", { view: 3 }), proof: proven(2, [1, 2, 3]) },
+    ];
+    expect(verdict(PARTIAL, trace)?.what).to.contain("(votes of views 1 and 2)").and.not.contain("view 3");
+  });
+
   it("explains a disagreement by naming a correct replica that voted for both conflicting batches", () => {
     const trace = [
       [0, 1, 2].map((id) => votes("commit", id, 1, "A")),

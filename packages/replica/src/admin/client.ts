@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
+import { readAs } from "@bft/basics/decode";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
-import { readAs } from "@bft/modules";
 import { dialAsOperator, OPERATOR } from "@bft/net";
 import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";

@@ -2,7 +2,7 @@ import { open, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { constants, deflateRaw } from "node:zlib";
-import { natural } from "@bft/modules";
+import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/host-clock.js";

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
+import { readAs } from "@bft/basics/decode";
 import { reasonOf } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { readAs } from "@bft/modules";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
 import { recentBatchesSchema } from "./recent-batch.js";

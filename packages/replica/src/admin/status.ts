@@ -105,6 +105,8 @@ const status = v.object({
   lieSummary: v.exactOptional(word),
   /** How many of `liesTold` came before the present behaviour. */
   earlierLies: v.exactOptional(number),
+  /** Set once the replica has been set to lie, after executing `afterSeq`. Unlike `liesTold`, it outlasts a restart. */
+  lied: v.exactOptional(v.object({ afterSeq: number, clusterId: word })),
   /** True while the replica asks the others whether it has voted before (core/src/runtime/start-up/first-start.ts). */
   asks: v.optional(v.boolean(), false),
   /** False in earlier releases, which would treat the order to change the members as an operation of the service. */
@@ -116,6 +118,8 @@ const status = v.object({
   refusesForGood: v.optional(v.boolean(), false),
   /** Missing in earlier releases, which would apply a link fault with a `kind` to all messages. */
   filtersKinds: v.exactOptional(v.boolean()),
+  /** Missing in earlier releases, which would take a list in `kind` for one name, and so affect no message. */
+  filtersKindLists: v.exactOptional(v.boolean()),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */
   memory: v.object({ ...numbers("residentBytes", "heapUsedBytes", "heapLimitBytes"), heapAlmostFull: v.boolean() }),
@@ -123,6 +127,8 @@ const status = v.object({
   machine,
   /** How long the oldest request has waited while no other one was executed. */
   waitedMs: v.exactOptional(number),
+  /** The time since the latest drop for the reason `POOL_FULL`. Missing before the first, and in earlier releases. */
+  poolFullAgoMs: v.exactOptional(number),
   links: listOf(link),
   timers: listOf(v.object({ timer: word, dueInMs: number })),
   /** Replicas whose lies this replica can prove (docs/clusters/evidence.md). */
@@ -132,6 +138,17 @@ const status = v.object({
   againstPeers: v.record(word, counts),
 });
 export type ReplicaStatus = v.InferOutput<typeof status>;
+
+/** Why every protocol drops a request for which its pool, or the client's share of the pool, has no room. */
+export const POOL_FULL = "client-window-full";
+
+/** A drop counts as recent for this long. Clients repeat their requests in bursts, which can be seconds apart. */
+export const RECENT_DROP_MS = 5_000;
+
+/** How many requests have found no room in the pool. Each copy of a request counts. */
+export function poolDropsOf({ dropped }: Pick<ReplicaStatus, "dropped">): number {
+  return dropped[POOL_FULL] ?? 0;
+}
 
 function kind<const Name extends string, Entries extends v.ObjectEntries>(name: Name, entries: Entries) {
   return v.object({ kind: v.literal(name), ...entries });

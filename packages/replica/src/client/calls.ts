@@ -1,10 +1,12 @@
 import { ClusterError } from "@bft/basics/errors";
-import { CallQueue, type CallRequest, getOrCreate, type OperationResult, readMulti } from "@bft/core";
-import { type Cancel, realNextTick, setDeadline } from "@bft/net";
+import { type CallRequest, getOrCreate, type OperationResult, PacedQueue, readMulti, type TimedCall } from "@bft/core";
+import { type Cancel, realNextTick, setDeadline, systemClock } from "@bft/net";
+import { quorumOf } from "../cluster/config.js";
+import { ANSWER_TIMEOUT_MS } from "../cluster/timeouts.js";
 import type { ClusterClient } from "./cluster-client.js";
 import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";
 
-/** A program with this few open calls sends each of them at once. */
+/** A program with this few open calls sends each of them as soon as the pace allows. */
 const EAGER_REQUESTS = 4;
 /** With fast reads, other calls use only this share of the client's window, so that they can't starve the reads. */
 const ORDERED_SHARE = 0.75;
@@ -33,6 +35,16 @@ function windowFull(timeoutMs: number): Reason {
   return { code: "window-full", message: `earlier calls had no answer within ${timeoutMs / 1000} s` };
 }
 
+/** For a call that has waited behind earlier ones. Only programs with many open calls expect `window-full`. */
+function unsent({ isBacklog, timeoutMs }: OpenCall, cause: "overloaded" | "unanswered"): Reason {
+  const within = `within ${timeoutMs / 1000} s`;
+  const why = {
+    overloaded: `the cluster is overloaded: this call waited behind too many others to get an answer ${within}`,
+    unanswered: `earlier calls had no answer ${within}: the cluster is overloaded or makes no progress`,
+  };
+  return { code: isBacklog ? "window-full" : "no-quorum", message: `${why[cause]}; nothing was submitted` };
+}
+
 const READING = new Set(["get", "length", "range", "deadline", "keys", "scan", "balance", "total"]);
 
 /** False if the operation changes nothing in any built-in service. */
@@ -43,10 +55,9 @@ export function canWrite(operation: string): boolean {
 
 type CallOptions = Readonly<{ timeoutMs: number; signal: AbortSignal | undefined; readOnly: boolean }>;
 
-interface OpenCall {
-  readonly operations: readonly string[];
+interface OpenCall extends TimedCall {
   readonly options: CallOptions;
-  readonly queue: CallQueue<OpenCall>;
+  readonly queue: PacedQueue<OpenCall>;
   readonly cancelTimer: Cancel;
   /** True if a whole window of other calls was open when this one was made. */
   readonly isBacklog: boolean;
@@ -56,12 +67,12 @@ interface OpenCall {
   readonly reject: (error: unknown) => void;
 }
 
-/** A program's open calls, with their timeouts and signals. `CallQueue` decides which of them share a request. */
+/** A program's open calls, with their timeouts and signals. `PacedQueue` decides when they are sent. */
 export class Calls {
   readonly #source: FolderClient | ClusterClient;
-  readonly #ordered: CallQueue<OpenCall>;
+  readonly #ordered: PacedQueue<OpenCall>;
   /** Fast reads need requests of their own, and don't wait for writes. */
-  readonly #fastReads: CallQueue<OpenCall>;
+  readonly #fastReads: PacedQueue<OpenCall>;
   readonly #open = new Set<OpenCall>();
   /** A signal gets one listener for all its calls, because Node.js warns about more than 10. */
   readonly #bySignal = new Map<AbortSignal, Set<OpenCall>>();
@@ -76,7 +87,7 @@ export class Calls {
     this.#source = source;
     const { limits, reads } = source.config;
     const queueWith = (share: number) =>
-      new CallQueue<OpenCall>({ ...limits, eagerRequests: EAGER_REQUESTS, requestsMax: Math.ceil(share * limits.clientWindow) });
+      new PacedQueue<OpenCall>({ ...limits, eagerRequests: EAGER_REQUESTS, requestsMax: Math.ceil(share * limits.clientWindow) });
     this.#ordered = queueWith(reads === "fast" ? ORDERED_SHARE : 1);
     this.#fastReads = queueWith(1);
   }
@@ -93,7 +104,19 @@ export class Calls {
       const queue = readOnly && client.config.reads === "fast" ? this.#fastReads : this.#ordered;
       const cancelTimer = setDeadline(() => this.#onTimeout(call), timeoutMs);
       const isBacklog = this.#open.size >= client.window;
-      const call: OpenCall = { operations, options, queue, cancelTimer, isBacklog, timestamp: 0, resolve, reject };
+      const since = systemClock.now();
+      const call: OpenCall = {
+        operations,
+        since,
+        timeoutMs,
+        options,
+        queue,
+        cancelTimer,
+        isBacklog,
+        timestamp: 0,
+        resolve,
+        reject,
+      };
       this.#open.add(call);
       if (signal) getOrCreate(this.#bySignal, signal, () => new Set<OpenCall>()).add(call);
       queue.add(call);
@@ -127,13 +150,17 @@ export class Calls {
 
   async #sendDue(): Promise<void> {
     const queues = [this.#ordered, this.#fastReads];
-    const isDue = (queue: CallQueue<OpenCall>) => queue.isDue(this.#client.canShare);
+    const isDue = (queue: PacedQueue<OpenCall>) => queue.isDue(this.#client.canShare);
     try {
       while (queues.some(isDue)) {
         // The calls stay in their queue meanwhile, so one that is given up is never sent.
         await this.#source.untilReady(LOOK_EVERY_MS);
         if (this.#untold !== null) throw this.#untold;
-        for (const queue of queues) while (this.#client.canSubmit && isDue(queue)) void this.#sendNext(queue);
+        for (const queue of queues) {
+          if (!this.#client.canSubmit || !isDue(queue)) continue;
+          for (const call of queue.shed(systemClock.now())) this.#fail(call, unsent(call, "overloaded"), false);
+          while (this.#client.canSubmit && isDue(queue)) void this.#sendNext(queue);
+        }
       }
     } catch (error) {
       // An open request can bring the same news first. The calls that wait now were then made after it.
@@ -144,11 +171,11 @@ export class Calls {
     if (queues.some(isDue)) this.#sendSoon();
   }
 
-  async #sendNext(queue: CallQueue<OpenCall>): Promise<void> {
-    const request = queue.take({ canShare: this.#client.canShare });
+  async #sendNext(queue: PacedQueue<OpenCall>): Promise<void> {
+    const request = queue.take({ canShare: this.#client.canShare }, systemClock.now());
     try {
       const outcome = await this.#submit(request, queue === this.#fastReads);
-      for (const [call, results] of queue.answered(request, outcome.results)) {
+      for (const [call, results] of queue.answered(request, outcome, systemClock.now())) {
         this.#end(call);
         call.resolve(results);
       }
@@ -160,7 +187,8 @@ export class Calls {
   }
 
   #submit({ operations, shared, calls }: CallRequest<OpenCall>, readOnly: boolean) {
-    const timeoutMs = Math.max(...calls.map(({ options }) => options.timeoutMs));
+    // Even if its calls end early, the request burdens the cluster, and so must keep its place in the window.
+    const timeoutMs = Math.max(ANSWER_TIMEOUT_MS, ...calls.map((call) => call.timeoutMs));
     const onSent = (timestamp: number) => {
       for (const call of calls) call.timestamp = timestamp;
     };
@@ -169,12 +197,13 @@ export class Calls {
   }
 
   #onTimeout(call: OpenCall): void {
-    const { timeoutMs } = call.options;
+    const { queue, timeoutMs, timestamp } = call;
     const client = this.#client;
-    if (call.queue.giveUp(call)) {
-      const request = { client: client.id, timestamp: call.timestamp };
-      this.#fail(call, client.noQuorum(timeoutMs, request), true);
-    } else this.#fail(call, call.isBacklog ? windowFull(timeoutMs) : client.noQuorum(timeoutMs, null), false);
+    const cause = queue.timeOut(call);
+    if (cause === "sent") return this.#fail(call, client.noQuorum(timeoutMs, { client: client.id, timestamp }), true);
+    const couldBeLoad = queue.unansweredRequests > 0 && client.reachable >= quorumOf(client.config);
+    if (couldBeLoad) this.#fail(call, unsent(call, cause), false);
+    else this.#fail(call, call.isBacklog ? windowFull(timeoutMs) : client.noQuorum(timeoutMs, null), false);
   }
 
   readonly #onAbort = ({ target }: Event): void => {

@@ -27,6 +27,7 @@ import {
 import { ClientDriver, type Keyring, portsOf, setRealTimer, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
+import { answerTimeoutOf } from "../cluster/timeouts.js";
 import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
 import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { replyComparison } from "../evidence/proofs.js";
@@ -38,8 +39,8 @@ import { NoQuorumError, noQuorum, StoppedError, whyTooLarge } from "./request-fa
 
 const LINKS_TIMEOUT_MS = 300;
 const LINGER_MS = 100;
-const SUBMIT_TIMEOUT_MS = 10_000;
 const CLOSED = "the client was closed before enough replicas had answered";
+const SESSION_ENDED = "no answer will come, because another program has used the identity of this client";
 /** If one of these changes, the client connects again. */
 const SETTINGS_OF_LINKS = ["clusterId", "replicas", "reads"] as const;
 
@@ -47,6 +48,7 @@ interface Pending {
   readonly operations: readonly string[];
   readonly readOnly: boolean;
   readonly shared: boolean;
+  readonly rivals: SubmitOptions["rivals"];
   readonly onSent: SubmitOptions["onSent"];
   readonly sentAt: number;
   timestamp: Timestamp | null;
@@ -112,9 +114,10 @@ export class ClusterClient {
     this.#rules = rulesForClients(config);
     this.#liar = liar;
     const session = sharingSession(randomInt(SESSIONS - 1));
-    const identity = { self: clientId(home.id), session, after: null, reads };
+    const identity = { self: clientId(home.id), session, after: null, reads, handlesLoad: true };
     const sizes = { replicas: config.replicas.length, window: limits.clientWindow, retryMs: timeouts.clientRetryMs };
-    this.#machine = new Client({ ...this.#rules, ...identity, ...sizes }, portsOf(keyring));
+    // A spread would give each client a hidden class of its own (see `contextOf` in net).
+    this.#machine = new Client(Object.assign({}, this.#rules, identity, sizes), portsOf(keyring));
     this.#driver = this.#driverOf(config, keyring);
     this.#history = this.#historyOf(config);
     this.#driver.start();
@@ -245,7 +248,7 @@ export class ClusterClient {
 
   async submit(operations: readonly string[], options: SubmitOptions = {}): Promise<SubmitOutcome> {
     this.check(operations);
-    const { timeoutMs = SUBMIT_TIMEOUT_MS, linger = true } = options;
+    const { timeoutMs = answerTimeoutOf(this.config), linger = true } = options;
     // The replicas must first say which timestamps are free.
     if (!this.#machine.hasSession) await this.untilSession(timeoutMs);
     if (this.#hasStopped) throw this.#stopped();
@@ -258,11 +261,13 @@ export class ClusterClient {
       );
     const pending = this.#submit(operations, options);
     try {
-      await this.#conditions.until(() => pending.accepted !== null || this.#hasStopped, timeoutMs);
+      const isResending = () => this.#machine.isResending(pending.timestamp);
+      await this.#conditions.until(() => !isResending() || this.#hasStopped, timeoutMs);
       if (pending.accepted === null) {
         if (this.#fatal !== null) throw this.#stopped(pending.timestamp);
         const request = { client: this.id, timestamp: pending.timestamp };
         if (this.#isClosed) throw new NoQuorumError(CLOSED, "the request might still take effect", request);
+        if (!isResending()) throw new NoQuorumError(SESSION_ENDED, "the request might have been executed", request);
         throw this.noQuorum(timeoutMs, request);
       }
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
@@ -330,12 +335,13 @@ export class ClusterClient {
   }
 
   #submit(operations: readonly string[], options: SubmitOptions) {
-    const { readOnly = false, linger = true, inOrder = false, toAllProposers = false, onSent } = options;
+    const { readOnly = false, linger = true, inOrder = false, rivals, onSent } = options;
     const shared = options.shared === true && this.canShare;
     const pending: Pending = {
       operations,
       readOnly: readOnly && this.config.reads === "fast",
       shared,
+      rivals,
       onSent,
       sentAt: performance.now(),
       timestamp: null,
@@ -349,7 +355,7 @@ export class ClusterClient {
       replies: linger ? "all" : "enough",
       inOrder,
       shared,
-      toAllProposers,
+      toAllProposers: rivals !== undefined,
     });
     this.#submitting = null;
     if (pending.timestamp === null) throw this.#stopped();
@@ -433,6 +439,7 @@ export interface LyingClient {
 }
 
 export interface SubmitOptions {
+  /** The default leaves time for view changes (`answerTimeoutOf`). */
   readonly timeoutMs?: number;
   /** The operations change nothing, so clusters with fast reads don't order them. */
   readonly readOnly?: boolean;
@@ -444,8 +451,8 @@ export interface SubmitOptions {
   readonly inOrder?: boolean;
   /** Each operation is a separate call. Without `canShare`, histories and replicas report them as one call. */
   readonly shared?: boolean;
-  /** In a DAG, all replicas get the request at once, instead of one. */
-  readonly toAllProposers?: boolean;
+  /** The clients of a race, with this one. In a DAG, all replicas then get the request at once, instead of one. */
+  readonly rivals?: readonly number[];
   /** Gets the request's timestamp, and the new one if the client has to submit the request again. */
   readonly onSent?: (timestamp: number) => void;
 }

@@ -1,8 +1,10 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { decodeText, natural, readAs, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
+import { namesIn, numbersIn, openFile, textIfThere } from "@bft/basics/files";
 import { clientId, clientPrincipal, isCustomModule, jsonIn, range, truthy, without } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { decodeText, defaultExportOf, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "@bft/modules";
+import { defaultExportOf } from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
 import {

@@ -1,3 +1,4 @@
+import { natural } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import {
@@ -23,7 +24,6 @@ import {
 } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { BUILT_IN_NAMES, classicNamed, isProtocol, protocolNamed } from "@bft/core/protocols";
-import { natural } from "@bft/modules";
 import {
   KeyFileError,
   Keyring,
@@ -394,6 +394,7 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     viewChangeTimeoutMs: timeouts.viewChangeMs,
     statusIntervalMs: timeouts.statusMs,
     rests: true,
+    handlesLoad: true,
     ...(cluster.roundMs !== undefined && { roundMs: cluster.roundMs }),
     ...(replicas.length >= MANY_REPLICAS && { wholeNewViewBytes: 0 }),
     ...limits,

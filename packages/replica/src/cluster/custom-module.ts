@@ -2,8 +2,9 @@ import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileS
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
+import { openFile, replaceFile, textIfThere } from "@bft/basics/files";
+import { takenError } from "@bft/basics/own-files";
 import { truthy } from "@bft/core";
-import { openFile, replaceFile, takenError, textIfThere } from "@bft/modules";
 import { keepLiesOutOfGit } from "./git-ignore.js";
 import { obstacleTo } from "./own-files.js";
 import type { ClusterPaths } from "./paths.js";

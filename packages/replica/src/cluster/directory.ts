@@ -1,21 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { decodeText, jsonProblem, readAs, TextError } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
+import { holdsOnlyLitter, makeFolder, namesIn, numbersIn, replaceFile } from "@bft/basics/files";
 import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, jsonIn, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import {
-  decodeText,
-  defaultExportOf,
-  holdsOnlyLitter,
-  jsonProblem,
-  makeFolder,
-  namesIn,
-  numbersIn,
-  readAs,
-  replaceFile,
-  TextError,
-} from "@bft/modules";
+import { defaultExportOf } from "@bft/modules";
 import { OPERATOR } from "@bft/net";
 import * as v from "valibot";
 import { freePorts, givenPorts } from "../ports.js";

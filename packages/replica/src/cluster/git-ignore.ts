@@ -3,8 +3,9 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { orNull } from "@bft/basics/errors";
+import { namesIn, replaceFile } from "@bft/basics/files";
+import { beginsLike } from "@bft/basics/own-files";
 import { distinct, range } from "@bft/core";
-import { beginsLike, namesIn, replaceFile } from "@bft/modules";
 import { contentOf, removeOwn } from "./own-files.js";
 import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, isGitIgnore, KEY, KEYS, type OwnName } from "./own-names.js";
 import { ClusterPaths, replicaKeyFiles } from "./paths.js";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemCode } from "@bft/basics/errors";
-import { makeFolder, namesIn, numbersIn, syncFolder } from "@bft/modules";
+import { makeFolder, namesIn, numbersIn, syncFolder } from "@bft/basics/files";
 import { contentOf, removeOwn } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 

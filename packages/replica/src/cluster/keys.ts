@@ -1,8 +1,8 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { ignoring } from "@bft/basics/errors";
+import { makeFolder, syncFolder } from "@bft/basics/files";
 import { clientId, clientPrincipal, range, replicaId, replicaPrincipal, toHex, truthy } from "@bft/core";
-import { makeFolder, syncFolder } from "@bft/modules";
 import { generateKeyPair, KeyFileError, type Member, type PrincipalKey, readKeyFile, selectScheme, writeKeyFile } from "@bft/net";
 import type { ClusterConfig } from "./config.js";
 import { keepKeysOutOfGit } from "./git-ignore.js";

@@ -2,6 +2,8 @@ import { randomBytes } from "node:crypto";
 import { renameSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { ClusterError, dirFlag, reasonOf, refuseUnderYarn, shellWord } from "@bft/basics/errors";
+import { ensureFolder, makeFolder, syncFolder, unfinishedFor } from "@bft/basics/files";
+import { isPresent } from "@bft/basics/own-files";
 import {
   areUneven,
   isCustomModule,
@@ -26,16 +28,7 @@ import {
   faultyStakeFor,
   protocolNamed,
 } from "@bft/core/protocols";
-import {
-  type BuiltService,
-  builtModule,
-  defaultExportOf,
-  ensureFolder,
-  isPresent,
-  makeFolder,
-  syncFolder,
-  unfinishedFor,
-} from "@bft/modules";
+import { type BuiltService, builtModule, defaultExportOf } from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";

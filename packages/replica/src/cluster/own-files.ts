@@ -1,9 +1,11 @@
 // Tells the files of a cluster from those of the user, by the table in own-names.ts, and deletes only the former.
 import { readdirSync, readFileSync, rmdirSync, rmSync, unlinkSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { decodeText, readJson } from "@bft/basics/decode";
 import { ignoring, orNull } from "@bft/basics/errors";
+import { isLitter, linkAt, namesIn, UNFINISHED } from "@bft/basics/files";
+import { beginsLike, isPresent, takenError } from "@bft/basics/own-files";
 import { getOrCreate, isCustomModule, truthy } from "@bft/core";
-import { beginsLike, decodeText, isLitter, isPresent, linkAt, namesIn, readJson, takenError } from "@bft/modules";
 import * as v from "valibot";
 import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.js";
 import { ClusterPaths } from "./paths.js";
@@ -75,9 +77,6 @@ const patterns = new Map<string, RegExp>();
 function patternOf({ name }: OwnName): RegExp {
   return getOrCreate(patterns, name, () => new RegExp(`^${name.replace(/[#%*.]/g, (sign) => WILDCARDS[sign] ?? sign)}$`));
 }
-
-/** `unfinishedFor` appends this to the name of a file or folder that it is still writing. */
-const UNFINISHED = /\.new-[0-9a-f]{16}$/;
 
 /** Returns the row of the table that describes a file. Null if a process has just deleted the file. */
 function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" | "unknown" | null {

@@ -9,8 +9,10 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { constants, gunzipSync } from "node:zlib";
 import { orNull } from "@bft/basics/errors";
+import { holdsOnlyLitter, linkAt, namesIn } from "@bft/basics/files";
+import { beginsLike, entryAt, headOf } from "@bft/basics/own-files";
 import { jsonIn } from "@bft/core";
-import { beginsLike, entryAt, headOf, holdsOnlyLitter, linkAt, namesIn, splitOrigin } from "@bft/modules";
+import { splitOrigin } from "@bft/modules";
 import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.js";
 
 /** What is known of the cluster in a folder, even if `cluster.json` is damaged or gone. */
@@ -190,7 +192,7 @@ export const CLUSTER: readonly OwnName[] = [
   ...["service.js", "protocol.js"].map((name) => file(name, isStoredCode)),
   file("service-in-use.json", orBlank(begins(/^\{"name":".*?","code":"/))),
   ...["initial-state", "initial-state.new"].map((name) => file(name, orBlank(begins(/^.{0,32}\{"(?:leaves|seq)":/s)))),
-  ...["verdicts.json", "spared.jsonl"].map((name) => file(name, orBlank(inCluster(begins(CONFIG))))),
+  ...["verdicts.json", "liars.jsonl", "spared.jsonl"].map((name) => file(name, orBlank(inCluster(begins(CONFIG))))),
   file("successor", (path, cluster) => cluster.exists && basename(dirname(dirname(path))) === "earlier"),
   ...["start.json", "replica-#.collecting.json"].flatMap((name) => [file(name, orBlank(isLock)), ...LOCK_FILES(name)]),
   file("down-asked", begins(/^$/)),

@@ -2,7 +2,8 @@ import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } f
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { ClusterError, ignoring, orNull } from "@bft/basics/errors";
-import { isPresent, linkAt, namesIn, takenError } from "@bft/modules";
+import { linkAt, namesIn } from "@bft/basics/files";
+import { isPresent, takenError } from "@bft/basics/own-files";
 import { sha256 } from "@bft/net";
 
 /** The longest path that a socket can have on both Linux and macOS. */
@@ -33,6 +34,7 @@ export class ClusterPaths extends Folder {
   readonly evidence = join(this.dir, "evidence");
   readonly history = join(this.dir, "history");
   readonly verdicts = join(this.dir, "verdicts.json");
+  readonly liars = join(this.dir, "liars.jsonl");
   readonly spared = join(this.dir, "spared.jsonl");
   /** Only for a classic: a file for each of the latest instances. */
   readonly instances = join(this.dir, "instances");

@@ -36,7 +36,7 @@ export function makeRoomForCluster(dir: string, replicas: number, needed: readon
   const { own, foreign } = contentOf(dir);
   const isReplacing = own.some(({ path }) => [paths.config, paths.copyOf(paths.config), paths.operatorKey].includes(path));
   const folders = [paths.keys, paths.copies, paths.clients, paths.history, paths.evidence, paths.instances, paths.allEarlier];
-  const findings = [paths.verdicts, paths.spared];
+  const findings = [paths.verdicts, paths.liars, paths.spared];
   const files = [paths.config, paths.copyOf(paths.config), ...findings, paths.serviceInUse, paths.proofOfEnd, ...needed];
   const ofReplicas = range(replicas).map(paths.replica);
   for (const { path, isTaken } of foreign) {

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError, orNull, reasonOf } from "@bft/basics/errors";
+import { textIfThere } from "@bft/basics/files";
 import {
   DamageError,
   getOrCreate,
@@ -12,7 +14,7 @@ import {
   type Snapshot,
   truthy,
 } from "@bft/core";
-import { type BuiltService, ModuleError, readJson, splitOrigin, textIfThere, UserService } from "@bft/modules";
+import { type BuiltService, ModuleError, splitOrigin, UserService } from "@bft/modules";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { readState } from "../disk/state-file.js";

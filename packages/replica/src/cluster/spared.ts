@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
+import { readJson } from "@bft/basics/decode";
+import { textIfThere } from "@bft/basics/files";
 import { distinct, groupBy, truthy } from "@bft/core";
-import { readJson, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ClusterPaths } from "./paths.js";
 import type { Lineage } from "./verdicts.js";

@@ -38,3 +38,10 @@ export function answerTimeoutOf(config: ClusterConfig): number {
   const crowding = isSpread(config) ? 1 : crowdingOf(config.replicas.length);
   return Math.max(crowding * ANSWER_TIMEOUT_MS, VIEW_TIMEOUTS_PER_ANSWER * config.timeouts.viewChangeMs);
 }
+
+const CHANGE_TIMEOUT_MS = 60_000;
+
+/** How long a command waits for a reconfiguration to be ordered, and then for its confirmation. */
+export function changeTimeoutOf(config: ClusterConfig): number {
+  return Math.max(CHANGE_TIMEOUT_MS, answerTimeoutOf(config));
+}

@@ -1,7 +1,9 @@
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError } from "@bft/basics/errors";
-import { ascending } from "@bft/core";
-import { readJson, replaceFile, textIfThere } from "@bft/modules";
+import { replaceFile, textIfThere, updateFile } from "@bft/basics/files";
+import { ascending, truthy } from "@bft/core";
 import * as v from "valibot";
 import { ClusterPaths } from "./paths.js";
 
@@ -18,7 +20,7 @@ const forkSchema = v.object({
   replicas: keptSchema.entries.replicas,
   /** With `batch`, they executed different requests, or got different results. With `state`, checkpoints differ. */
   differs: v.picklist(["batch", "state"]),
-  /** False if one of the replicas is known to have lied before. */
+  /** False if one of the replicas had been set to lie before it executed this number. */
   areCorrect: v.boolean(),
   seenAtMs: v.nullable(v.number()),
 });
@@ -34,43 +36,68 @@ export type KeptVerdict = v.InferOutput<typeof keptSchema>;
 /** A cluster of any kind, with the ids that it had before its members changed. */
 export type Lineage = Readonly<{ dir: string; config: Readonly<{ clusterId: string; earlier?: readonly string[] }> }>;
 
-function keptIn({ dir, config: { clusterId, earlier = [] } }: Lineage): Kept {
-  const file = new ClusterPaths(dir).verdicts;
-  const text = textIfThere(file);
-  if (text === null) return { checks: [] };
+const lineageSchema = v.object({ clusterId: v.string(), earlier: v.optional(v.array(v.string()), []) });
+const NOTHING: Kept = { checks: [] };
+
+const idsOf = ({ clusterId, earlier = [] }: Lineage["config"]) => [...earlier, clusterId];
+
+/**
+ * What the text of the file says about this cluster, and under which id this cluster may write the file. A command can
+ * outlive the cluster that it has loaded. It then adds to the successor's file, and leaves a fresh cluster's alone.
+ */
+function readKept({ dir, config }: Lineage, text: string | null): Readonly<{ kept: Kept; writesAs: string | null }> {
+  const paths = new ClusterPaths(dir);
+  if (text === null) return { kept: NOTHING, writesAs: config.clusterId };
   const kept = readJson(fileSchema, text);
-  if (kept === null) throw new ClusterError("cluster-damaged", `${file} is damaged; to forget earlier violations, delete it`);
+  if (kept === null)
+    throw new ClusterError("cluster-damaged", `${paths.verdicts} is damaged; to forget earlier violations, delete it`);
+  if (idsOf(config).includes(kept.clusterId)) return { kept, writesAs: config.clusterId };
+  const present = idsOf(readJson(lineageSchema, textIfThere(paths.config) ?? "") ?? config);
   // `bft up --fresh` of an earlier release leaves this file behind.
-  return [clusterId, ...earlier].includes(kept.clusterId) ? kept : { checks: [] };
+  if (!present.includes(kept.clusterId)) return { kept: NOTHING, writesAs: config.clusterId };
+  return present.includes(config.clusterId) ? { kept, writesAs: kept.clusterId } : { kept: NOTHING, writesAs: null };
 }
 
-function keep(cluster: Lineage, news: Partial<Kept>): void {
-  const { checks, fork } = { ...keptIn(cluster), ...news };
-  const text = JSON.stringify({ clusterId: cluster.config.clusterId, checks, fork });
-  replaceFile(new ClusterPaths(cluster.dir).verdicts, `${text}\n`, true);
+function keptIn(cluster: Lineage): Kept {
+  return readKept(cluster, textIfThere(new ClusterPaths(cluster.dir).verdicts)).kept;
+}
+
+/** `change` is called again if another command saves something meanwhile. */
+function keep(cluster: Lineage, change: (kept: Kept) => Kept): void {
+  updateFile(new ClusterPaths(cluster.dir).verdicts, (text) => {
+    const { kept, writesAs } = readKept(cluster, text);
+    const { checks, fork } = change(kept);
+    if (writesAs === null || isDeepStrictEqual([checks, fork], [kept.checks, kept.fork])) return null;
+    return `${JSON.stringify({ clusterId: writesAs, checks, fork })}\n`;
+  });
 }
 
 export function keptVerdicts(cluster: Lineage): readonly KeptVerdict[] {
   return keptIn(cluster).checks;
 }
 
-export function keepVerdicts(cluster: Lineage, checks: readonly KeptVerdict[]): void {
-  keep(cluster, { checks });
+export function keepVerdicts(cluster: Lineage, change: (checks: readonly KeptVerdict[]) => readonly KeptVerdict[]): void {
+  keep(cluster, (kept) => ({ ...kept, checks: change(kept.checks) }));
 }
 
 /** The fork that some command has seen, or else the one that `bft check` has found. */
 export function keptFork(cluster: Lineage): Fork | null {
-  const { checks, fork } = keptIn(cluster);
+  return forkIn(keptIn(cluster));
+}
+
+function forkIn({ checks, fork }: Kept): Fork | null {
   const foundBy = (checker: string, differs: Fork["differs"]): Fork | null => {
     const { seq = null, replicas = [] } = checks.find(({ name, verdict }) => name === checker && verdict === "violated") ?? {};
     return seq === null ? null : { seq, replicas: ascending(replicas), differs, areCorrect: true, seenAtMs: null };
   };
-  const inBatches = fork?.differs === "batch" ? fork : foundBy("agreement", "batch");
-  return inBatches ?? fork ?? foundBy("state", "state");
+  const forks = truthy([fork, foundBy("agreement", "batch"), foundBy("state", "state")]);
+  const ofCorrect = forks.filter(({ areCorrect }) => areCorrect);
+  return ofCorrect.find(({ differs }) => differs === "batch") ?? ofCorrect[0] ?? fork ?? null;
 }
 
-export function keepFork(cluster: Lineage, fork: Fork): void {
-  keep(cluster, { fork });
+/** Saves the fork if it `replaces` the one that the folder has at that moment. */
+export function keepFork(cluster: Lineage, fork: Fork, replaces: (fork: Fork, known: Fork | null) => boolean): void {
+  keep(cluster, (kept) => (replaces(fork, forkIn(kept)) ? { ...kept, fork } : kept));
 }
 
 const instanceSchema = v.object({

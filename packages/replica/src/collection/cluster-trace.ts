@@ -2,9 +2,11 @@ import { groupBy, itemAtStake, NO_OPERATION, requestText, rootDigest, type Trace
 import { sha256 } from "@bft/net";
 import { clientsElsewhere } from "../client/home.js";
 import type { ClusterConfig } from "../cluster/config.js";
+import { keptLiars } from "../cluster/liars.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestOf } from "../trace/history-reader.js";
+import { showsLie } from "../trace/lies.js";
 import { mergedByTime, mergedCausally } from "../trace/merge.js";
 import { measuredClock, shiftOf } from "../trace/replica-clock.js";
 import { type KeptState, keptState } from "../trace/segment-packer.js";
@@ -35,6 +37,7 @@ export class ClusterTrace {
   readonly #readers: readonly TraceReader[];
   readonly #isOfThisBoot: boolean;
   readonly #omitted: readonly number[];
+  #liarsWithoutTrace: readonly number[] | null = null;
 
   /** Omits the events after `end`, a time on the clock of this host. */
   constructor(
@@ -66,12 +69,20 @@ export class ClusterTrace {
   }
 
   get liars(): readonly number[] {
-    return this.summaries().flatMap(({ lied, replica }) => (lied || this.#omitted.includes(replica) ? [replica] : []));
+    return this.summaries().flatMap(({ lied, replica }) => (lied || this.#liesUntraced(replica) ? [replica] : []));
   }
 
   /** The other liars are judged until their `behaves` event, so that a lie excuses nothing that came before it. */
   get liarsFromTheStart(): readonly number[] {
-    return this.#readers.flatMap(({ hasLiedUnseen }, id) => (hasLiedUnseen || this.#omitted.includes(id) ? id : []));
+    return this.#readers.flatMap(({ hasLiedUnseen }, id) => (hasLiedUnseen || this.#liesUntraced(id) ? id : []));
+  }
+
+  /** A liar's trace can be lost with its disk. */
+  #liesUntraced(replica: number): boolean {
+    this.#liarsWithoutTrace ??= keptLiars({ dir: this.#paths.dir, config: this.#cluster })
+      .map(({ id }) => id)
+      .filter((id) => !showsLie(this.#paths.trace(id), this.#cluster.clusterId));
+    return this.#omitted.includes(replica) || this.#liarsWithoutTrace.includes(replica);
   }
 
   /** At most `cutMax` traces may have lost their beginning. */

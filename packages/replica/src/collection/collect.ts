@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { inflateRaw } from "node:zlib";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
-import { namesIn, sizeOfFile } from "@bft/modules";
+import { namesIn, sizeOfFile } from "@bft/basics/files";
 import { AdminClient, invalidAnswer, UnreachableError } from "../admin/client.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "../admin/offered-files.js";
 import type { ClusterConfig } from "../cluster/config.js";

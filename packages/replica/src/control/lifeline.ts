@@ -6,7 +6,7 @@
 import { randomBytes } from "node:crypto";
 import { renameSync, unlinkSync } from "node:fs";
 import { ignoring, orNull } from "@bft/basics/errors";
-import { entryAt } from "@bft/modules";
+import { entryAt } from "@bft/basics/own-files";
 import { ClusterPaths } from "../cluster/paths.js";
 import { connected, serveSocket } from "../ports.js";
 import { folderOf } from "../processes/lock.js";

@@ -3,8 +3,8 @@ import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/basics/errors";
+import { openFile, syncFolder } from "@bft/basics/files";
 import { DamageError } from "@bft/core";
-import { openFile, syncFolder } from "@bft/modules";
 import type { Work } from "@bft/net";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";

@@ -2,8 +2,8 @@ import { appendFile, appendFileSync, closeSync, mkdirSync, openSync, rmSync, sta
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { isDiskFull, orNull } from "@bft/basics/errors";
+import { namesIn, sizeOfFile } from "@bft/basics/files";
 import { sum } from "@bft/core";
-import { namesIn, sizeOfFile } from "@bft/modules";
 
 /** One of the numbered files in a folder. The oldest files are deleted to make room for new ones. */
 export type RingSegment = Readonly<{ number: number; path: string }>;

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
+import { natural, readAs } from "@bft/basics/decode";
 import {
   DamageError,
   type Digest,
@@ -16,7 +17,6 @@ import {
   treeOfLeaves,
   trieAppend,
 } from "@bft/core";
-import { natural, readAs } from "@bft/modules";
 import * as v from "valibot";
 import { encodeGroup, GroupFile } from "./group-file.js";
 

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { numbersIn, syncFolder } from "@bft/basics/files";
 import {
   changesFor,
   changesToSave,
@@ -12,7 +13,6 @@ import {
   type SeqNum,
   type SessionId,
 } from "@bft/core";
-import { numbersIn, syncFolder } from "@bft/modules";
 import { afterwards, type DurableLog, type Work } from "@bft/net";
 import type { Durability } from "./durable-log.js";
 import { makesRoom } from "./ring.js";

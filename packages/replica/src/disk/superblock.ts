@@ -1,8 +1,9 @@
 import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { readJson } from "@bft/basics/decode";
+import { syncFolder, textIfThere } from "@bft/basics/files";
 import type { Superblock } from "@bft/core";
-import { readJson, syncFolder, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 
 const schema = v.object({

@@ -1,6 +1,18 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { decodeText, natural, readJson } from "@bft/basics/decode";
 import { ClusterError, ignoring, orNull } from "@bft/basics/errors";
+import {
+  holdsOnlyLitter,
+  linkAt,
+  makeFolder,
+  namesIn,
+  readIfThere,
+  replaceFile,
+  syncFolder,
+  textIfThere,
+  unfinishedFor,
+} from "@bft/basics/files";
 import {
   type Beginning,
   jsonIn,
@@ -11,20 +23,6 @@ import {
   replicaPrincipal,
   toHex,
 } from "@bft/core";
-import {
-  decodeText,
-  holdsOnlyLitter,
-  linkAt,
-  makeFolder,
-  namesIn,
-  natural,
-  readIfThere,
-  readJson,
-  replaceFile,
-  syncFolder,
-  textIfThere,
-  unfinishedFor,
-} from "@bft/modules";
 import { type EndedCluster, encodeEnvelopeFrame, type PrincipalKey, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";

@@ -1,5 +1,5 @@
+import { natural, readJson } from "@bft/basics/decode";
 import { type Beginning, type Reconfiguration, readReconfiguration, reconfigurationOperation } from "@bft/core";
-import { natural, readJson } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";

@@ -1,4 +1,4 @@
-import { syncFolder } from "@bft/modules";
+import { syncFolder } from "@bft/basics/files";
 import {
   CHANGED_LEADERS,
   CHANGED_RULES,

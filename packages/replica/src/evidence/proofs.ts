@@ -1,10 +1,11 @@
 import { mkdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
+import { natural, readJson } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
+import { namesIn, replaceFile } from "@bft/basics/files";
 import { type ClientMessage, type Ports, type SignedOf, toHex } from "@bft/core";
 import { type ProofRefusal, type ProofVerdict, verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
-import { namesIn, natural, readJson, replaceFile } from "@bft/modules";
 import { type PublicKeys, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";

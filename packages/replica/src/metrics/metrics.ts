@@ -1,6 +1,6 @@
 import { ascending, epochOf, sum, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import type { ReplicaLink, ReplicaStatus } from "../admin/status.js";
+import { poolDropsOf, RECENT_DROP_MS, type ReplicaLink, type ReplicaStatus } from "../admin/status.js";
 
 export interface Observed extends ReplicaStatus {
   readonly viewChangesStarted: number;
@@ -35,6 +35,14 @@ const metricsOf = ({ machine, links, loopLagSeconds: lag, ...status }: Observed)
   bft_low_water_mark: ["h, the last stable checkpoint", machine.lowWaterMark],
   bft_high_water_mark: ["H, the highest sequence number that the replica accepts", machine.highWaterMark],
   bft_queued_requests: ["Client requests that are waiting to be executed", machine.queued],
+  bft_pool_full: [
+    `1 if the replica dropped a request in the last ${RECENT_DROP_MS / 1000} s because its pool, or the client's share of it, was full`,
+    status.poolFullAgoMs !== undefined && status.poolFullAgoMs < RECENT_DROP_MS,
+  ],
+  bft_pool_dropped_requests_total: [
+    "Requests dropped because the pool, or the client's share of it, was full; each copy of a request counts",
+    poolDropsOf(status),
+  ],
   bft_slots_in_flight: [
     "Slots among the latest 32 that were proposed, but not executed yet",
     machine.slots.filter(({ prePrepared, executed }) => prePrepared && !executed).length,

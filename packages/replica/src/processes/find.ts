@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { linkAt, namesIn, numbersIn } from "@bft/modules";
+import { linkAt, namesIn, numbersIn } from "@bft/basics/files";
 import { lookUpProcess } from "./lock.js";
 
 /** A replica, or the supervisor of nodes. */

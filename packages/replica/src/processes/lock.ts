@@ -3,8 +3,9 @@ import { constants, existsSync, linkSync, rmSync, statSync, writeFileSync } from
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
+import { readJson } from "@bft/basics/decode";
 import { ignoring } from "@bft/basics/errors";
-import { ensureFolder, linkAt, namesIn, openFile, readJson, textIfThere, unfinishedFor } from "@bft/modules";
+import { ensureFolder, linkAt, namesIn, openFile, textIfThere, unfinishedFor } from "@bft/basics/files";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/host-clock.js";

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from "node:fs";
+import { natural, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, refuseUnderYarn, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
-import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";

@@ -3,8 +3,8 @@
 import { statSync } from "node:fs";
 import { dirname } from "node:path";
 import { ClusterError, orNull } from "@bft/basics/errors";
+import { textIfThere } from "@bft/basics/files";
 import { sum } from "@bft/core";
-import { textIfThere } from "@bft/modules";
 import { processIds, procText } from "./find.js";
 
 /** Node.js starts seven threads, and four more at its first asynchronous access to a file. */

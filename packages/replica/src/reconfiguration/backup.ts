@@ -1,7 +1,9 @@
 import { copyFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
+import { syncFolder, textIfThere, unfinishedFor } from "@bft/basics/files";
 import {
   codeIn,
   continuedAfter,
@@ -17,7 +19,6 @@ import {
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
-import { readJson, syncFolder, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { AdminClient } from "../admin/client.js";

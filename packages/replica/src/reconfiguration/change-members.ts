@@ -1,5 +1,6 @@
 import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { ClusterError } from "@bft/basics/errors";
+import { makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "@bft/basics/files";
 import { manualPage } from "@bft/basics/manual";
 import {
   isCustomModule,
@@ -13,7 +14,6 @@ import {
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "@bft/modules";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { followExecuted } from "../client/executed.js";
@@ -24,6 +24,7 @@ import { keepKeysOutOfGit } from "../cluster/git-ignore.js";
 import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.js";
 import { contentOf, refuseTaken, removeOwn, takenIn } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
+import { changeTimeoutOf } from "../cluster/timeouts.js";
 import { writeSuperblock } from "../disk/superblock.js";
 import { hasBeenMember, latestCluster } from "../earlier-clusters/earlier-clusters.js";
 import { type MemberAddress, type NextMembers, orderFor, whoStays } from "../earlier-clusters/next-cluster.js";
@@ -209,17 +210,16 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   return now;
 }
 
-const CHANGE_TIMEOUT_MS = 60_000;
-
 export async function orderChange(dir: string, config: ClusterConfig, plan: PlannedChange): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   await using client = await ClusterClient.open(dir);
   renameKeys(paths, config);
   const order = orderFor(paths, config, plan);
-  const { results, timestamp } = await client.submit([order], { timeoutMs: CHANGE_TIMEOUT_MS, linger: false });
+  const timeoutMs = changeTimeoutOf(config);
+  const { results, timestamp } = await client.submit([order], { timeoutMs, linger: false });
   if (!results[0]?.ok)
     throw new ClusterError("refused", `the replicas refused the change, and nothing has changed: ${results[0]?.value ?? ""}`);
-  return await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS, timestamp);
+  return await client.nextCluster(config.clusterId, timeoutMs, timestamp);
 }
 
 const FOLLOW_TIMEOUT_MS = 10_000;

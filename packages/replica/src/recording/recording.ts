@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
+import { natural, readJson } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
 import { type Effect, type Entry, type Input, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
-import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";

@@ -3,6 +3,7 @@ import { ascending, type Effect, type Machine, type MessageBase, type SavedState
 import { protocolNamed } from "@bft/core/protocols";
 import type { DriverObserver } from "@bft/net";
 import { replicaConfigOf } from "../cluster/config.js";
+import { keepLiar, keptLiars } from "../cluster/liars.js";
 import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
 import { EvidenceFolder, verdictOn } from "../evidence/proofs.js";
 import { resultsDependOn } from "../processes/process-file.js";
@@ -18,6 +19,10 @@ export interface AuditTrail {
   readonly observer: DriverObserver<MessageBase>;
   /** The replicas against which there is a proof. */
   convicted(): number[];
+  /** What the replica had executed when it, or an earlier process of it, was first set to lie. Null if it never was. */
+  liedAfterSeq(): number | null;
+  /** Call this before the behaviour takes effect. */
+  behaviourChanged(name: string | null): void;
   note(effect: Effect): void;
   close(): Promise<void>;
 }
@@ -30,10 +35,13 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
   const traced = cluster.trace === "full";
   const evidence = new EvidenceFolder(paths.evidence, cluster);
   const convicted = new Set(evidence.convicted());
+  const folder = { dir: paths.dir, config: cluster };
+  let liedAfterSeq = keptLiars(folder).find((liar) => liar.id === id)?.afterSeq ?? null;
   const trace = new ReplicaTrace({
     folder: paths.trace(id),
     clusterId,
     before: earlierClustersOf(paths.dir, cluster, id).map((earlier) => earlier.config.clusterId),
+    hasLied: liedAfterSeq !== null,
     state: join(paths.replica(id), log?.name ?? ".", "state"),
     config,
     protocol,
@@ -78,6 +86,19 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
     trace,
     observer: traced ? observer : {},
     convicted: () => ascending(convicted),
+    liedAfterSeq: () => liedAfterSeq,
+
+    behaviourChanged(name: string | null): void {
+      trace.behaviourChanged(name);
+      if (name === null) return;
+      const { lastExecuted } = machine.inspect();
+      liedAfterSeq = Math.min(liedAfterSeq ?? lastExecuted, lastExecuted);
+      try {
+        keepLiar(folder, { id, afterSeq: liedAfterSeq });
+      } catch (error) {
+        text.warn({ err: error }, "could not record that this replica lies");
+      }
+    },
 
     note(effect: Effect): void {
       trace.note(effect, isRoutine);

@@ -1,8 +1,10 @@
+import { EVERY_KIND, kindsOf } from "@bft/basics/faults";
 import { groupBy, type ReplicaId, range, replicaId, without } from "@bft/core";
 import { type DriverStats, type LinkFault, LinkFaults, type OutgoingFilter, SOUND_LINK, sameFault } from "@bft/net";
 import type { LinkChange } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import type { Regions } from "../cluster/config.js";
+import type { TracedFault } from "../trace/replica-trace.js";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 
@@ -60,8 +62,15 @@ export function changedFault(before: LinkFault, id: number, change: LinkChange):
   }
 }
 
+/** What a trace records about a link's fault, or about its repair (null). */
+export function tracedFault(fault: LinkFault | null): TracedFault {
+  if (fault === null) return { fault };
+  if (fault.cut) return { fault: faultText(fault), drops: [EVERY_KIND] };
+  return { fault: faultText(fault), ...(fault.drop === 1 && { drops: kindsOf(fault) ?? [EVERY_KIND] }) };
+}
+
 /** cli/src/chart reads this text back. */
-export function faultText({ cut, kind, ...impairment }: LinkFault): string {
+function faultText({ cut, kind, ...impairment }: LinkFault): string {
   if (cut) return "cut";
   const wrong = Object.entries(impairment).filter(([, value]) => value > 0);
   const only = kind === undefined ? "" : ` of ${kind}`;

@@ -14,7 +14,8 @@ export class RecentBatches {
     if (effect.kind !== "executed") return;
     const { seq, digest, requests } = effect;
     const count = sum(requests, ({ operations }) => operations.length);
-    this.#batches.push({ seq, digest, count, operations: firstOperations(effect) });
+    const skipped = effect.skipped?.slice(0, OPERATIONS_KEPT).map((each) => ({ ...each, operation: copyOf(each.operation) }));
+    this.#batches.push({ seq, digest, count, operations: firstOperations(effect), ...(skipped && { skipped }) });
     if (this.#batches.length > 2 * BATCHES_KEPT) this.#batches = this.latest();
   };
 
@@ -39,7 +40,10 @@ function firstOperations({ requests }: Executed): RecentBatch["operations"] {
 }
 
 function shortened(text: string): string {
-  if (text.length <= TEXT_LENGTH_MAX) return text;
-  // A mere slice would keep the whole text in memory.
-  return Buffer.from(`${text.slice(0, TEXT_LENGTH_MAX - 1)}…`).toString();
+  return text.length <= TEXT_LENGTH_MAX ? text : copyOf(`${text.slice(0, TEXT_LENGTH_MAX - 1)}…`);
+}
+
+/** A mere slice would keep the whole text in memory. */
+function copyOf(text: string): string {
+  return Buffer.from(text).toString();
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ClusterError, orNull } from "@bft/basics/errors";
+import { makeFolder, namesIn, sizeOfFile, syncFolder } from "@bft/basics/files";
 import {
   type Change,
   DamageError,
@@ -15,7 +16,6 @@ import {
   toHex,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { makeFolder, namesIn, sizeOfFile, syncFolder } from "@bft/modules";
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
 import { keysIn } from "../cluster/keys.js";

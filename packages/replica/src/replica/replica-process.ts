@@ -24,7 +24,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import { offering } from "../admin/offered-files.js";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
-import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
+import { POOL_FULL, type ReplicaEvent, type ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/custom-module.js";
 import { serviceOf } from "../cluster/service.js";
@@ -39,7 +39,7 @@ import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
 import { type HeldState, heldState } from "./held-state.js";
-import { faultText, LinkControl, withDistance } from "./link-control.js";
+import { LinkControl, tracedFault, withDistance } from "./link-control.js";
 import { timedService } from "./load.js";
 import type { ReplicaParts, Succeeded } from "./options.js";
 import { RaceGate } from "./race-gate.js";
@@ -91,6 +91,7 @@ export class ReplicaProcess {
   readonly #behave: (lie: Asked<"behave">) => void;
   #operationsExecuted = 0;
   #executedMs = 0;
+  #poolFullAtMs: number | null = null;
   #hasStarted = false;
   #ending = false;
   #failure: string | null = null;
@@ -130,7 +131,7 @@ export class ReplicaProcess {
     text.info({ lastExecuted }, "recovered");
     this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
     this.#linkControl = new LinkControl(id, cluster.replicas.length, (event) => {
-      this.#auditTrail.trace.linkFault(event.replicas, event.fault && faultText(event.fault));
+      this.#auditTrail.trace.linkFault(event.replicas, tracedFault(event.fault));
       own.noteLinkFaults(this.#linkControl.hasFaults);
       this.#report(event);
     });
@@ -164,6 +165,10 @@ export class ReplicaProcess {
           this.#auditTrail.observer.onInput?.(input);
         },
         onEffect: (effect) => this.#onEffect(effect),
+        onDropped: (from, message, reason, signature) => {
+          this.#onDropped(reason);
+          this.#auditTrail.observer.onDropped?.(from, message, reason, signature);
+        },
         onRefused: (peer, reason, count) => {
           this.#auditTrail.trace.refused(peer, reason);
           this.#report(eventOfRefusal(peer, reason, count));
@@ -177,7 +182,7 @@ export class ReplicaProcess {
       const { rivals } = this.#race;
       const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices, rivals };
       const lie = name === null ? null : parts.behaviour(name, context);
-      this.#auditTrail.trace.behaviourChanged(name);
+      this.#auditTrail.behaviourChanged(name);
       this.#driver.setBehaviour(lie);
       this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
       this.#lieSummary = lie?.summary;
@@ -388,6 +393,7 @@ export class ReplicaProcess {
     this.#metrics?.note(effect);
     this.#auditTrail.note(effect);
     this.#recent.note(effect);
+    if (effect.kind === "dropped") this.#onDropped(effect.reason);
     if (effect.kind === "executed") {
       const { seq, requests } = effect;
       for (const { operations } of requests) this.#operationsExecuted += operations.length;
@@ -399,6 +405,10 @@ export class ReplicaProcess {
       this.succeeded.resolve({ beginning: { seq, stateDigest, order }, proof: proof.payload });
     }
     this.#report(eventOfEffect(effect));
+  }
+
+  #onDropped(reason: string): void {
+    if (reason === POOL_FULL) this.#poolFullAtMs = performance.now();
   }
 
   #report(event: ReplicaEvent["event"] | null): void {
@@ -414,6 +424,7 @@ export class ReplicaProcess {
     const { id, cluster, keyring, log, memory } = this.#parts;
     const { links: _links, writes: _, ...stats } = this.#driver.stats();
     const { user, system } = process.cpuUsage();
+    const afterSeq = this.#auditTrail.liedAfterSeq();
     return {
       id,
       pid: process.pid,
@@ -421,10 +432,12 @@ export class ReplicaProcess {
       service: cluster.service,
       behaviour: this.#lie?.behaviour ?? null,
       ...(this.#lieSummary !== undefined && { lieSummary: this.#lieSummary }),
+      ...(afterSeq !== null && { lied: { afterSeq, clusterId: cluster.clusterId } }),
       asks: log === null,
       canChangeMembers: true,
       refusesForGood: true,
       filtersKinds: true,
+      filtersKindLists: true,
       uptimeMs: Math.round(process.uptime() * 1000),
       memory: memory(),
       cpuMs: (user + system) / 1000,
@@ -432,6 +445,7 @@ export class ReplicaProcess {
       signatures: cluster.auth === "none" ? { made: 0, checked: 0 } : { ...keyring.signatures },
       machine: this.#machine.inspect(),
       waitedMs: this.#waiting.ms,
+      ...(this.#poolFullAtMs !== null && { poolFullAgoMs: Math.round(performance.now() - this.#poolFullAtMs) }),
       links: this.#linkControl.describe(this.links()),
       convicted: this.#auditTrail.convicted(),
       metrics: this.#metrics?.url ?? null,

@@ -1,12 +1,13 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
+import { isPresent } from "@bft/basics/own-files";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
-import { isPresent } from "@bft/modules";
 import { setRealTimer } from "@bft/net";
 import { isHistory } from "../cluster/own-names.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
+import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
 
 /** Limits all histories of a cluster together. */
@@ -32,7 +33,15 @@ interface ClientHistoryOptions {
   readonly bytesMax?: number;
 }
 
-type Invoked = Readonly<{ operations: readonly string[]; readOnly: boolean; shared?: boolean }>;
+type Invoked = Readonly<{
+  operations: readonly string[];
+  readOnly: boolean;
+  shared?: boolean;
+  rivals?: readonly number[] | undefined;
+}>;
+
+/** All histories of a process encode their lines here. */
+const scratch = Buffer.allocUnsafeSlow(256 << 10);
 
 /** By folder: how many bytes this process can write before it measures the folder again. */
 const allowances = new Map<string, number>();
@@ -48,7 +57,7 @@ export class ClientHistory {
   readonly #bytesMax: number;
   readonly #header: HistoryHeader;
   #fd: number | null = null;
-  #waiting = "";
+  readonly #waiting: string[] = [];
   #isFlushDue = false;
   #isPacking = false;
 
@@ -72,7 +81,7 @@ export class ClientHistory {
   }
 
   /** Call this before the request is sent. Pass the values that the client has signed. */
-  invoked(timestamp: number, { operations, readOnly, shared }: Invoked): void {
+  invoked(timestamp: number, { operations, readOnly, shared, rivals }: Invoked): void {
     this.#put({
       at: traceNow(),
       kind: "invoked",
@@ -81,6 +90,7 @@ export class ClientHistory {
       operations,
       readOnly,
       ...(shared && { shared }),
+      ...(rivals && { rivals }),
     });
     this.#flush();
   }
@@ -115,18 +125,19 @@ export class ClientHistory {
   }
 
   #flush(): void {
-    const text = this.#waiting;
-    this.#waiting = "";
-    if (text !== "") this.#trying(() => this.#write(text));
+    const pieces = this.#waiting.splice(0);
+    if (pieces.length > 0) this.#trying(() => this.#write(pieces));
   }
 
   #put(event: UntimedClientEvent & { readonly at: number }): void {
-    if (this.#fd !== null) this.#waiting += lineOf(event);
+    if (this.#fd !== null) this.#waiting.push(...linePieces(event));
   }
 
-  #write(text: string): void {
+  #write(pieces: readonly string[]): void {
     if (this.#fd === null) return;
-    const bytes = Buffer.byteLength(text);
+    const bytesMax = piecesBytesMax(pieces);
+    const buffer = bytesMax <= scratch.length ? scratch : Buffer.allocUnsafe(bytesMax);
+    const bytes = writePieces(buffer, 0, pieces);
     let allowance = (allowances.get(this.#folder) ?? 0) - bytes;
     if (allowance < 0) {
       const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
@@ -134,7 +145,7 @@ export class ClientHistory {
       allowance = Math.max(FILE_PART_MIN * this.#bytesMax, FREE_PART * free);
     }
     allowances.set(this.#folder, allowance);
-    appendFileSync(this.#fd, text);
+    appendFileSync(this.#fd, buffer.subarray(0, bytes));
   }
 
   #beginFile(full: number): void {

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
+import { sizeOfFile } from "@bft/basics/files";
 import { jsonIn, readTraceEvent, type TraceEvent } from "@bft/core";
-import { sizeOfFile } from "@bft/modules";
 import { bootId } from "../disk/host-clock.js";
 import { ringSegments } from "../disk/ring.js";
 import { eventOf, headerIn } from "./format.js";

@@ -1,5 +1,5 @@
+import { natural, readJson } from "@bft/basics/decode";
 import { isTraceEvent, type TraceEvent } from "@bft/core";
-import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
 

@@ -1,6 +1,6 @@
 import { basename, join } from "node:path";
+import { namesIn } from "@bft/basics/files";
 import { groupBy, jsonIn, requestText, type TraceEvent } from "@bft/core";
-import { namesIn } from "@bft/modules";
 import * as v from "valibot";
 import { type Acknowledged, acknowledgedIn } from "./answers.js";
 import { withCarriedOver } from "./carried-over.js";

@@ -1,6 +1,7 @@
 import { readSync } from "node:fs";
+import { LineDecoder, natural, readJson, TextError } from "@bft/basics/decode";
+import { openFile } from "@bft/basics/files";
 import { faultyStake, isCustomModule, jsonIn, type TraceEvent, whyNotStakes } from "@bft/core";
-import { LineDecoder, natural, openFile, readJson, TextError } from "@bft/modules";
 import * as v from "valibot";
 import { eventOf, TRACE_VERSION } from "./format.js";
 

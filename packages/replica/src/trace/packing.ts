@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { createWriteStream, existsSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
+import { createWriteStream, existsSync, lstatSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import { open, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
+import { openFile, readIfThere } from "@bft/basics/files";
 import { sum } from "@bft/core";
-import { openFile, readIfThere } from "@bft/modules";
 import { isHistory } from "../cluster/own-names.js";
 
 const PACKED = ".gz";
@@ -115,6 +115,12 @@ export function bytesIn(folder: string): number {
   return sum(readdirSync(folder), (name) => statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0);
 }
 
+/**
+ * Packed parts stay while they have at most this share of the limit. It is then the open files that fill the folder,
+ * and their clients will pack them. Deleting would free little, and leave `bft check` without the beginning.
+ */
+const PARTS_SHARE_MIN = 1 / 32;
+
 let packing: Promise<void> = Promise.resolve();
 
 /**
@@ -127,20 +133,26 @@ export function packParts(folder: string, bytesMax: number): Promise<void> {
   return packing;
 }
 
+/** A user's file can have such a name too, so ask `isHistory` before changing a file. */
 function partsIn(folder: string): readonly string[] {
   const names = readdirSync(folder).filter((name) => /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name));
-  return names.map((name) => join(folder, name)).filter(isHistory);
+  return names.map((name) => join(folder, name));
 }
 
 async function packNow(folder: string, bytesMax: number): Promise<void> {
   try {
     await removeUnfinished(folder);
     const isFree = (path: string) => !existsSync(path) || isHistory(path);
-    for (const path of partsIn(folder)) if (!isPacked(path) && isFree(path + PACKED)) await pack(path);
+    for (const path of partsIn(folder)) if (!isPacked(path) && isHistory(path) && isFree(path + PACKED)) await pack(path);
+    if (bytesIn(folder) <= bytesMax) return;
     const parts = partsIn(folder)
-      .map((path) => ({ path, ...statSync(path) }))
-      .sort((a, b) => a.mtimeMs - b.mtimeMs);
-    for (const { path } of parts) if (bytesIn(folder) > bytesMax) rmSync(path, { force: true });
+      .map((path) => ({ path, stats: lstatSync(path) }))
+      .sort((a, b) => a.stats.mtimeMs - b.stats.mtimeMs);
+    for (const [index, { path }] of parts.entries()) {
+      if (sum(parts.slice(index), ({ stats }) => stats.size) <= PARTS_SHARE_MIN * bytesMax) return;
+      if (isHistory(path)) rmSync(path, { force: true });
+      if (bytesIn(folder) <= bytesMax) return;
+    }
   } catch {
     // The disk might be full, or another client has just packed the same file.
   }

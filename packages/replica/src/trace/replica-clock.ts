@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { readJson, textIfThere } from "@bft/modules";
+import { readJson } from "@bft/basics/decode";
+import { textIfThere } from "@bft/basics/files";
 import * as v from "valibot";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/host-clock.js";

@@ -34,6 +34,9 @@ const RETAINED_MS = 1_000;
 /** The name of PBFT's status messages, and of their timer. */
 const STATUS = "status";
 
+/** The fault of a link, as a trace records it. */
+export type TracedFault = Pick<Extract<UntimedReplicaEvent, { kind: "link-fault" }>, "fault" | "drops">;
+
 interface ReplicaTraceOptions extends Omit<TraceWriterOptions, "replica" | "boot"> {
   readonly config: Pick<ReplicaConfig, "self" | "replicas">;
   readonly protocol: Protocol;
@@ -107,8 +110,8 @@ export class ReplicaTrace {
       this.#writer.add({ kind: "refused", replica: this.#self, peer: name, reason });
   }
 
-  linkFault(towards: readonly number[], fault: string | null): void {
-    if (this.#options.traced) this.#writer.add({ kind: "link-fault", replica: this.#self, towards, fault });
+  linkFault(towards: readonly number[], fault: TracedFault): void {
+    if (this.#options.traced) this.#writer.add({ kind: "link-fault", replica: this.#self, towards, ...fault });
   }
 
   /** Call this with each effect that is carried out, in order. */

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
+import { textIfThere } from "@bft/basics/files";
 import { jsonIn, type TraceEvent } from "@bft/core";
-import { textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ENGINE } from "../processes/process-file.js";
 import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.js";

@@ -1,9 +1,10 @@
 import { orNull } from "@bft/basics/errors";
 import type { UntimedReplicaEvent } from "@bft/core";
 import { traceNow } from "../disk/host-clock.js";
-import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
-import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";
-import { textOf } from "./packing.js";
+import { type RingBounds, RingWriter } from "../disk/ring.js";
+import { lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";
+import { everLied } from "./lies.js";
+import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.js";
 import { keepState, packSegments } from "./segment-packer.js";
 
 export interface TraceWriterOptions {
@@ -15,6 +16,8 @@ export interface TraceWriterOptions {
    * In the folder's other clusters, another replica had its id.
    */
   readonly before?: readonly string[];
+  /** True if the replica is known to have lied, although its trace might be lost. */
+  readonly hasLied?: boolean;
   /** The file with the replica's latest saved state. */
   readonly state: string;
   readonly traced: boolean;
@@ -44,7 +47,7 @@ export class TraceWriter extends RingWriter {
       extension: "jsonl",
       bounds,
       header: (segment, begins) => {
-        if (begins) standing.lied = everLied(folder, [clusterId, ...before]);
+        if (begins) standing.lied = options.hasLied === true || everLied(folder, [clusterId, ...before]);
         // Ignore errors, because some file systems have no hard links.
         orNull(() => keepState(folder, state));
         if (!isPacking) void pack();
@@ -78,34 +81,18 @@ export class TraceWriter extends RingWriter {
   }
 
   #write(at: number, event: UntimedReplicaEvent): void {
-    this.writeLine({ at, ...event });
+    this.#writePieces(linePieces({ at, ...event }));
     advance(this.#standing, event);
   }
 
   /** Use `add` for events, because it also updates `standing` for the header of the next segment. */
   writeLine(value: object): void {
-    const line = lineOf(value);
-    this.write(UTF8_BYTES_MAX * line.length, (buffer, at) => at + buffer.write(line, at));
+    this.#writePieces([lineOf(value)]);
   }
-}
 
-/** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
-const UTF8_BYTES_MAX = 3;
-
-/**
- * The latest header tells of earlier lies, and each later lie has a `behaves` event.
- * Text inside a client's operation can't match the pattern, because JSON escapes its quotes.
- */
-function everLied(folder: string, clusters: readonly string[]): boolean {
-  for (const { path } of ringSegments(folder).toReversed()) {
-    // Skip a damaged segment, because an error would stop the writer.
-    const text = orNull(() => textOf(path)) ?? "";
-    const header = headerIn(text);
-    if (header !== null && !clusters.includes(header.clusterId)) return false;
-    if (/"kind":"behaves",[^{}\n]*"behaviour":"/.test(text)) return true;
-    if (header !== null) return header.standing.lied;
+  #writePieces(pieces: readonly string[]): void {
+    this.write(piecesBytesMax(pieces), (buffer, at) => writePieces(buffer, at, pieces));
   }
-  return false;
 }
 
 function advance(standing: SegmentHeader["standing"], event: UntimedReplicaEvent): void {

@@ -1,6 +1,15 @@
 import { expect } from "chai";
-import { DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
-import { crowdingOf, fittedTimeouts } from "../../src/cluster/timeouts.js";
+import { type ClusterConfig, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
+import { changeTimeoutOf, crowdingOf, fittedTimeouts } from "../../src/cluster/timeouts.js";
+
+describe("the wait for a reconfiguration", () => {
+  it("is a minute, or six view timeouts if those take longer", () => {
+    const replicas = [0, 1, 2, 3].map((id) => ({ id }));
+    const waitWith = (viewChangeMs: number) =>
+      changeTimeoutOf({ replicas, timeouts: { ...DEFAULT_TIMEOUTS, viewChangeMs } } as unknown as ClusterConfig);
+    expect([1_500, 120_000].map(waitWith)).to.deep.equal([60_000, 720_000]);
+  });
+});
 
 describe("the timeouts of a new cluster on one host", () => {
   it("grow with the replicas, and shrink with the cores", () => {

@@ -29,6 +29,15 @@ async function allMetrics() {
 }
 
 describe("the metrics page", () => {
+  it("reports a full pool only for 5 s after a drop, and keeps the count", async () => {
+    const after = async (poolFullAgoMs: number) => {
+      const page = parsePage(await newPage().render({ ...OBSERVED, dropped: { "client-window-full": 7 }, poolFullAgoMs }));
+      return ["bft_pool_full", "bft_pool_dropped_requests_total"].map((name) => valuesOf(page, name)[""]);
+    };
+    expect(await after(4_999)).to.deep.equal([1, 7]);
+    expect(await after(5_000)).to.deep.equal([0, 7]);
+  });
+
   it("renders a replica's status in the Prometheus text format", async () => {
     const page = parsePage(await newPage().render(OBSERVED));
     const cases: Record<string, Record<string, number>> = {
@@ -43,6 +52,8 @@ describe("the metrics page", () => {
       bft_low_water_mark: { "": 0 },
       bft_high_water_mark: { "": 256 },
       bft_queued_requests: { "": 2 },
+      bft_pool_full: { "": 0 },
+      bft_pool_dropped_requests_total: { "": 0 },
       bft_slots_in_flight: { "": 1 },
       bft_operations_executed_total: { "": 34 },
       bft_abstaining: { "": 0 },

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
+import { makeFolder } from "@bft/basics/files";
 import { type Beginning, clientId, clientPrincipal, type Digest, readReconfiguration, type SeqNum } from "@bft/core";
-import { makeFolder } from "@bft/modules";
 import { writeKeyFile } from "@bft/net";
 import {
   type ClusterConfig,

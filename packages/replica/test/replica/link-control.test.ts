@@ -1,7 +1,7 @@
 import { replicaId, replicaPrincipal } from "@bft/core";
 import { type LinkFault, SOUND_LINK } from "@bft/net";
 import { expect } from "chai";
-import { LinkControl } from "../../src/replica/link-control.js";
+import { LinkControl, tracedFault } from "../../src/replica/link-control.js";
 
 const IMPAIRED = { delayMs: 0, jitterMs: 0, drop: 0.5, duplicate: 0, reorder: 0 };
 
@@ -15,6 +15,15 @@ function bench() {
 }
 
 describe("link control", () => {
+  it("tells the trace the kinds of which a link drops every message", () => {
+    const dropsOf = (fault: Partial<LinkFault>) => tracedFault({ ...SOUND_LINK, ...fault }).drops;
+    expect(dropsOf({ drop: 1, kind: "prepare,commit" })).to.deep.equal(["prepare", "commit"]);
+    expect(dropsOf({ drop: 1 })).to.deep.equal(["*"]);
+    expect(dropsOf({ cut: true, drop: 1, kind: "commit" })).to.deep.equal(["*"]);
+    expect(dropsOf({ drop: 0.99, kind: "commit" })).to.equal(undefined);
+    expect(tracedFault(null)).to.deep.equal({ fault: null });
+  });
+
   it("cuts exactly the named links and leaves all other faults unchanged", () => {
     const { control, reported, faults } = bench();
     control.apply({ kind: "impair", towards: [0], impairment: IMPAIRED });

@@ -169,6 +169,20 @@ describe("a client's history", () => {
     expect(read(folder).damage).to.deep.equal([]);
   });
 
+  it("keeps a small packed part while the open file of another client fills the folder", async () => {
+    const folder = folders.make();
+    const bytesMax = 100_000;
+    const large = [`set a ${"x".repeat(bytesMax)}`];
+    const idle = new ClientHistory({ folder, clusterId: CLUSTER, client: 0, behaviour: null, bytesMax });
+    idle.invoked(1, { ...SET, operations: large });
+    idle.close();
+    const history = open(folder, bytesMax);
+    for (const timestamp of [1, 2]) history.invoked(timestamp, { ...SET, operations: large });
+    history.close();
+    await packParts(folder, bytesMax);
+    expect(readdirSync(folder)).to.include("client-3.0.jsonl.gz");
+  });
+
   it("omits every event after the end of a history of an earlier version, which stopped at the size limit", () => {
     const folder = folders.make();
     const full = open(folder);

@@ -149,9 +149,10 @@ describe("a replica's trace", () => {
 
   it("records the start and end of a link fault", async () => {
     const events = await traceOf("pbft", (trace) => {
-      trace.linkFault([0, 2], "cut");
-      trace.linkFault([0, 2], null);
+      trace.linkFault([0, 2], { fault: "cut", drops: ["*"] });
+      trace.linkFault([0, 2], { fault: null });
     });
     expect(events.map((event) => event.kind === "link-fault" && event.fault)).to.deep.equal(["cut", null]);
+    expect(events.map((event) => event.kind === "link-fault" && event.drops)).to.deep.equal([["*"], undefined]);
   });
 });

@@ -47,6 +47,14 @@ describe("the traces of clusters that follow each other", () => {
     expect(read(await traced(false), NEXT).lied).to.equal(false);
   });
 
+  it("tell of a lie that was lost with the disk", async () => {
+    const folder = join(folders.make(), "trace");
+    const writer = writerIn(folder, { hasLied: true });
+    writer.add(started());
+    await writer.close();
+    expect(read(folder, CLUSTER).lied).to.equal(true);
+  });
+
   it("contain what one client did in each cluster", () => {
     const folder = folders.make();
     for (const [index, clusterId] of [CLUSTER, NEXT].entries()) {

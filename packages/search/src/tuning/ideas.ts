@@ -11,7 +11,7 @@ const FROM_START = { beginning: 3, dangerous: 0, rare: 0 };
 const allOnes = (weights: object) => objectOf(Object.keys(weights), () => 1);
 
 /**
- * The ideas of the search. README.md says why each should help, and `npm run bench:search -- --without <idea>` measures
+ * The ideas of the search. README.md says why each should help, and `npm run bench -- search --without <idea>` measures
  * whether it does.
  */
 export const IDEAS = {

@@ -278,6 +278,8 @@ export const timely = {
     { quits: [1] },
     // Completing a certificate first, with a vote that claims what the liar can't prove. Only for files with evidence.
     { boasts: [1] },
+    // Proposing a digest whose batch nobody has. Only for protocols that would vote for it (withholder.ts).
+    { withholds: [1] },
   ] as Darings,
   /** Further ones for a run without a way in, in which only timers can be attacked. */
   openings: [
@@ -286,6 +288,8 @@ export const timely = {
     { holds: [1] },
     { quits: [1] },
   ] as Darings,
+  /** That a liar who leads the first view begins with such a digest, if the replicas would vote for it. */
+  withholdsAtOnce: 0.5,
   /** That liars who hurry a view first try what they would say after a timeout. */
   earlyTimeout: HIGH,
   /** That a liar sends a slow kind at once. */

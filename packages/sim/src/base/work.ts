@@ -42,6 +42,14 @@ export function workSoFar(): number {
   return microseconds;
 }
 
+/** Does a small piece of `work` that must not shift the shares of a search. Its limits still hold. */
+export function uncounted<T>(work: () => T): T {
+  const before = microseconds;
+  const result = work();
+  microseconds = before;
+  return result;
+}
+
 /** Ends work that has reached a limit. A run that is cut short has no report, so nobody can take it for a pass. */
 export class CutShort extends Error {
   override readonly name = "CutShort";

@@ -1,4 +1,4 @@
-import { CUT, type LinkImpairment } from "@bft/basics/faults";
+import { affectsKind, CUT, kindsOf, type LinkImpairment } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed } from "@bft/core";
 import type { UntimedAction } from "../plan/plan.js";
@@ -26,8 +26,11 @@ export type Network = Pick<Setting, "roundTripMs" | "jitter" | "loss" | "seed">;
 export interface Links {
   /** How many messages were sent so far. */
   readonly messages: number;
-  /** The messages from one computer to another arrive in the order of these calls. */
-  send(from: Computer, to: Computer, bytes: number, notBefore: number, arrive: () => void): void;
+  /**
+   * The messages from one computer to another arrive in the order of these calls.
+   * But if a fault delays only some kinds of message, the other kinds overtake those.
+   */
+  send(from: Computer, to: Computer, bytes: number, notBefore: number, arrive: () => void, kind?: string): void;
   /** Ends the connections of a program that has crashed, with the messages that wait in them. */
   disconnect(computer: number): void;
   obey(action: UntimedAction): void;
@@ -42,6 +45,8 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
   /** For each link, when its latest data arrives, and when its latest message is given to TCP. */
   const arrives = new Float64Array(computers ** 2);
   const leaves = new Float64Array(computers ** 2);
+  /** For each link, when the latest message leaves that a fault has delayed because of its kind. */
+  const releases = new Map<number, number>();
   const connections = new Map<number, Connection>();
   const parted = new Set<number>();
   const impaired = new Map<number, LinkImpairment | null>();
@@ -83,27 +88,38 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
   }
 
   /** As in real clusters, the faults of a link hold messages back or drop them (null) before TCP gets them. */
-  function heldMsOn(link: number): number | null {
+  function heldMsOn(link: number, kind: string): number | null {
+    if (parted.has(link)) return null;
     const impairment = impaired.get(link);
-    if (parted.has(link) || (impairment && random.chance(impairment.drop))) return null;
-    return impairment ? impairment.delayMs + impairment.jitterMs * random.next() : 0;
+    if (!impairment || !affectsKind(impairment, kind)) return 0;
+    return random.chance(impairment.drop) ? null : impairment.delayMs + impairment.jitterMs * random.next();
+  }
+
+  /** Gives a message to TCP. All later messages on the link wait while this one is held. */
+  function write(from: Computer, to: Computer, bytes: number, notBefore: number, heldMs: number, arrive: () => void): void {
+    const link = linkOf(from, to);
+    const encrypted = bytes + Math.ceil(bytes / RECORD_BYTES) * RECORD_HEADER_BYTES;
+    if (loss === 0) return travel(from, to, occupySender(from, encrypted, notBefore), heldMs, arrive);
+    const connection = getOrCreate(connections, link, () => connect(from, to));
+    const atMs = Math.max(Math.max(notBefore, scheduler.now) + heldMs, leaves[link] as number);
+    leaves[link] = atMs;
+    scheduler.at(atMs, () => connection.write(encrypted, arrive));
   }
 
   return {
     get messages() {
       return messages;
     },
-    send(from, to, bytes, notBefore, arrive) {
+    send(from, to, bytes, notBefore, arrive, kind = "") {
       messages += 1;
       const link = linkOf(from, to);
-      const heldMs = heldMsOn(link);
+      const heldMs = heldMsOn(link, kind);
       if (heldMs === null) return;
-      const encrypted = bytes + Math.ceil(bytes / RECORD_BYTES) * RECORD_HEADER_BYTES;
-      if (loss === 0) return travel(from, to, occupySender(from, encrypted, notBefore), heldMs, arrive);
-      const connection = getOrCreate(connections, link, () => connect(from, to));
-      const atMs = Math.max(Math.max(notBefore, scheduler.now) + heldMs, leaves[link] as number);
-      leaves[link] = atMs;
-      scheduler.at(atMs, () => connection.write(encrypted, arrive));
+      const isOvertaken = heldMs > 0 && kindsOf(impaired.get(link) ?? {}) !== null;
+      if (!isOvertaken) return write(from, to, bytes, notBefore, heldMs, arrive);
+      const atMs = Math.max(Math.max(notBefore, scheduler.now) + heldMs, releases.get(link) ?? 0);
+      releases.set(link, atMs);
+      scheduler.at(atMs, () => write(from, to, bytes, atMs, 0, arrive));
     },
     disconnect(computer) {
       for (const [link, connection] of connections) {

@@ -1,5 +1,7 @@
+import { kindsOf } from "@bft/basics/faults";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
-import { ascending, distinct, isObject, runsOf } from "@bft/core";
+import { ascending, distinct, isObject, runsOf, whyNoMessageKinds } from "@bft/core";
+import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import * as v from "valibot";
 import { expected, notOneOf } from "../scenario/parse/mistakes.js";
@@ -211,22 +213,23 @@ function sizesIn({ replicas, f, protocols }: v.InferOutput<typeof EXPERIMENT>): 
 
 function checkPlan(file: YamlFile, { name, faults }: FaultPlan, protocol: string, sizes: readonly number[]): void {
   for (const [index, text] of faults.entries()) {
-    const [problem] = sizes.flatMap((n) => problemOf(parseTimedFault(text, n, faultsOf(protocol, n))) ?? []);
+    const [problem] = sizes.flatMap((n) => problemOf(parseTimedFault(text, n, faultsOf(protocol, n)), protocol) ?? []);
     if (problem !== undefined) file.report(["faults", name, index], problem);
   }
 }
 
-function problemOf(parsed: Parsed<TimedFault>): string | null {
+function problemOf(parsed: Parsed<TimedFault>, protocol: string): string | null {
   if (!parsed.ok) return parsed.error;
   const { fault } = parsed.value;
   if (fault.kind !== "link" || fault.impairment === null) return null;
-  const { duplicate, reorder, kind } = fault.impairment;
-  if (duplicate === 0 && reorder === 0 && kind === undefined) return null;
-  return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
+  if (fault.impairment.duplicate > 0 || fault.impairment.reorder > 0)
+    return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
+  const kinds = kindsOf(fault.impairment);
+  return kinds !== null && isProtocol(protocol) ? whyNoMessageKinds(protocolNamed(protocol), kinds) : null;
 }
 
 function totalDropsIn({ faults }: FaultPlan): readonly string[] {
-  const all = faults.filter((fault) => /--drop\s+1(?![\d.e])/.test(fault));
+  const all = faults.filter((fault) => /--drop\s+1(?![\d.e])/.test(fault) && !fault.includes("--kind"));
   return all.map((fault) => `"${fault}" drops all messages; for 1 percent, write --drop 0.01`);
 }
 

@@ -21,6 +21,7 @@ import { asReceived, type Behaviour, simulatedLiar } from "@bft/lies";
 import { type Scheduler, timersOf } from "../world/scheduler.js";
 import { SimLog } from "../world/sim-disk.js";
 import { whyDropped } from "../world/sim-replica.js";
+import { SimulatedTurns } from "./client-turns.js";
 import { type Computer, meteredPorts } from "./computer.js";
 import { bytesOf } from "./links.js";
 import type { Setting } from "./setting.js";
@@ -44,6 +45,8 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   const { each: ownCores = 1, handOverUs = 0 } = "each" in cores ? cores : {};
   /** The additional cores only check signatures. */
   const helpers = ownCores - 1;
+  /** A real turn of the clients includes the time in which other processes have the core. */
+  const slowdown = "shared" in cores ? Math.max(1, (config.replicas + 1) / cores.shared) : 1;
   const principal = replicaPrincipal(config.self);
   const others = without(range(config.replicas), config.self);
   const ports = meteredPorts(principal, costs, computer, world.isTrusted);
@@ -54,6 +57,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   let lies = 0;
   let life = 0;
   let unchecked: MessageInput[] = [];
+  let turns = new SimulatedTurns();
   /** When the latest disk write begins, which can be in the future. Messages leave only after that write has ended. */
   let writeBegins = Number.NEGATIVE_INFINITY;
 
@@ -68,13 +72,22 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   function take(input: Input): void {
     if (machine === null) return;
     if (input.kind !== "message") return computer.run(() => step(input));
-    computer.run(() => {
-      computer.spend(costs.receive + costOfBytes(input.signed));
-      if (!wants(input)) return NOTHING;
-      if (helpers > 0) return whileAlive(() => checkLater(input));
-      computer.spend(costs.verify);
-      return step(input);
-    });
+    if (input.via.role === "replica" || !config.handlesLoad) return computer.run(() => receive(input));
+    const us = slowdown * (costs.receive + costOfBytes(input.signed) + costs.verify + costs.step);
+    const read = (onHandled: () => void) =>
+      computer.run(() => {
+        onHandled();
+        return receive(input);
+      });
+    turns.add(input.via.id, { us, read });
+  }
+
+  function receive(input: MessageInput): () => void {
+    computer.spend(costs.receive + costOfBytes(input.signed));
+    if (!wants(input)) return NOTHING;
+    if (helpers > 0) return whileAlive(() => checkLater(input));
+    computer.spend(costs.verify);
+    return step(input);
   }
 
   /**
@@ -162,6 +175,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       life += 1;
       machine = behaviour = null;
       unchecked = [];
+      turns = new SimulatedTurns();
       timers.clear();
       computer.forgetJobs();
     },

@@ -135,6 +135,8 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly leaders?: "by-head";
   /** Idle replicas rest, as real ones do. Transcripts of earlier releases lack this setting. */
   readonly rests?: true;
+  /** Replicas and clients save work under load, as real ones do. Transcripts up to release 0.11.0 lack this setting. */
+  readonly handlesLoad?: true;
   /** Fuzzing liars find a message's round by the protocol's own names. Transcripts of release 0.10.0 lack this. */
   readonly fuzzedRounds?: "declared";
   /** By default, half of the clients want their requests to be executed in order. */
@@ -321,6 +323,7 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
       clockRates: new Array(replicas).fill(1),
       inOrder: "never",
       rests: true,
+      handlesLoad: true,
     },
     network: { delayMsMin: 1, delayMsMax: 2, ...NO_FAULTS },
     liars: [],

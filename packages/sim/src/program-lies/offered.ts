@@ -38,12 +38,14 @@ function forgerFor({ journal }: Deceiver, signed: Signed): Forger | undefined {
 
 function toldInvented(liar: Deceiver, signed: Signed, name: string, deceived: readonly ReplicaId[]): Effects<ProgramMessage> {
   const { journal } = liar;
-  const effects = (forgerFor(liar, signed)?.tell(name) ?? []).flatMap((body) => liar.say(deceived, body));
+  const forger = forgerFor(liar, signed);
+  const effects = (forger?.tell(name) ?? []).flatMap((body) => liar.say(deceived, body));
+  const wrapped = forger?.wrapped ?? [];
   if (liar.ownIn(effects).some((each) => journal.originOf(each) !== undefined)) journal.effects.repeat(name);
   for (const id of liar.ownIn(effects).map(messageIdOf)) {
     // Two lies can give the same message, which keeps its first name.
     if (journal.inventions.has(id)) continue;
-    journal.inventions.set(id, { lie: name, topic: journal.topicOf(signed) });
+    journal.inventions.set(id, { lie: name, topic: journal.topicOf(signed), ...(wrapped.length > 0 && { wrapped }) });
     journal.effects.name(id, name);
   }
   return effects;

@@ -49,7 +49,7 @@ export {
 export type { Topic } from "../program/topic.js";
 export { UNFIT } from "../program-lies/index.js";
 export { FALSE_PROOFS } from "../program-lies/invented/chain.js";
-export { fieldsChangedBy } from "../program-lies/invented/field-names.js";
+export { fieldsChangedBy, fieldsShownBy } from "../program-lies/invented/field-names.js";
 export { SUPPORT, UNSIGNED } from "../program-lies/invented/forger.js";
 export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
 export { addSimProtocol } from "../protocols/registry.js";

@@ -10,6 +10,12 @@ export function isInvented(lie: string): boolean {
   return lie.includes("(");
 }
 
+/** A number that a lie has pushed out of the range of its type, with the digits that the message really has. */
+export type WrappedField = Readonly<{ field: string; value: string }>;
+
+/** How an invented message came about. `topic` is that of the true message. */
+export type InventedMessage<T = Topic> = Readonly<{ lie: string; topic: T; wrapped?: readonly WrappedField[] }>;
+
 /** Sends the true message once more. */
 export const TWICE = "twice()";
 

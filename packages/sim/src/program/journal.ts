@@ -4,7 +4,7 @@ import { EVERY_TYPE, type Place } from "../plan/holds.js";
 import { lyingReplicas, type Plan, type UntimedAction } from "../plan/plan.js";
 import { Blocks } from "./blocks.js";
 import type { Declaration } from "./declaration.js";
-import { type FieldAdapter, LiarMemory, type LieDraft } from "./invention.js";
+import { type FieldAdapter, type InventedMessage, LiarMemory, type LieDraft } from "./invention.js";
 import { found, isEvidence } from "./json.js";
 import { LieEffects } from "./lie-effects.js";
 import { digestOf, idIn, type Json, kindOf, type MessageLine, type RequestLine, type Said, sayingOf } from "./lines.js";
@@ -56,8 +56,8 @@ export class Journal {
   /** The lies that a liar tells about its message, if it behaves `on-cue`. A search replaces this. */
   cuesFor: (replica: number, topic: Topic, draft?: LieDraft) => readonly string[];
   readonly liarMemory = new LiarMemory();
-  /** For each invented message, by its id: its lie, and the topic of the true message. */
-  readonly inventions = new Map<string, Readonly<{ lie: string; topic: Topic }>>();
+  /** By the id of each message. */
+  readonly inventions = new Map<string, InventedMessage>();
   readonly #inventors: readonly number[];
   readonly #poolEntries = new Set<Json>();
   readonly #votes = new Map<string, string>();

@@ -6,6 +6,7 @@ import type { Place } from "../plan/holds.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { ExchangeListener, ProgramExchange } from "../program/exchanges.js";
+import type { InventedMessage } from "../program/invention.js";
 
 /** What a run has really tested. */
 export interface Tested {
@@ -59,7 +60,7 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   /** The name of the lie that the message with this id tells, in the latest run. */
   readonly lieIn?: (id: string) => string | undefined;
   /** For an invented message of the latest run: its lie, and the topic of the true message. */
-  readonly inventionIn?: (signed: Signed) => Readonly<{ lie: string; topic: Place }> | undefined;
+  readonly inventionIn?: (signed: Signed) => InventedMessage<Place> | undefined;
   /** About the latest run. Without this, every change that a liar makes counts as a lie. */
   readonly tested?: () => Tested;
   /** `now` tells the run's virtual time, and `canAsk` whether a replica would get an answer from another one. */

@@ -235,6 +235,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     "retry-ms": [300, 300, 20],
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
     rests: [hasRest(seed) && !protocolNamed(protocol).hasSecretViews],
+    "handles-load": () => option("rests") || pins.scene === "starvation",
     began: [scene === "none" && seed > 200 && seed % 17 === 3 && hasPast(protocol) ? "earlier" : "now"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],
     compact: (random) => random.chance(0.6),

@@ -85,6 +85,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       ...(draft.began === "earlier" && { began: draft.began }),
       ...(draft.calls === "shared" && { calls: draft.calls }),
       ...(draft.rests && { rests: true }),
+      ...(draft["handles-load"] && { handlesLoad: true }),
       ...fuzzSettingFor(
         draft.protocol,
         draft.lying.map(({ behaviour }) => behaviour),

@@ -50,6 +50,8 @@ export interface SimulationStats {
   readonly simulatedMs: number;
   readonly delivered: number;
   readonly executed: number;
+  /** Only if a liar has executed more than any correct replica. */
+  readonly executedByCorrect?: number;
   readonly answered: number;
   /** The highest view. `executed` events count too, because some protocols don't report when they enter a view. */
   readonly view: number;
@@ -99,12 +101,15 @@ export function* simulating(
   const history = historyCheck(plan);
   let violation = null as Violation | null;
   let symptoms = null as Symptoms | null;
+  const liars = lyingReplicas(plan);
   let executed = 0;
+  let executedByCorrect = 0;
   let view = 0;
   const observe = (event: TraceEvent) => {
     onEvent?.(event);
     if (violation !== null) return;
     if (event.kind === "executed") executed = Math.max(executed, event.seq);
+    if (event.kind === "executed" && !liars.includes(event.replica)) executedByCorrect = Math.max(executedByCorrect, event.seq);
     if (event.kind === "view-entered" || event.kind === "executed") view = Math.max(view, event.view);
     history.observe(event);
     coverage.observe(event);
@@ -152,6 +157,7 @@ export function* simulating(
     simulatedMs,
     delivered,
     executed,
+    ...(executedByCorrect < executed && { executedByCorrect }),
     answered: sum(clients, ({ answered }) => answered),
     view,
     crashes: sum(replicas, ({ crashes }) => crashes),

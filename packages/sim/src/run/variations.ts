@@ -1,6 +1,5 @@
 import { harmOf, isLead, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
-import { simProtocolNamed } from "../protocols/registry.js";
 import { type SimulationReport, simulate, type Watcher } from "./simulate.js";
 
 /** A variation may deliver this many times the messages of its original, and always `least`. */
@@ -32,14 +31,17 @@ export function simulateVariation(
 const RECOVERY = { factor: 2, retries: 2 };
 
 /**
- * Without one of its faults, the fork or crash of a program often turns into a stall, which would last until the
+ * Without one of its faults, a fork or crash often turns into a stall, which takes a hundred views or lasts until the
  * deadline. So the returned function lets a changed plan end soon after the violation was due.
  */
 export function endingSoonAfter(original: Plan, { checker, at }: Violation): (changed: Plan) => Plan {
-  const isProgram = simProtocolNamed(original.protocol).core.hasSecretViews === true;
   // The other rules include those that judge the end of a run.
   const showsAtOnce = ["fork", "crash"].includes(harmOf(checker) ?? "") || isLead(checker) || checker === "delivered-once";
-  if (!isProgram || !showsAtOnce) return (changed) => changed;
-  const cutAfterMs = RECOVERY.factor * Math.max(0, at - original.heal.at) + RECOVERY.retries * original.settings.clientRetryMs;
+  if (!showsAtOnce) return (changed) => changed;
+  // A script that delivers each message up to the violation needs no recovery, which would take most of each run.
+  const isScripted =
+    at <= original.heal.at && original.network.drop === 1 && original.actions.some(({ kind }) => kind === "deliver");
+  const recoveryMs = RECOVERY.factor * Math.max(0, at - original.heal.at) + RECOVERY.retries * original.settings.clientRetryMs;
+  const cutAfterMs = isScripted ? 0 : recoveryMs;
   return (changed) => ({ ...changed, heal: { ...changed.heal, cutAfterMs } });
 }

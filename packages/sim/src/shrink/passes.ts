@@ -12,6 +12,7 @@ import {
   type Plan,
   type Trial,
 } from "../plan/plan.js";
+import { renumbered, renumberedMove, withRenumberedWords } from "./renumber.js";
 import { earlierEnd, GROUPINGS, isByRound, lowerHeights } from "./rounds.js";
 import { fewerCarried, plainerCarried } from "./scripted.js";
 import { endsInViews, fewerViews, type viewStartsOf } from "./views.js";
@@ -206,8 +207,7 @@ function* fewerClients(best: Best): Pass {
 }
 
 function* fewerReplicas(best: Best): Pass {
-  // Without one of its stakes, the cluster would have other quorums. A loop depends on the order of the leaders.
-  if (best.plan.stakes !== undefined || best.plan.heal.moves !== undefined) return;
+  if (!canLoseReplicas(best.plan)) return;
   for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
     before = best.plan;
     yield* firstOf(best, withoutOneFault(before));
@@ -217,8 +217,20 @@ function* fewerReplicas(best: Best): Pass {
     if (best.plan.replicas > replicasFor(best.plan.faults)) yield withoutProcesses(best.plan, [replica]);
 }
 
+/** Without one of its stakes, the cluster would have other quorums. A loop depends on the order of the leaders. */
+function canLoseReplicas({ stakes, heal: { moves = [] } }: Plan): boolean {
+  return stakes === undefined && !moves.some(({ repeats }) => repeats);
+}
+
+/** The same attack on clusters that tolerate one fault fewer. Its script must be in words. */
+export function smallerClustersOf(plan: Plan): readonly Plan[] {
+  if (plan.faults < 2 || !canLoseReplicas(plan)) return [];
+  const plans = new Map([...withoutOneFault(plan)].map((each) => [JSON.stringify(each), each]));
+  return [...plans.values()].filter(isWithinFaults);
+}
+
 /** The plans differ in which replica is the next primary, and in how many liars remain. */
-function* withoutOneFault(plan: Plan): Pass {
+function* withoutOneFault(plan: Plan): Iterable<Plan> {
   // With n = 3f+2c+1, not all replicas are there for f.
   const spare = plan.replicas - protocolNamed(plan.protocol).replicasFor(plan.faults - 1);
   const goes = Math.min(spare, Math.floor((plan.replicas - 1) / plan.faults));
@@ -257,23 +269,28 @@ function withoutProcesses(plan: Plan, gone: Ids): Plan {
   const move = (ids: Ids) => renumbered(ids, stay);
   const moved = <T extends object>(items: readonly T[]) => renumberedIn(items, REPLICA_FIELDS, stay);
   const replicas = stay.filter((process) => process < plan.replicas);
-  const { core, deaf, trials, ...heal } = plan.heal;
+  const { core, deaf, trials, moves: allMoves = [], ...heal } = plan.heal;
+  const moves = allMoves.flatMap((each) => renumberedMove(each, stay) ?? []);
   const smaller: Plan = {
     ...plan,
     replicas: replicas.length,
     settings: { ...plan.settings, clockRates: replicas.map((replica) => plan.settings.clockRates[replica] ?? 1) },
     liars: moved(plan.liars),
     twins: move(plan.twins.filter((_, index) => stay.includes(plan.replicas + index))),
-    actions: moved(plan.actions),
-    heal: { ...heal, core: move(core), ...(deaf && { deaf: move(deaf) }), ...(trials && { trials: moved(trials) }) },
+    actions: moved(plan.actions).flatMap((action) => withRenumberedWords(action, stay) ?? []),
+    heal: {
+      ...heal,
+      core: move(core),
+      ...(deaf && { deaf: move(deaf) }),
+      ...(trials && { trials: moved(trials) }),
+      ...(moves.length > 0 && { moves }),
+    },
   };
   // An empty core means that the cluster need not make progress. A smaller plan must not change that.
   return core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
 }
 
 const REPLICA_FIELDS = ["replica", "receiver", "from", "to", "replicas", "accomplices"];
-
-const renumbered = (ids: Ids, stay: Ids) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
 
 /**
  * Replaces each id in `fields` with its position in `stay`.

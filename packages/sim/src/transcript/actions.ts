@@ -191,7 +191,15 @@ export function readUntimedActions(
   return actions;
 }
 
+/** A lie to several replicas stands for one line to each of them, in that order. */
+const LIE_TO_SEVERAL = /^(liar \d+ tells )(\d+(?:, ?\d+)+)(: .*)$/s;
+
 function readSentence(text: string): readonly UntimedAction[] | null {
+  const [, start, receivers, lie] = LIE_TO_SEVERAL.exec(text) ?? [];
+  if (receivers !== undefined) {
+    const tellings = readIds(receivers).map((receiver) => readSentence(`${start}${receiver}${lie}`));
+    return tellings.every((actions) => actions !== null) ? tellings.flat() : null;
+  }
   for (const { kind, pattern } of PATTERNS) {
     const found = pattern.exec(text);
     if (found === null) continue;

@@ -41,7 +41,7 @@ export function changeablePlan(found: Plan, { checker }: Violation): Plan {
 }
 
 /** Names the messages of the script by what they say, and leaves out the lines that name none. */
-function inWords(plan: Plan): Plan {
+export function inWords(plan: Plan): Plan {
   const rehearsal = new World(plan, () => {}, false);
   playScript(rehearsal);
   const world = new World(plan, () => {}, false);

@@ -163,6 +163,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
   ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
   ofSettings("idle replicas rest", "rests", choice({ no: undefined, yes: true }), "no"),
+  ofSettings("rules for load", "handlesLoad", choice({ no: undefined, yes: true }), "no"),
   ofSettings(
     "fuzzed rounds",
     "fuzzedRounds",

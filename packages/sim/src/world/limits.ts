@@ -21,6 +21,8 @@ import {
 export interface Breach {
   readonly checker: "frame-limit" | "signature-checks" | "log-bytes" | "power-failure" | "backup" | "agreed-time";
   readonly what: string;
+  /** For `log-bytes`: by how many bytes the writes exceed the bound. */
+  readonly excess?: number;
 }
 
 export function frameBytesOf({ payload, attachment }: Signed): number {
@@ -112,7 +114,8 @@ export class Work {
       this.#logged.delete(sender);
       return null;
     }
-    return { checker: "log-bytes", what: `wrote ${bytes} bytes to its log for messages of ${sender}, and executed nothing` };
+    const what = `wrote ${bytes} bytes to its log for messages of ${sender}, and executed nothing`;
+    return { checker: "log-bytes", what, excess: bytes - this.#loggedMax };
   }
 
   get #hasDebts(): boolean {

@@ -1,4 +1,4 @@
-import { type LinkImpairment, SOUND } from "@bft/basics/faults";
+import { affectsKind, type LinkImpairment, SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { Holds, type Place } from "../plan/holds.js";
 import { type Ids, type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
@@ -43,7 +43,7 @@ interface Link {
   readonly seen: Set<string>;
   /** To keep the order, the next message must not arrive before this time. */
   lastDue: number;
-  /** The same for the kind of message that the impairment singles out. Other kinds overtake it. */
+  /** The same for the kinds of message that the impairment singles out. Other kinds overtake it. */
   lastDueOfKind: number;
   /** The bytes that were sent and have not arrived. A real replica keeps them in the queue of the link. */
   queued: number;
@@ -188,8 +188,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         delays?.push(due - sentAt);
         scheduler.at(due, run);
       };
-      const isAffected = (link.impairment.kind ?? name) === name;
-      const impairment = isAffected ? link.impairment : SOUND;
+      const impairment = affectsKind(link.impairment, name) ? link.impairment : SOUND;
       if (happens(link, plan.drop) || happens(link, impairment.drop)) return "dropped";
       const { bytes = 0, queueBytesMax = Number.POSITIVE_INFINITY } = about ?? {};
       if (link.queued + bytes > queueBytesMax) return "the link's queue is full";

@@ -74,8 +74,16 @@ export class SimClient {
 
   get #config(): Omit<ClientConfig, "session" | "after"> {
     const { replicas, system } = this.cluster;
-    const { clientWindow: window, clientRetryMs: retryMs, reads } = this.#world.plan.settings;
-    return { ...this.#world.protocol.core.clientRules(system, reads), self: this.id, replicas, window, retryMs, reads };
+    const { clientWindow: window, clientRetryMs: retryMs, reads, handlesLoad = false } = this.#world.plan.settings;
+    return {
+      ...this.#world.protocol.core.clientRules(system, reads),
+      self: this.id,
+      replicas,
+      window,
+      retryMs,
+      reads,
+      handlesLoad,
+    };
   }
 
   #behaviourNow(): ClientBehaviour | null {

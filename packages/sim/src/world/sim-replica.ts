@@ -523,6 +523,8 @@ export function whyDropped(machine: Machine, input: Input): Effect | null {
   if (input.kind !== "message") return null;
   const { signed, via } = input;
   const { signer: from, kind: message } = signed;
-  const reason = machine.reasonToLeaveUnread?.(via, signed)?.reason ?? machine.reasonToDrop(from, signed.message);
+  const reason =
+    machine.reasonToLeaveUnread?.(via, signed)?.reason ??
+    machine.reasonToDrop(from, signed.message, { via, payload: signed.payload });
   return reason === null ? null : { kind: "dropped", from, message, reason };
 }

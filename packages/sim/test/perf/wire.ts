@@ -9,7 +9,7 @@ export function wire({ loss = 0, roundTripMs = 100, megabitsPerSecond = Number.P
   const msPerByte = 8 / (1000 * megabitsPerSecond);
   const computer = (index: number) => new Computer({ index, region: 0, cores: new Cores(1), msPerByte }, scheduler);
   const [sender, receiver] = [computer(0), computer(1)];
-  const send = (bytes: number, arrive: () => void) => links.send(sender, receiver, bytes, 0, arrive);
+  const send = (bytes: number, arrive: () => void, kind?: string) => links.send(sender, receiver, bytes, 0, arrive, kind);
   const finish = () => {
     while (scheduler.step());
   };

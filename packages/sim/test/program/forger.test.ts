@@ -1,6 +1,7 @@
 import { expect } from "chai";
 import { LiarMemory } from "../../src/program/invention.js";
 import { Forger } from "../../src/program-lies/invented/forger.js";
+import { wrappingText } from "../../src/program-lies/invented/wording.js";
 
 type Parsed = ReturnType<typeof JSON.parse>;
 
@@ -67,6 +68,19 @@ describe("an invented lie", () => {
     const body = packed({ ...VOTE.data, time: { Seconds: 1, Nanos: 2 }, stake: "9" });
     expect(told("plus-1(time)", body)[0].time).to.eql({ Seconds: 31_536_001, Nanos: 2 });
     expect(["plus-1", "negative", "zero"].map((verb) => told(`${verb}(stake)`, body)[0].stake)).to.eql(["10", "-1", "0"]);
+  });
+
+  it("shifts a round that is a big integer", () => {
+    expect(told("shift(1)", packed({ ...VOTE.data, view: "7", lockedView: "3" }))[0]).to.include({ view: "8", lockedView: "3" });
+  });
+
+  it("knows which number has wrapped around, and has words for that", () => {
+    const forge = (_: Parsed, fields: Parsed) => packed({ ...fields, view: String(BigInt.asUintN(64, BigInt(fields.view))) });
+    const forger = new Forger(vote(0, "0xaa"), { ...adapter, forge }, memory);
+    forger.tell("shift(-1)");
+    expect(wrappingText(forger.wrapped)).to.equal(", so that view wraps around to 18446744073709551615");
+    forger.tell("shift(1)");
+    expect(wrappingText(forger.wrapped)).to.equal("");
   });
 
   it("is signed again, unless it is about the signature", () => {

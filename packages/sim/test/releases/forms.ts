@@ -121,6 +121,9 @@ function enlarging(more: (liar: Liar) => Batch) {
   };
 }
 
+/** The bytes that the lie `huge-vote` adds to a vote. */
+export const HUGE_PADDING = 5 << 20;
+
 const FORMS: Readonly<Record<string, Lie["create"]>> = {
   "extra-field": changing((own) => withBody(own, (fields) => [...fields, ["note", 1]])),
   "missing-field": changing((own) => withBody(own, (fields) => fields.filter(([, value]) => value !== null))),
@@ -135,7 +138,7 @@ const FORMS: Readonly<Record<string, Lie["create"]>> = {
     certificates: [...own.certificates, { name: "none", payloads: [], votes: [] }],
   })),
   /** A message with two such votes doesn't fit into a frame. */
-  "huge-vote": changing((own, liar) => (liar.random.chance(0.1) ? withUnusedBatch(5 << 20)(own, liar) : own)),
+  "huge-vote": changing((own, liar) => (liar.random.chance(0.1) ? withUnusedBatch(HUGE_PADDING)(own, liar) : own)),
   "full-frame": filling,
   "large-vote": changing(withUnusedBatch(100 << 10)),
   "surplus-votes": surplus,

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { matrix, scaled, seeds } from "../../../../test/support/profile.js";
-import { FORM_LIES } from "./forms.js";
+import { FORM_LIES, HUGE_PADDING } from "./forms.js";
 import { modulesOf, RELEASES, TODAY } from "./releases.js";
 import { liesOf, simulateUpgrade, type Upgrade } from "./upgrade.js";
 
@@ -14,6 +14,11 @@ function survives(upgrade: Upgrade): void {
   const { violation, stats } = simulateUpgrade(upgrade);
   expect(violation, JSON.stringify(upgrade)).to.equal(null);
   expect(stats.answered).to.be.above(8);
+}
+
+/** HotStuff of 0.4.0 keeps a padded vote in a certificate, which the upgraded replicas must store (ADR 91). */
+function inheritedBy(protocol: string, release: string, lie: string): number {
+  return protocol === "hotstuff" && release === "0.4.0" && lie === "huge-vote" ? HUGE_PADDING : 0;
 }
 
 /** In CI, the lies about forms are told only to the release that accepts them. */
@@ -34,7 +39,7 @@ describe("a cluster in which lies were told under an earlier release", () => {
           for (const seed of seeds(1, 3)) {
             const lies = { protocol, before, after: "silent", seed: seed + index };
             try {
-              survives({ ...lies, releases: [release, TODAY] });
+              survives({ ...lies, releases: [release, TODAY], inheritedBytes: inheritedBy(protocol, release, before) });
             } catch (error) {
               // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
               const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
@@ -46,6 +51,14 @@ describe("a cluster in which lies were told under an earlier release", () => {
   it("does not resend a stored block that a padded vote has made too large for a frame", () => {
     survives({ protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "pad", after: "silent", seed: 14_162 });
   });
+
+  for (const seed of scaled([], [14_179]))
+    it("stores a padded vote, and writes no more than that padding beyond the bound", function () {
+      this.timeout(0);
+      const upgrade = { protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "huge-vote", after: "silent", seed } as const;
+      expect(simulateUpgrade(upgrade).violation?.checker).to.equal("log-bytes");
+      survives({ ...upgrade, inheritedBytes: HUGE_PADDING });
+    });
 
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };
 

@@ -19,6 +19,8 @@ export interface Upgrade {
   readonly after: string | null;
   /** If true, the liar keeps the first release, and so never announces an upgrade. */
   readonly liarStays?: boolean;
+  /** By so many bytes, the writes of an upgraded replica may exceed the bound of `log-bytes`. */
+  readonly inheritedBytes?: number;
   /** By default, the seed chooses. */
   readonly liar?: number;
   readonly seed: number;
@@ -59,7 +61,7 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
 
 /** @param onEvent makes the run slower */
 export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) => void) | null = null): SimulationReport {
-  const { protocol, releases, before, after, liarStays = false, seed } = upgrade;
+  const { protocol, releases, before, after, liarStays = false, inheritedBytes = 0, seed } = upgrade;
   const [creator] = releases;
   const random = new Random(seed, `upgrade of ${protocol} after ${before}`);
   const simulated = simulatedAs(protocol, creator);
@@ -117,7 +119,10 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       now = () => world.scheduler.now;
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
-      world.violated = (id, breach) => (releaseOf(id) === TODAY ? violated(id, breach) : undefined);
+      world.violated = (id, breach) => {
+        const isInherited = breach.excess !== undefined && breach.excess <= inheritedBytes;
+        if (releaseOf(id) === TODAY && !isInherited) violated(id, breach);
+      };
     },
   });
 }

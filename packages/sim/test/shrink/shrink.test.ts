@@ -1,5 +1,5 @@
 import type { Violation } from "@bft/observe";
-import type { Action, Plan } from "@bft/sim";
+import { type Action, endingSoonAfter, type Plan, parseTranscript, smallerClustersOf, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { type Shrunk, shrinkSteps } from "../../src/shrink/shrink.js";
 import { settingsFault } from "../../src/transcript/transcript.js";
@@ -48,6 +48,40 @@ function big(): Plan {
 }
 
 const always = () => violationBy("agreement");
+
+describe("a variation of a fork", () => {
+  const cutOf = (lines: string, checker = "agreement") => {
+    const parsed = parseTranscript(`protocol: tendermint\n${lines}\n9 ms  end of faults`);
+    const { plan } = parsed.ok ? parsed.transcript : expect.fail(parsed.error);
+    return endingSoonAfter(plan, violationBy(checker, 5))(plan).heal.cutAfterMs;
+  };
+
+  it("ends soon after the faults, and at once if its script delivers each message", () => {
+    expect(cutOf("script:")).to.be.above(0);
+    expect(cutOf("drop: 1\nscript:\n5 ms  deliver prevote from 0 to 1")).to.equal(0);
+    expect(cutOf("script:", "liveness")).to.equal(undefined);
+  });
+});
+
+describe("the same attack on a smaller cluster", () => {
+  it("has the new ids in its senders, certificates and moves", () => {
+    const parsed = parseTranscript(`protocol: tendermint
+      f: 2
+      liars: 1 silent, 2 silent
+      script:
+      0 ms  deliver prevote {round: 0} from 3 to 4
+      0 ms  deliver prevote {round: 0} from 6 to 4
+      1 ms  end of faults
+      once:
+      when 6 enters view 1, liar 1 tells 3, 4, 5: proof {id: <id in block from 4>, qc: {$votes: [{$from: [1, 3, 6]}, {$from: 5}]}}`);
+    const { plan } = parsed.ok ? parsed.transcript : expect.fail(parsed.error);
+    // Replicas 2, 5 and 6 leave.
+    const smaller = smallerClustersOf(plan)[0] ?? expect.fail("no smaller cluster");
+    expect(writeTranscript({ purpose: "", plan: smaller, violated: null, trace: null }))
+      .to.include("deliver prevote {round: 0} from 2 to 3\n      1 ms  end of faults")
+      .and.include("when 2 enters view 1, liar 1 tells 2, 3: proof {id: <id in block from 3>, qc: {$votes: [{$from: [1, 2]}]}}");
+  });
+});
 
 describe("shrinking", () => {
   it("reaches the smallest possible plan if every plan causes a violation", () => {

@@ -70,3 +70,29 @@ describe("a transcript that is written by hand", () => {
     expect(mistake).to.eql({ action: 1, reason: 'a script can deliver messages only with "drop: 1"' });
   });
 });
+
+describe("a lie to several replicas", () => {
+  const lieTo = (receivers: string) => `liar 1 tells ${receivers}: prevote {height: 1, round: 0, digest: null}`;
+  const actionsOf = (...lines: readonly string[]) => transcriptOf(...lines).plan.actions.map((each) => ({ ...each, at: 0 }));
+
+  it("stands for one line to each of them", () => {
+    expect(actionsOf(lieTo("0, 2"))).to.eql(actionsOf(lieTo("0"), lieTo("2")));
+  });
+
+  it("is refused if it has no message", () => {
+    expect(errorOf(["liar 1 tells 0, 2: ?"])).to.include("this line must look like");
+  });
+});
+
+describe("the statistics of a run", () => {
+  it("say how far the correct replicas have come, if a liar is ahead of them", () => {
+    const statsOf = (...faults: readonly string[]) => {
+      const found = parsed([...faults, REQUEST], "protocol: tendermint\nliars: 3 silent");
+      const { plan } = found.ok ? found.transcript : expect.fail(found.error);
+      return simulate({ ...plan, heal: { ...plan.heal, core: [] } }).stats;
+    };
+    expect(statsOf()).to.include({ executed: 1 }).and.not.have.property("executedByCorrect");
+    const losses = [0, 1, 2].map((id) => `lose every precommit from ${id} to ${(id + 1) % 3}`);
+    expect(statsOf(...losses)).to.include({ executed: 1, executedByCorrect: 0 });
+  });
+});

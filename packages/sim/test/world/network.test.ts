@@ -40,6 +40,13 @@ describe("the simulated network", () => {
     expect(send("prepare")).to.be.below(5_000);
   });
 
+  it("an impairment with a list affects each of its kinds", () => {
+    const network = networkOf(1, 4, WHOLE, new Scheduler());
+    network.impair([0], [1], { ...CUT, kind: "pre-prepare,commit" });
+    const isDropped = (kind: string) => network.send(0, 1, kind, () => undefined) === "dropped";
+    expect(["pre-prepare", "prepare", "commit", "committed"].filter(isDropped)).to.deep.equal(["pre-prepare", "commit"]);
+  });
+
   it("a link can lose what is about one view: one kind of message, or all", () => {
     const network = networkOf(1, 4, WHOLE, new Scheduler());
     network.lose("commit", [0], [1], 3);

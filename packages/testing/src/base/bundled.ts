@@ -1,9 +1,9 @@
-import { fileURLToPath } from "node:url";
+/** Returns the path of a file that the caller has built, such as the program of a worker thread. */
+export let bundled = (name: string): string => {
+  throw new TypeError(`expected a call of findFilesWith in this thread, because ${name} is needed`);
+};
 
-/** The tests of this package run it from `dist`. Everywhere else it runs from `chunks`, inside the bundle of `bft`. */
-const BUNDLE = import.meta.url.endsWith("/dist/base/bundled.js") ? "../../../cli/bundle" : "../../bundle";
-
-/** The path of a file that the build has put into the bundle, such as the program of a worker thread. */
-export function bundled(name: string): string {
-  return fileURLToPath(new URL(`${BUNDLE}/${name}`, import.meta.url));
+/** Call this in each thread that needs such files. The README of this package lists the names. */
+export function findFilesWith(pathOf: typeof bundled): void {
+  bundled = pathOf;
 }

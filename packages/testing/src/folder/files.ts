@@ -2,8 +2,10 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
+import { decodeText } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
-import { beginsLike, decodeText, ensureFolder, isPresent, namesIn, unfinishedFor } from "@bft/modules";
+import { ensureFolder, namesIn, unfinishedFor } from "@bft/basics/files";
+import { beginsLike, isPresent } from "@bft/basics/own-files";
 import type { Doubt } from "../runner/unconfirmed.js";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {

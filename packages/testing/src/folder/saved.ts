@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
+import { isLitter } from "@bft/basics/files";
 import { without } from "@bft/core";
-import { isLitter } from "@bft/modules";
 import { pathsIn, readBounded } from "./files.js";
 
 /** The simulator replays transcripts, and real clusters play scenarios. */

@@ -1,7 +1,7 @@
 import { lstatSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { ensureFolder, linkAt } from "@bft/modules";
+import { ensureFolder, linkAt } from "@bft/basics/files";
 import { filesBelow } from "@bft/nodes/faults";
 
 /** For all replicas of a finding together. Databases reserve space with zeros, which don't count. */

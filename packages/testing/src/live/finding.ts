@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { sizeOf } from "@bft/cluster/loop/shrink";
 import { truthy } from "@bft/core";
 import { oneLine } from "@bft/nodes";

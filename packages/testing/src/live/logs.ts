@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
-import { openFile, sizeOfFile } from "@bft/modules";
+import { openFile, sizeOfFile } from "@bft/basics/files";
 import { ignoreIfOwn, ignoreLogs, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
 import { type ReplicaData, writeData } from "./data.js";
 

@@ -1,4 +1,4 @@
-import { sparedText } from "@bft/cluster/base/spared-text";
+import { sparedText } from "@bft/cluster/folder/spared-text";
 import type { Player } from "@bft/cluster/loop/player";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { objectOf, truthy } from "@bft/core";

@@ -1,7 +1,8 @@
 import { accessSync, constants } from "node:fs";
 import path from "node:path";
 import { CliError, whyUnreadable, writingTo } from "@bft/basics/cli-error";
-import { ensureFolder, refuseUnlessOwn } from "@bft/modules";
+import { ensureFolder } from "@bft/basics/files";
+import { refuseUnlessOwn } from "@bft/basics/own-files";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
 import { readSaved, savedFilesIn } from "../folder/saved.js";

@@ -1,4 +1,4 @@
-import { withoutFiller } from "@bft/cluster/base/text";
+import { withoutFiller } from "@bft/basics/format";
 import { possibleNeeds } from "@bft/counterexamples";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
 import type { Finding } from "@bft/search";

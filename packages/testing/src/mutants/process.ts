@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { timeSpan } from "@bft/cluster/base/text";
+import { timeSpan } from "@bft/basics/format";
 import type { SupervisorMessage } from "@bft/modules/supervised";
 import type { Plan } from "@bft/sim";
 import { bundled } from "../base/bundled.js";

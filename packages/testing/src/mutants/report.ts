@@ -1,5 +1,5 @@
+import { natural } from "@bft/basics/decode";
 import { distinct, objectOf, sum } from "@bft/core";
-import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { MUTANT } from "./mutant.js";

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { objectOf, truthy } from "@bft/core";
 import { shardOf } from "../base/shard.js";
 import { shortfallOf } from "../report/effort.js";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { orNull } from "@bft/basics/errors";
+import { isPresent } from "@bft/basics/own-files";
 import { distinct } from "@bft/core";
-import { isPresent } from "@bft/modules";
 import { harmOf, riskOf } from "@bft/observe";
 import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.js";
 import { whyKnown } from "../folder/known.js";
@@ -162,7 +162,6 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
     return `${listed.length - known.length} new, ${known.length} known`;
   }
 
-  /** The findings that only the search has shown, in the order of their first runs. */
   get searched(): readonly FindingGroup<F>[] {
     return this.#listed.filter(({ isReplayed }) => !isReplayed);
   }

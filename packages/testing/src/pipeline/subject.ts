@@ -87,6 +87,8 @@ export interface FindingGroup<F> {
 
 /** What a subject can do with the store of findings (findings.ts). */
 export interface FindingSink<F> {
+  /** The findings that only the search has shown, in the order of their first runs. */
+  readonly searched: readonly FindingGroup<F>[];
   /** Counts the run for its id. If that id is new, the run is saved before this returns. */
   add(finding: F): void;
   /** Lets this run stand for all with its id. */

@@ -1,4 +1,4 @@
-import { compact, counted } from "@bft/cluster/base/text";
+import { compact, counted } from "@bft/basics/format";
 import { distinct, sum, truthy } from "@bft/core";
 import { type FieldCount, mergedFields } from "@bft/search/field-counts";
 import type { UnusedCode } from "../user-code/simulated-module.js";

@@ -1,4 +1,4 @@
-import { exact } from "@bft/cluster/base/text";
+import { exact } from "@bft/basics/format";
 import { flagOf } from "../runner/budget-text.js";
 import type { SearchBudget } from "../runner/clock.js";
 

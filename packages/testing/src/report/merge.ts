@@ -1,8 +1,8 @@
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
+import { isPresent } from "@bft/basics/own-files";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { isPresent } from "@bft/modules";
 import { codeToCompare } from "../folder/code-hash.js";
 import { pathsIn, saveUnconfirmed, writeWhole } from "../folder/files.js";
 import { fileBeside } from "../folder/places.js";

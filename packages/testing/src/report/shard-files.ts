@@ -1,9 +1,11 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
+import { readJson } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
+import { namesIn } from "@bft/basics/files";
+import { refuseUnlessOwn } from "@bft/basics/own-files";
 import { truthy } from "@bft/core";
-import { namesIn, readJson, refuseUnlessOwn } from "@bft/modules";
 import type { GenericSchema } from "valibot";
 import type { Shard } from "../base/shard.js";
 import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.js";

@@ -1,4 +1,4 @@
-import { natural } from "@bft/modules";
+import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { UNCONFIRMED_NAME } from "../folder/files.js";
@@ -173,7 +173,8 @@ export function fromStored(stored: StoredReport): TestReport {
     replays: stored.replays,
     notReplayed: stored.notReplayed ?? [],
     findings: stored.findings.map(findingIn),
-    unconfirmedRuns: stored.unconfirmedRuns ?? [],
+    // Release 0.11.0 did not mark the episodes of real processes.
+    unconfirmedRuns: (stored.unconfirmedRuns ?? []).map((run) => (stored.live === undefined ? run : { ...run, unjudged: "run" })),
     coverage: coverageIn(stored),
   };
 }

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { counted } from "@bft/basics/format";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
@@ -75,7 +76,7 @@ export function verdictOf(
     ...run,
     file: path.join(paths.unconfirmed, run.file),
   }));
-  const unjudged = unjudgedIn({ unconfirmedRuns, replays });
+  const unjudged = unjudgedIn({ ...coverage, unconfirmedRuns, replays });
   const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
   const obstacles = truthy([
     ...coverage.obstacles,
@@ -121,7 +122,10 @@ export function verdictOf(
 }
 
 /** Says which runs and replays have no verdict. Null if there are none. */
-export function unjudgedIn({ unconfirmedRuns, replays }: Pick<TestVerdict, "unconfirmedRuns" | "replays">): string | null {
+export function unjudgedIn(verdict: Pick<TestVerdict, "unconfirmedRuns" | "replays" | "live" | "unconfirmed">): string | null {
+  const { unconfirmedRuns, replays, live, unconfirmed } = verdict;
+  // Real processes refute no suspicion, so each of their unconfirmed episodes lacks a verdict.
+  if (live !== undefined) return unconfirmed === 0 ? null : `${counted(unconfirmed, "episode")} got no verdict`;
   const ofReplays = replays.filter(({ outcome }) => outcome === "unconfirmed").map(() => ({ unjudged: "stall" }) as const);
   return unjudgedText([...unconfirmedRuns, ...ofReplays]);
 }
@@ -172,9 +176,13 @@ function formerIdNotes({ id, formerIds }: ReportedFinding, known: ReadonlyMap<st
   );
 }
 
+export function inListedOrder(a: Pick<ReportedFinding, "id">, b: Pick<ReportedFinding, "id">): number {
+  return a.id.localeCompare(b.id, "en");
+}
+
 /** One finding for each id, with the runs of all shards. */
 export function findingsOf(reports: readonly TestReport[]): readonly ReportedFinding[] {
-  const all = reports.flatMap(({ findings }) => findings).sort((a, b) => a.id.localeCompare(b.id, "en"));
+  const all = reports.flatMap(({ findings }) => findings).sort(inListedOrder);
   return [...groupBy(all, ({ id }) => id).values()].map((same) => ({
     ...same.reduce(betterFinding),
     formerIds: distinct(same.flatMap(({ formerIds }) => formerIds)),

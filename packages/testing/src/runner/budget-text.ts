@@ -1,4 +1,4 @@
-import { timeSpan } from "@bft/cluster/base/text";
+import { timeSpan } from "@bft/basics/format";
 import type { SearchBudget } from "./clock.js";
 
 export const MS_PER_UNIT = 1_000;

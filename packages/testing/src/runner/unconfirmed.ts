@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { truthy } from "@bft/core";
 import type { UnjudgedRun } from "@bft/search";
 import type { Plan } from "@bft/sim";
@@ -10,8 +10,8 @@ export interface Doubt {
   /** Why the run looked wrong, or why it has no verdict. */
   readonly suspicion: string;
   /**
-   * Set if the simulator has reached no verdict, so that a violation can still be in the run. Otherwise, the simulator
-   * has played the run to its end, and has refuted the suspicion.
+   * Set if the run has no verdict, so that a violation can still be in it. Otherwise, the simulator has played the run
+   * to its end, and has refuted the suspicion.
    */
   readonly unjudged?: "stall" | "run" | undefined;
 }

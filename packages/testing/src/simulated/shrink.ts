@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/basics/errors";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { getOrCreate, listed, sameItems } from "@bft/core";
 import { signatureOf, symptomOf } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
@@ -80,7 +80,8 @@ export async function shrunk(
   return { plan, violation: violations.get(plan) ?? violation, runs, minimal: false, interrupted: true };
 }
 
-const RUNS_FOR_A_FINDING = 500;
+/** The time for shrinking usually ends first. */
+const RUNS_FOR_A_FINDING = 2_000;
 
 /** `smaller` is the plan with its id, which can differ from the original's. Null if there was no time to find it. */
 export type ShrunkFinding = ShrunkPlan & Readonly<{ smaller: SimulatedFinding | null }>;

@@ -95,8 +95,7 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     const shortened = placesShortener(this.name);
     const { counterexample, suspects = [] } = this.#writeCounterexample(finding);
     // An editor needs the whole path of a suspect.
-    const textOf = (text: string) =>
-      suspects.some(({ file, line }) => text.includes(`${file}:${line}:`)) ? text : shortened(text);
+    const textOf = (text: string) => (suspects.some(({ file, line }) => text === `${file}:${line}`) ? text : shortened(text));
     return { suspects, counterexample: counterexample.map((line) => line.map((part) => ({ ...part, text: textOf(part.text) }))) };
   }
 

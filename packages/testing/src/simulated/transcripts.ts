@@ -1,8 +1,8 @@
 import path from "node:path";
+import { natural, readJson } from "@bft/basics/decode";
 import { distinct, truthy } from "@bft/core";
 import { withoutDetails } from "@bft/counterexamples";
 import { sha256 } from "@bft/lies";
-import { natural, readJson } from "@bft/modules";
 import { harmOf } from "@bft/observe";
 import type { Finding, Route } from "@bft/search";
 import { keptTranscript, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";

@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { listed, without } from "@bft/core";
 import { promisesOf, replicasFor } from "@bft/core/classics";
 import { type Coverage, gapsOf } from "@bft/search/classics";

@@ -1,5 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { type Attack, isMisuse, judge } from "@bft/core/classics";
 import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";

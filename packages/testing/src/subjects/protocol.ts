@@ -9,6 +9,7 @@ import type { FindingGroup, TestContext } from "../pipeline/subject.js";
 import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
+import { inListedOrder } from "../report/verdict.js";
 import { activityTexts } from "../runner/activity-text.js";
 import { usedText } from "../runner/budget-text.js";
 import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
@@ -28,12 +29,18 @@ import {
 import { shrunkFinding } from "../simulated/shrink.js";
 import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
 
-/** The time for shrinking, as a share of the budget. All findings get equal parts of it. */
-const SHRINKING = { share: 0.25, msMax: 60_000 };
+/**
+ * The time for shrinking, in shares of the budget. People read the first new finding, so it gets most: `duringSearch`
+ * as soon as it is found, and `first` after the search. The other findings get equal parts of `others`.
+ */
+const SHRINKING = { duringSearch: 0.75, first: 1, others: 0.25, othersMsMax: 60_000 };
 /** To explain a finding takes about so many times as long as to write it down. Shrinking leaves that time over. */
 const EXPLAINING_FACTOR = 4;
 
 type Context = TestContext<SimulatedFinding>;
+
+/** A finding tries candidates for at most `triesMs`. So many findings share the time that is left until `endMs`. */
+type ShrinkingTurn = Readonly<{ triesMs: number; sharedBy: number; endMs: number }>;
 
 /** A protocol with a log, built in or in one file. Each thread runs a campaign, and goes on after its findings. */
 export class ProtocolSubject extends SimulatedSubject {
@@ -48,6 +55,11 @@ export class ProtocolSubject extends SimulatedSubject {
   #unexamined = 0;
   /** The ids of the new findings whose shrinking was skipped or cut short. */
   readonly #unshrunk = new Set<string>();
+  /** The runs that cannot get smaller. The search can still find a simpler run with the same id. */
+  readonly #minimal = new WeakSet<SimulatedFinding>();
+  /** The runs for which the search was interrupted, and how long that has taken in all. */
+  readonly #triedAtOnce = new WeakSet<SimulatedFinding>();
+  #interruptedMs = 0;
 
   /** The protocol must be loaded. @throws CliError if no such cluster is possible */
   constructor(protocol: string, cluster: SearchedCluster, writeCounterexample: CounterexampleWriter) {
@@ -84,6 +96,7 @@ export class ProtocolSubject extends SimulatedSubject {
         }
         const finding = await this.confirmed(found, context);
         if (finding !== null) findings.add(finding);
+        await this.#shrinkFirstAtOnce(context);
       },
       onUnconfirmed: async (run) => {
         // As within one thread, a stall that there was no time for is probably more of the same.
@@ -114,37 +127,70 @@ export class ProtocolSubject extends SimulatedSubject {
     return { goal: "all findings", fixed, stale: this.stale, options: { ...faults, seed: context.seedFor(thread), bound } };
   }
 
+  /**
+   * A budget of time leaves only a few seconds after the search. So this thread interrupts its search whenever the
+   * report would begin with a run that isn't shrunk.
+   * A budget of work has no such deadline, and its search stays the same however long shrinking takes.
+   */
+  async #shrinkFirstAtOnce(context: Context): Promise<void> {
+    const { budget, findings, timetable } = context;
+    const triesMs = SHRINKING.duringSearch * budget.ms - this.#interruptedMs;
+    // A later finding can take the place of a preliminary one.
+    const first = firstNewIn(findings.searched.filter(({ finding }) => finding.isPreliminary !== true));
+    if (budget.unit === "work" || triesMs <= 0 || first === undefined) return;
+    const { finding } = first;
+    if (this.#minimal.has(finding) || this.#triedAtOnce.has(finding)) return;
+    this.#triedAtOnce.add(finding);
+    const beganMs = timetable.elapsedMs;
+    await this.#shrinkOne(finding, { triesMs, sharedBy: 1, endMs: this.#endOfShrinking([first], context) }, context);
+    this.#interruptedMs += timetable.elapsedMs - beganMs;
+  }
+
   async shrink(groups: readonly FindingGroup<SimulatedFinding>[], context: Context): Promise<void> {
-    const { budget, timetable, findings } = context;
-    const allMs = Math.min(SHRINKING.share * budget.ms, SHRINKING.msMax);
-    const explainingMs = EXPLAINING_FACTOR * sum(groups, ({ finding }) => this.repeatingMs(finding));
-    const endMs = Math.min(timetable.deadlineOf("shrinking"), timetable.deadlineOf("reporting") - explainingMs);
-    await withinBudget(allMs + GRACE_MS, async () => {
-      for (const [index, { finding, isKnown }] of groups.entries()) {
-        const onUnfinished = () => {
-          if (isKnown) return;
-          this.#unshrunk.add(finding.id);
-          findings.markUnshrunk(finding.id);
-        };
-        const beganMs = timetable.elapsedMs;
-        if (timetable.stopped() || beganMs >= endMs) {
-          onUnfinished();
-          continue;
-        }
-        // The last third of a finding's turn is for checking the result.
-        const turnMs = (endMs - beganMs) / (groups.length - index);
-        const triesUntilMs = beganMs + Math.min(allMs / groups.length, (2 / 3) * turnMs);
-        context.onProgress(() => `shrinking ${finding.id}`);
-        const { smaller, minimal } = await shrunkFinding(finding, {
-          stopped: () => timetable.stopped() || timetable.elapsedMs > triesUntilMs,
-          trying: (work) => timetable.within("shrinking", work, triesUntilMs),
-          checking: (work) => timetable.within("reporting", work, endMs),
-          onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
-        });
-        if (smaller?.id !== finding.id || !minimal) onUnfinished();
-        if (smaller?.id === finding.id) findings.replace(smaller);
+    const { budget, findings } = context;
+    const first = firstNewIn(groups);
+    const others = groups.filter((group) => group !== first);
+    const firstMs = SHRINKING.first * budget.ms;
+    const othersMs = Math.min(SHRINKING.others * budget.ms, SHRINKING.othersMsMax);
+    const endMs = this.#endOfShrinking(groups, context);
+    const turns = truthy([
+      first && { ...first, triesMs: firstMs, sharedBy: 1 },
+      ...others.map((group, index) => ({ ...group, triesMs: othersMs / others.length, sharedBy: others.length - index })),
+    ]);
+    await withinBudget(firstMs + othersMs + GRACE_MS, async () => {
+      for (const { finding, isKnown, triesMs, sharedBy } of turns) {
+        const isShrunk = this.#minimal.has(finding) || (await this.#shrinkOne(finding, { triesMs, sharedBy, endMs }, context));
+        if (isShrunk || isKnown) continue;
+        this.#unshrunk.add(finding.id);
+        findings.markUnshrunk(finding.id);
       }
     });
+  }
+
+  #endOfShrinking(groups: readonly FindingGroup<SimulatedFinding>[], { timetable }: Context): number {
+    const explainingMs = EXPLAINING_FACTOR * sum(groups, ({ finding }) => this.repeatingMs(finding));
+    return Math.min(timetable.deadlineOf("shrinking"), timetable.deadlineOf("reporting") - explainingMs);
+  }
+
+  /** Gives the store the smallest run that it reaches. Returns whether that run cannot get smaller. */
+  async #shrinkOne(finding: SimulatedFinding, { triesMs, sharedBy, endMs }: ShrinkingTurn, context: Context): Promise<boolean> {
+    const { timetable, findings } = context;
+    const beganMs = timetable.elapsedMs;
+    if (timetable.stopped() || beganMs >= endMs) return false;
+    // The last third of a finding's turn is for checking the result.
+    const turnMs = (endMs - beganMs) / sharedBy;
+    const triesUntilMs = beganMs + Math.min(triesMs, (2 / 3) * turnMs);
+    context.onProgress(() => `shrinking ${finding.id}`);
+    const { smaller, minimal } = await shrunkFinding(finding, {
+      stopped: () => timetable.stopped() || timetable.elapsedMs > triesUntilMs,
+      trying: (work) => timetable.within("shrinking", work, triesUntilMs),
+      checking: (work) => timetable.within("reporting", work, endMs),
+      onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
+    });
+    if (smaller?.id !== finding.id) return false;
+    findings.replace(smaller);
+    if (minimal) this.#minimal.add(smaller);
+    return minimal;
   }
 
   /** A counterexample takes many runs, so it is left out in a hurry. */
@@ -176,6 +222,11 @@ export class ProtocolSubject extends SimulatedSubject {
       obstacles: this.#isStuck ? [STUCK] : [],
     };
   }
+}
+
+/** The new finding that the report shows first. */
+function firstNewIn(groups: readonly FindingGroup<SimulatedFinding>[]): FindingGroup<SimulatedFinding> | undefined {
+  return groups.filter(({ isKnown }) => !isKnown).sort((a, b) => inListedOrder(a.finding, b.finding))[0];
 }
 
 function unshrunkText(ids: readonly string[]): string {

@@ -1,6 +1,6 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { counted, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted, timeSpan } from "@bft/cluster/base/text";
 import { drawPlan } from "@bft/cluster/loop/draw";
 import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";
 import { sizeOf } from "@bft/cluster/loop/shrink";
@@ -48,6 +48,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   readonly #obstacles: string[] = [];
   /** It prevents a pass, but the search goes on. */
   #downReason: string | null = null;
+  /** Episodes without a verdict, of the search and of replays. */
   #unjudged = 0;
 
   constructor(live: LiveOptions, launch: ClusterLauncher) {
@@ -80,7 +81,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
         const finding = liveFinding(run, { repeated: attempt, shownAgain: 1 });
         return { outcome: "failed", reason: null, finding: this.#withFormerIds(finding, file) };
       }
-      if (run.kind === "unknown") this.#noteIfDown(run);
+      if (run.kind === "unknown") this.#addUnjudged(run, context);
       doubts.push(...truthy([run.kind === "unknown" ? run.what : refusal]));
     }
     const judged = REPLAYS_MAX - doubts.length;
@@ -92,6 +93,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   async search(context: Context): Promise<void> {
     if (this.#obstacles.length > 0) return;
     const { budget, jobs, shardIndex, signal, findings } = context;
+    const unjudgedReplays = this.#unjudged;
     const usedMs = stopwatch("clock");
     const isOver = () => usedMs() >= budget.ms || this.#obstacles.length > 0;
     context.onProgress(() => {
@@ -110,7 +112,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(context, () => work(job))));
     if (this.#obstacles.length > 0 || signal.aborted) return;
-    this.#obstacles.push(...truthy([whyNoTest(this.#tally.counts, this.#unjudged)]));
+    this.#obstacles.push(...truthy([whyNoTest(this.#tally.counts, this.#unjudged - unjudgedReplays)]));
   }
 
   async #searchOnce(seed: number, draw: typeof drawLongPlan, isOver: () => boolean, context: Context): Promise<void> {
@@ -124,9 +126,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       const advice = `give bft requests that your application accepts, with --load (${manualPage("test-nodes")})`;
       throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
     }
-    if (run.kind !== "unknown") return;
-    this.#addUnjudged(run, context);
-    this.#noteIfDown(run);
+    if (run.kind === "unknown") this.#addUnjudged(run, context);
   }
 
   /** Once a scenario was repeated, the counts belong to it, and so it stays. */
@@ -213,15 +213,12 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     return { ...finding, formerIds: same.map(({ id }) => id) };
   }
 
-  #addUnjudged({ what, steps, logs }: UnjudgedRun, { folder, findings }: Context): void {
+  #addUnjudged({ what, steps, logs, stayedDown }: UnjudgedRun, { folder, findings }: Context): void {
     const transcript = scenarioText(this.#live.setup, "unconfirmed", what, steps);
     const name = `unconfirmed-${sha256(transcript).slice(0, 8)}`;
     this.#unjudged += 1;
-    const isSaved = findings.addUnconfirmed({ file: `${name}.yaml`, suspicion: what, transcript });
+    const isSaved = findings.addUnconfirmed({ file: `${name}.yaml`, suspicion: what, unjudged: "run", transcript });
     if (isSaved) saveLogs(folder, name, logs);
-  }
-
-  #noteIfDown({ stayedDown, what }: UnjudgedRun): void {
     if (stayedDown !== undefined) this.#downReason ??= `replica ${stayedDown} stayed down after the faults ended (${what})`;
   }
 }

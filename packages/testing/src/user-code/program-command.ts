@@ -1,13 +1,15 @@
 import { execFileSync } from "node:child_process";
-import { accessSync, constants, statSync } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { misuse, reasonOf } from "@bft/basics/cli-error";
 import { orNull, shellWord } from "@bft/basics/errors";
-import { bytesIn } from "@bft/grader";
+import { bytesIn, REPEATABLE } from "@bft/grader";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
 /** A first line such as `#!/usr/bin/env python3` or `#!/usr/bin/python3 -u`. The group is the command. */
 const PYTHON_SCRIPT = /^#! *(?:\/usr\/bin\/env +)?((?:\/[\w./-]*\/)?python[\d.]*(?: -u)?) *$/;
+/** Variables before such a command, and a redirection after it, would apply only to a part of it. */
+const COMPOUND = /^\s*exec\s|[;&|<>()`#\n]/;
 const NODE = shellWord(process.execPath);
 
 /** For programs without a usable `#!` line. */
@@ -52,6 +54,19 @@ export function commandFor(file: string): string {
   throw misuse(
     `bft does not know how to run ${file}; say how, for example: bft grade --run "java -cp out Replica"; or, if it is a program: chmod +x ${file}`,
   );
+}
+
+/**
+ * The command with which people run a program as bft does, and to which they can append a redirection. Any script might
+ * start Python, so only a compiled program goes without the variables.
+ * @param program a file or a shell command
+ */
+export function commandToType(program: string): string {
+  const variables = Object.entries(REPEATABLE).map(([name, value]) => `${name}=${value} `);
+  if (!existsSync(program)) return variables.join("") + (COMPOUND.test(program) ? `sh -c ${shellWord(program)}` : program);
+  const command = commandFor(program);
+  const isCompiled = command === shellWord(path.resolve(program)) && !firstLineOf(program).startsWith("#!");
+  return (isCompiled ? "" : variables.join("")) + command.replace(`${process.cwd()}/`, "./");
 }
 
 /** Bypasses the Python shims of pyenv and asdf, which take much longer to start than Python itself. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { Evaluation, RuleCall } from "@bft/counterexamples";
+import type { Comparison, Evaluation, RuleCall } from "@bft/counterexamples";
 import type { Statement } from "@bft/modules";
 import { classOf, isErasure, relationOf } from "./outcomes.js";
 import { Shortages } from "./shortages.js";
@@ -19,11 +19,11 @@ interface Running extends Evaluation {
   readonly oldTimers: Map<string, number>;
   readonly written: Map<string, unknown>;
   readonly outcomes: Set<string>;
+  readonly comparisons: Comparison[];
   readonly inputs: Running[];
   readonly tests: Running[];
   value: unknown;
   isTimed: boolean;
-  compares: boolean;
   erases: boolean;
 }
 
@@ -34,6 +34,8 @@ const CODE_MAX = 320;
 /** Shorter strings name kinds and phases, and longer ones are digests. */
 const WORD_MAX = 24;
 const LINES_MAX = 6;
+/** A statement can compare each item of a long list. */
+const COMPARISONS_MAX = 32;
 
 /**
  * Notes what each statement of a protocol uses while it runs: the variables that it reads, the conditions that guard
@@ -98,7 +100,7 @@ export class Slicer {
       tests: [],
       value: undefined,
       isTimed: false,
-      compares: false,
+      comparisons: [],
       erases: false,
       source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
     });
@@ -142,11 +144,14 @@ export class Slicer {
     return value;
   }
 
-  related<T>(position: number, right: T): T {
+  related<T>(position: number, leftCode: string, operator: string, rightCode: string, right: T): T {
     const [left, running] = [this.#sides.pop(), this.#stack.at(-1)];
     if (running === undefined) return right;
-    running.outcomes.add(`${position} is ${relationOf(left, right)}`);
-    running.compares ||= typeof right === "number" || (typeof right === "string" && right.length > WORD_MAX);
+    const outcome = `${position} is ${relationOf(left, right)}`;
+    running.outcomes.add(outcome);
+    const isTelling = typeof right === "number" || (typeof right === "string" && right.length > WORD_MAX);
+    if (isTelling && running.comparisons.length < COMPARISONS_MAX)
+      running.comparisons.push({ position, outcome, leftCode, operator, rightCode, left, right });
     return right;
   }
 
@@ -164,7 +169,10 @@ export class Slicer {
     if (lines === null) return null;
     const relative = path.relative(".", file);
     const place = { file: path.basename(file), path: relative.startsWith("..") ? path.resolve(file) : relative };
-    return { ...place, line, lastLine: line + statementAt(lines, line - 1).length - 1, code: codeAt(lines, line - 1) };
+    const [parts, code] = [statementAt(lines, line - 1), codeAt(lines, line - 1)];
+    const starts = parts.map((_, index) => parts.slice(0, index).join(" ").length + 1).slice(1);
+    const breaks = starts.filter((start) => start < code.length);
+    return { ...place, line, lastLine: line + parts.length - 1, code, breaks };
   }
 
   /** @param load evaluates a new copy of the module */

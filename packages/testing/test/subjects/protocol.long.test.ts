@@ -9,7 +9,16 @@ import { expect } from "chai";
 import { scripted, timer } from "../../../sim/test/program/scripted.js";
 import { identified, type SimulatedFinding } from "../../src/simulated/finding.js";
 import { campaignOf } from "../../src/simulated/searches.js";
+import { ProtocolSubject } from "../../src/subjects/protocol.js";
 import { GivenFindings, testIn } from "./support.js";
+
+function forkOf(name: string): SimulatedFinding {
+  const { core } = scripted(name, ({ type }, id) =>
+    type === "init" ? [timer(10)] : [{ do: "decide", height: 1, value: `block ${id}` }],
+  );
+  const plan = worldOf(core.name, 1, {});
+  return identified({ plan, violation: simulate(plan).violation ?? expect.fail("no violation") });
+}
 
 describe("the search of bft test", () => {
   let folder: string;
@@ -19,17 +28,39 @@ describe("the search of bft test", () => {
   afterEach(() => rmSync(folder, { recursive: true }));
 
   it("names the findings that it had no time to shrink", async () => {
-    const { core } = scripted("decides alone", ({ type }, id) =>
-      type === "init" ? [timer(10)] : [{ do: "decide", height: 1, value: `block ${id}` }],
-    );
-    const plan = worldOf(core.name, 1, {});
-    const found = identified({ plan, violation: simulate(plan).violation ?? expect.fail("no violation") });
+    const found = forkOf("decides alone");
     const notesAfter = async (workMs: number) =>
-      (await testIn(path.join(folder, `${workMs}`), new GivenFindings(core.name, [found], workMs))).notes.join();
+      (await testIn(path.join(folder, `${workMs}`), new GivenFindings(found.plan.protocol, [found], workMs))).notes.join();
     expect(await notesAfter(0.001))
       .to.include(`shrinking ${found.id}`)
       .and.include("bft sim shrink");
     expect(await notesAfter(10_000)).to.equal("");
+  });
+
+  it("gives most of its time for shrinking to the finding that the report shows first", async () => {
+    const found = forkOf("decides at once");
+    const given = ["fork-bbbbbbbb", "fork-aaaaaaaa"].map((id) => ({ ...found, id }));
+    const shrinking: string[] = [];
+    const subject = new GivenFindings(found.plan.protocol, given, 0.001);
+    await testIn(folder, subject, { onProgress: (text) => shrinking.push(text()) });
+    expect(shrinking[0]).to.equal("shrinking fork-aaaaaaaa");
+  });
+
+  it("shrinks the first new finding before it searches on", async () => {
+    const cluster = { fixed: { protocol: "tendermint", f: 1 }, typed: {}, faults: { liars: 2 } };
+    const stop = new AbortController();
+    const subject = new ProtocolSubject("tendermint", cluster, () => ({ counterexample: [] }));
+    let isShrinking = false;
+    const { findings } = await testIn(folder, subject, {
+      budget: { unit: "clock", ms: 600_000 },
+      signal: stop.signal,
+      onProgress(text) {
+        // The test ends as soon as the search goes on.
+        if (text().startsWith("shrinking")) isShrinking = true;
+        else if (isShrinking) stop.abort();
+      },
+    });
+    expect(findings[0]).to.include({ harm: "fork" }).and.not.have.property("unshrunk");
   });
 
   it("gets the route of a kept finding whose script no longer applies", async () => {

@@ -40,7 +40,7 @@ export class GivenFindings extends ProtocolSubject {
     groups: readonly FindingGroup<SimulatedFinding>[],
     context: TestContext<SimulatedFinding>,
   ): Promise<void> {
-    // Shrinking gets a quarter of the budget.
-    if (this.#shrinkingMs > 0) await super.shrink(groups, { ...context, budget: { unit: "work", ms: 4 * this.#shrinkingMs } });
+    // The first new finding gets as much as the budget.
+    if (this.#shrinkingMs > 0) await super.shrink(groups, { ...context, budget: { unit: "work", ms: this.#shrinkingMs } });
   }
 }

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { commandFor } from "../../src/user-code/program-command.js";
+import { commandFor, commandToType } from "../../src/user-code/program-command.js";
 
 describe("the command that runs a student's program", () => {
   const dir = mkdtempSync(join(tmpdir(), "bft-grade-"));
@@ -23,6 +23,17 @@ describe("the command that runs a student's program", () => {
     const file = written("script.py", "#!/opt/mine/bin/python3.12 -u\n");
     chmodSync(file, 0o755);
     expect(commandFor(file)).to.match(/^\/opt\/mine\/bin\/python3\.12 -u .*script\.py'?$/);
+  });
+
+  it("has Python's hash seed if people are to type it, unless the program is compiled", () => {
+    const files = [written("wrapper", "#!/bin/sh\n"), written("compiled", "\x7fELF")];
+    for (const file of files) chmodSync(file, 0o755);
+    expect([...files, "uv run replica.py", "cd mine && python3 replica.py"].map(commandToType)).to.deep.equal([
+      `PYTHONHASHSEED=0 ${files[0]}`,
+      files[1],
+      "PYTHONHASHSEED=0 uv run replica.py",
+      "PYTHONHASHSEED=0 sh -c 'cd mine && python3 replica.py'",
+    ]);
   });
 
   it("is missing for a folder, and the error says so once", () => {

@@ -1,4 +1,4 @@
-import { fromHere } from "@bft/cluster/base/text";
+import { fromHere } from "@bft/basics/format";
 import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { refuseUnsigned } from "@bft/cluster/folder/unsigned";

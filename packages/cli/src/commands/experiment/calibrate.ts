@@ -1,4 +1,4 @@
-import { refuseUnlessOwn } from "@bft/modules";
+import { refuseUnlessOwn } from "@bft/basics/own-files";
 import { command } from "../../command-line/command.js";
 import { fileFlag } from "../../command-line/flags.js";
 import { calibrate } from "../../experiment/calibrate.js";

@@ -1,12 +1,12 @@
+import { fromHere } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { fromHere } from "@bft/cluster/base/text";
 import { refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { changeAlone } from "@bft/cluster/lifecycle/lock";
 import { changeServiceCode } from "@bft/replica";
 import { inspectedService } from "@bft/testing/user-code/differences";
 import { clusterCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";
 import { presentIn } from "../../members/present.js";
-import { changeAlone } from "../../up/lock.js";
 
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",

@@ -1,5 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
-import { counted } from "@bft/cluster/base/text";
+import { counted, printableLines } from "@bft/basics/format";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { classicNamed, tellsViews } from "@bft/core/protocols";
 import { explainRecording, RunRecording, verdictOf } from "@bft/counterexamples";
@@ -24,14 +24,14 @@ import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { logEventLines } from "../../sim/program-log.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { checkInputsChoice, debugHint, savedInputsFlags, savedInputsRows, saveInputs } from "../../sim/saved-inputs.js";
-import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
+import { storyAndLog, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
 
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
-    "The command prints its verdict, and then reports a violation in 40 lines: what went wrong, up to three suspect lines of your file, and the steps that led there. With --all, it adds the whole picture and what happened in each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
+    "The command prints its verdict, and then reports a violation: what went wrong, a picture, what happened in each view, and up to three suspect lines of your file. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
     "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and caused no violation; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A fix can make a transcript stale, but so can a change that leaves the bug in.",
     "For a program, the report also quotes what the decisive replica has logged. --save-inputs writes that replica's inputs and answers to a file, for a debugger, go test or cargo test. It replaces only a file that it has written.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
@@ -124,7 +124,7 @@ export default command({
     };
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
-    if (story !== null) output.lines([...storyAbove(story, 0, flags.all || flags.events), []]);
+    if (story !== null) output.lines([...storyAndLog(story, flags.all || flags.events), []]);
     output.lines([
       ...unchecked,
       ...(violation === null && hasUnknownPaths(plan) ? [[span(`not checked: ${UNKNOWN_PATHS}`, "warn")]] : []),
@@ -161,7 +161,7 @@ function replay(
   const format = json ? JSON.stringify : formatterFor(plan.protocol);
   let now = 0;
   const writeLog: ExchangeListener = (exchange) => {
-    for (const line of logEventLines(plan, now, exchange)) write(line);
+    for (const line of logEventLines(plan, now, exchange)) write(printableLines(line));
   };
   const recording = new RunRecording().withExchanges(showsLogs ? writeLog : undefined);
   const run = tracedRun(
@@ -171,7 +171,7 @@ function replay(
       now = Math.round(event.at);
       recording.observe(event);
       const line = format(event);
-      if (line !== null) write(line);
+      if (line !== null) write(json ? line : printableLines(line));
       events?.write(JSON.stringify(event));
     },
   );

@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { changeablePlan, hasRandomNetwork, isStallOfProgram, keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { Timetable } from "@bft/testing/runner/timetable";

@@ -1,7 +1,7 @@
 import { asMisuse } from "@bft/basics/cli-error";
 import { shellWord } from "@bft/basics/errors";
+import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
-import { counted } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, requireLog, titleOf } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "@bft/lies";

@@ -1,4 +1,4 @@
-import { glyphs, printable, shorten } from "@bft/cluster/base/text";
+import { glyphs, printable, shorten } from "@bft/basics/format";
 import { ascending, distinct, range, runsOf, stakeOf } from "@bft/core";
 import {
   type Account,
@@ -188,6 +188,6 @@ export function answerCell({ account, lies, density }: Scene): readonly Mark[] {
     return [...spread(marks, density), enoughMark(rules.stakes ? stakeOf(rules, answer.by) : rules.answers, answerTone(account))];
   const texts = replies.map(({ results }) => resultsText(results));
   const most = Math.max(0, ...distinct(texts).map((text) => texts.filter((each) => each === text).length));
-  const unaccepted = request.answer === null ? "no answer" : "not used";
-  return [...spread(marks, density), span(most < rules.answers ? `${most}/${rules.answers}` : unaccepted, "warn")];
+  const unanswered = most < rules.answers ? `${most}/${rules.answers}` : "no answer";
+  return [...spread(marks, density), span(request.answer === null ? unanswered : "not used", "warn")];
 }

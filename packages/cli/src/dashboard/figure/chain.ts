@@ -1,4 +1,4 @@
-import { fit, glyphs, printable } from "@bft/cluster/base/text";
+import { fit, glyphs, printable } from "@bft/basics/format";
 import { stakeOf, viewName } from "@bft/core";
 import { type Account, type Chain, chainText } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, paragraph, span } from "../../terminal/line.js";

@@ -1,4 +1,4 @@
-import { fit, idsOf, printable, widthOf } from "@bft/cluster/base/text";
+import { fit, idsOf, printable, widthOf } from "@bft/basics/format";
 import { dagOf } from "@bft/cluster/model/dag";
 import { isLying } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";

@@ -1,7 +1,16 @@
-import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/cluster/base/text";
-import { isUnheard } from "@bft/cluster/model/model";
+import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/basics/format";
+import { isUnheard, lastExecutedBy } from "@bft/cluster/model/model";
 import { truthy, viewName } from "@bft/core";
-import { type Account, type AccountStep, chainOf, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
+import {
+  type Account,
+  type AccountStep,
+  chainOf,
+  hasNumber,
+  outcomeOf,
+  stepsOf,
+  subjectName,
+  tookMs,
+} from "@bft/observe/account";
 import { Box } from "ink";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
 import { wrapped } from "../../terminal/rows.js";
@@ -32,6 +41,10 @@ export function figureRows(replicas: number, columns: number, accounts: readonly
 
 export function subjectOf(account: Account): string {
   return withoutFiller(printable(subjectName(account)));
+}
+
+export function numberText(account: Account): string {
+  return hasNumber(account) || account.request === null ? `${account.rules.words.seq} ${account.seq}` : "request";
 }
 
 export const Figure = section<Height & { readonly columns: number }>((state, { rows, columns }) => (
@@ -85,7 +98,7 @@ function heading(state: Playing, account: Account, steps: readonly AccountStep[]
   const took = tookMs(account);
   const { words } = account.rules;
   const { view = null, kind } = account.acts[step.act] ?? {};
-  const name = span(` ${words.seq} ${account.seq}`, "strong");
+  const name = span(` ${numberText(account)}`, "strong");
   const right = step.mood === "waits" ? [span(` waits: ${step.name} `, "warn")] : progress(state, account, steps, index, columns);
   const details = truthy([
     view !== null &&
@@ -121,13 +134,15 @@ function progress(
 
 export function dataOf({ values, cluster }: DashboardState, account: Account): DataColumn | null {
   if (values?.seq !== account.seq) return null;
-  const { keys, byReplica } = values;
+  const { keys, executed, byReplica } = values;
   const shown = keys.flatMap((key, index) => (byReplica.some((own) => (own?.[index] ?? null) !== null) ? { key, index } : []));
   if (shown.length === 0) return null;
   const tone = outcomeOf(account).kind === "diverged" ? "bad" : "plain";
   const isAlike = (index: number) => new Set(byReplica.flatMap((own) => (own === null ? [] : [own[index]]))).size === 1;
-  return cluster.replicas.map(({ id, answers }) => {
-    const own = answers ? (byReplica[id] ?? null) : null;
+  return cluster.replicas.map((replica) => {
+    const { id, answers } = replica;
+    const isOutdated = (executed[id] ?? 0) < account.seq && account.seq <= lastExecutedBy(replica);
+    const own = answers && !isOutdated ? (byReplica[id] ?? null) : null;
     return (
       own &&
       shown.slice(0, 2).map(({ key, index }, place) => {

@@ -1,4 +1,4 @@
-import { counted, glyphs, printable, shorten } from "@bft/cluster/base/text";
+import { counted, glyphs, printable, shorten } from "@bft/basics/format";
 import { distinct, range, replicaList, sum, truthy } from "@bft/core";
 import { type Account, type AccountStep, batchName, liesIn } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, span } from "../../terminal/line.js";

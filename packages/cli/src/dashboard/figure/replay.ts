@@ -1,9 +1,11 @@
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
+import { isDag } from "@bft/cluster/model/dag";
 import { clamp, getOrCreate } from "@bft/core";
 import {
   type Account,
   type AccountStep,
   correctExecutions,
+  hasOnlyRepeats,
   isEmpty,
   isInternal,
   isUnwanted,
@@ -88,9 +90,14 @@ function playable(accounts: readonly Account[]): readonly Account[] {
   return worthTelling(accounts).filter((account) => !isInternal(account) || !isDecided(account) || isNotable(account));
 }
 
-/** The decided numbers, and the first one after them. Empty batches are left out, unless something happened to them. */
+/** True if the number has nothing new. In a DAG, several blocks normally carry the same request. */
+export function isIdle(account: Account): boolean {
+  return isEmpty(account) || (isDag(account.rules.protocol) && hasOnlyRepeats(account));
+}
+
+/** The decided numbers, and the first one after them. Idle ones are left out, unless something happened to them. */
 export function worthTelling(accounts: readonly Account[]): readonly Account[] {
-  const told = accounts.filter((account) => !isEmpty(account) || isNotable(account));
+  const told = accounts.filter((account) => !isIdle(account) || isNotable(account));
   const last = accounts.findLast(isDecided)?.seq ?? 0;
   return [...told.filter(isDecided), ...told.filter(({ seq }) => seq > last).slice(0, 1)];
 }

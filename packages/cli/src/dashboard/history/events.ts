@@ -1,4 +1,4 @@
-import { printable, replicasNamed } from "@bft/cluster/base/text";
+import { printable, replicasNamed } from "@bft/basics/format";
 import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
 import { ascending, capital, distinct, groupBy } from "@bft/core";

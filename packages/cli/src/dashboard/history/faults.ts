@@ -1,5 +1,6 @@
-import { idsOf, prefixed, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { idsOf, prefixed, replicasNamed, replicasThat } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
+import { endsTexts } from "@bft/cluster/model/fault-list";
 import { faultWords } from "@bft/cluster/model/links";
 import { ascending, capital, distinct, groupBy, runsOf, truthy, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
@@ -67,19 +68,35 @@ function itemsOf(
       const hasRole = first.wasPrimary && ids.length === 1 && !isDag(facts.protocol) && classicOf(facts) === null;
       const role = hasRole ? `, the ${wordsOf(facts.protocol).primary},` : "";
       const item = historyItem(atMs, `${who}${role} went down${prefixed(": ", first.why)}.`, "bad", "cause");
-      return [{ ...item, ...endingIf("outage", `${ids.length === 1 ? "It" : "They"} came back later.`, "up") }];
+      return [{ ...item, begins: "outage", ...endingIf("outage", `${ids.length === 1 ? "It" : "They"} came back later.`, "up") }];
     }
     case "up":
-      return [{ ...historyItem(atMs, `${who} came back.`), ends: `outage of ${ids}` }];
+      return [
+        {
+          ...historyItem(atMs, `${who} came back.`),
+          ends: `outage of ${ids}`,
+          alone: { without: "outage", text: `${who} came back after an outage.` },
+        },
+      ];
     case "paused":
     case "found-paused": {
       const when = first.kind === "paused" ? "" : " before this dashboard was opened";
       return [
-        { ...historyItem(atMs, `${were} paused${when}.`, "warn", "cause"), ...endingIf("pause", ENDED, "resumed", "down") },
+        {
+          ...historyItem(atMs, `${were} paused${when}.`, "warn", "cause"),
+          begins: "pause",
+          ...endingIf("pause", ENDED, "resumed", "down"),
+        },
       ];
     }
     case "resumed":
-      return [{ ...historyItem(atMs, `${who} continued.`), ends: `pause of ${ids}` }];
+      return [
+        {
+          ...historyItem(atMs, `${who} continued.`),
+          ends: `pause of ${ids}`,
+          alone: { without: "pause", text: `${who} continued after a pause.` },
+        },
+      ];
     case "lie": {
       const { behaviour } = first;
       if (behaviour === null) return [{ ...historyItem(atMs, `${who} stopped lying.`), ends: `lie of ${ids}` }];
@@ -108,12 +125,12 @@ function linkItems(
   const all = idsOf(cluster.replicas);
   const healed = run.filter(({ fault }) => fault === null);
   const repair = faults.hasFaultyLinks
-    ? historyItem(atMs, `${linksText(healed)} were healed.`)
+    ? historyItem(atMs, `${linksText(healed, all)} were healed.`)
     : { ...historyItem(atMs, "Link faults were removed."), ends: "links" };
   const isOver = cluster.replicas.every(({ status }) => status?.links.every(({ fault }) => fault === null) ?? true);
   const byFault = groupBy(without(run, ...healed), ({ fault }) => fault && faultWords(fault));
   const harms = Array.from(byFault, ([words, events]): HistoryItem => {
-    const text = events[0].fault?.cut ? cutText(events, all, faults) : `${linksText(events)} got a fault: ${words}.`;
+    const text = events[0].fault?.cut ? cutText(events, all, faults) : `${linksText(events, all)} got a fault: ${words}.`;
     return { ...historyItem(atMs, text, "warn", "cause"), ...(isOver && { ending: { fault: "links", text: ENDED } }) };
   });
   return truthy([healed.length > 0 && repair, ...harms]);
@@ -123,11 +140,11 @@ function cutText(events: readonly LinkEvent[], all: readonly number[], faults: F
   const isAtEachCut = (id: number) => events.every(({ replica, to }) => replica === id || to.join() === `${id}`);
   const isAlone = (id: number) => without(all, id).every((other) => faults.isCut(id, other) && faults.isCut(other, id));
   const alone = all.filter((id) => isAtEachCut(id) && isAlone(id));
-  return alone.length === 1 ? `Replica ${alone[0]} was cut off from the others.` : `${linksText(events)} were cut.`;
+  return alone.length === 1 ? `Replica ${alone[0]} was cut off from the others.` : `${linksText(events, all)} were cut.`;
 }
 
 /** Such as `The links from replicas 0 and 1 to replica 2, and back,`. */
-function linksText(events: readonly LinkEvent[]): string {
+function linksText(events: readonly LinkEvent[], all: readonly number[]): string {
   const bundles = Array.from(
     groupBy(events, ({ to }) => replicasNamed(to)),
     ([to, alike]) => ({ from: replicasNamed(idsOf(alike)), to }),
@@ -135,8 +152,6 @@ function linksText(events: readonly LinkEvent[]): string {
   const [one, other] = bundles;
   const areOpposite = bundles.length === 2 && one?.from === other?.to && one?.to === other?.from;
   if (areOpposite) return `The links from ${one?.from} to ${one?.to}, and back,`;
-  const texts = bundles.map(({ from, to }) => `from ${from} to ${to}`);
-  if (texts.length <= 2) return `The links ${texts.join(", and ")}`;
-  const ends = ascending(distinct(events.flatMap(({ replica, to }) => [replica, ...to])));
-  return `Links between ${replicasNamed(ends)}`;
+  const links = events.flatMap(({ replica: from, to }) => to.map((id) => ({ from, to: id })));
+  return `The links ${endsTexts(links, all.length).join(", and ")}`;
 }

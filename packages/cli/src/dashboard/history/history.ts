@@ -6,7 +6,7 @@
  * others from new to old. Only the latest routine requests can displace an event.
  */
 
-import { clockTime } from "@bft/cluster/base/text";
+import { clockTime } from "@bft/basics/format";
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import { type Line, lineText, lineWidth, span } from "../../terminal/line.js";
 import { worthTelling } from "../figure/replay.js";
@@ -16,7 +16,7 @@ import { promptFor } from "../typing.js";
 import { eventItems, proofItems } from "./events.js";
 import { faultItems } from "./faults.js";
 import { type HistoryItem, historyItem } from "./item.js";
-import { instanceItems, requestItems } from "./requests.js";
+import { instanceItems, raceItems, requestItems } from "./requests.js";
 import { faultTimeline } from "./timeline.js";
 import { epochItems, viewItems } from "./views.js";
 
@@ -35,7 +35,14 @@ export function historyItems(state: DashboardState, count: number, columns: numb
   const timeline = faultTimeline(state);
   const work = [...viewItems(state, timeline), ...requests, ...instanceItems(state, count)];
   const workMs = work.flatMap(({ atMs }) => atMs ?? []);
-  const all = [...work, ...faultItems(state, timeline, workMs), ...proofs, ...eventItems(state), ...epochItems(state)];
+  const all = [
+    ...work,
+    ...faultItems(state, timeline, workMs),
+    ...raceItems(state, requests),
+    ...proofs,
+    ...eventItems(state),
+    ...epochItems(state),
+  ];
   return [...all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0)), ...lateItems(state)];
 }
 
@@ -105,9 +112,10 @@ export function historyPanel(state: DashboardState, columns: number, rows: numbe
 function layoutOf(items: readonly HistoryItem[], columns: number, indent: number) {
   const newest = items.findLast(({ weight }) => weight !== "minor");
   const known = new Map<string, readonly Line[]>();
-  const rowsOf = (place: number, isBrief: boolean, hasEnding: boolean) =>
-    getOrCreate(known, `${place} ${isBrief} ${hasEnding}`, () => {
-      const { sentences, brief, ending } = items[place] as HistoryItem;
+  const rowsOf = (place: number, isBrief: boolean, hasEnding: boolean, isAlone: boolean) =>
+    getOrCreate(known, `${place} ${isBrief} ${hasEnding} ${isAlone}`, () => {
+      const { sentences, brief, ending, alone } = items[place] as HistoryItem;
+      if (isAlone && alone !== undefined) return sentenceLines([[span(alone.text)]], columns, 1, HANGING);
       const told = isBrief && brief !== undefined ? [brief] : sentences;
       const whole = hasEnding && ending !== undefined ? [[...told.flat(), span(` ${ending.text}`, "dim")]] : told;
       return sentenceLines(whole, columns, 1, HANGING);
@@ -121,7 +129,8 @@ function layoutOf(items: readonly HistoryItem[], columns: number, indent: number
       if (!chosen.has(item)) continue;
       const end = item.ending && items.slice(place).find(({ ends }) => ends === item.ending?.fault);
       const isEndHidden = end === undefined ? place < lastGap : !chosen.has(end);
-      const own = rowsOf(place, isTight && item !== newest, isEndHidden);
+      const beginning = item.alone && items.slice(0, place).findLast(({ begins }) => begins === item.alone?.without);
+      const own = rowsOf(place, isTight && item !== newest, isEndHidden, beginning === undefined || !chosen.has(beginning));
       const [first = []] = own;
       const isShort = isTight && indent === 0 && item.seq === undefined && own.length === 1 && lineText(first).endsWith(".");
       const shared = canShare && isShort ? [...(lines.at(-1) ?? []), span(" "), ...first] : null;

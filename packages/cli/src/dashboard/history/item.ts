@@ -10,6 +10,9 @@ export interface HistoryItem {
   /** For a fault that is over: says so, in case there is no room for the next item that `ends` this `fault`. */
   readonly ending?: Readonly<{ fault: string; text: string }>;
   readonly ends?: string;
+  /** For a repair: replaces its sentences if there is no room for the latest item that `begins` such a fault. */
+  readonly alone?: Readonly<{ without: "outage" | "pause"; text: string }>;
+  readonly begins?: "outage" | "pause";
   /** How well the item keeps its place against newer ones. `cause` is the fault before the latest view change. */
   readonly weight: "latest-view" | "cause" | "event" | "routine" | "minor";
   /** Set for a request. */

@@ -1,4 +1,14 @@
-import { counted, plural, printable, replicasNamed, shorten, timeSpan, widthOf, withoutFiller } from "@bft/cluster/base/text";
+import {
+  counted,
+  plural,
+  prefixed,
+  printable,
+  replicasNamed,
+  shorten,
+  timeSpan,
+  widthOf,
+  withoutFiller,
+} from "@bft/basics/format";
 import { verdictText } from "@bft/cluster/classic/words";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ExecutedRange } from "@bft/cluster/model/model";
@@ -12,23 +22,28 @@ import {
   changeName,
   correctExecutions,
   EMPTY_NAME,
+  hasNumber,
   hiddenLiesIn,
   isEmpty,
   isInternal,
   isSkipped,
   liesIn,
+  operationsName,
   outcomeOf,
+  raceText,
   resultsText,
   shownRound,
+  skipName,
+  skipWords,
   stepsOf,
   tookMs,
 } from "@bft/observe/account";
 import { INSTANCE_TONES } from "../../terminal/instance.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { subjectOf } from "../figure/figure.js";
-import { hasChange, isAftermath, worthTelling } from "../figure/replay.js";
+import { hasChange, isAftermath, isIdle, worthTelling } from "../figure/replay.js";
 import type { DashboardState } from "../state.js";
-import type { HistoryItem } from "./item.js";
+import { type HistoryItem, historyItem } from "./item.js";
 import { type Reported, reportsOf } from "./reports.js";
 import { begunAtMs, decidedAtMs } from "./timeline.js";
 import { timeoutText } from "./views.js";
@@ -61,7 +76,7 @@ export function requestItems(state: DashboardState, count: number, columns: numb
   const decidedMs = (account: Account) => (decidedAtMs(state, account) ?? 0) + CLOCK_ERROR_MS;
   const timeOf = (account: Account) =>
     correctExecutions(account).length > 0 ? decidedMs(account) : Math.max(begunAtMs(state, account), ...accounts.map(decidedMs));
-  const told = [...all, ...state.accounts.filter(isEmpty)];
+  const told = [...all, ...state.accounts.filter(isIdle)];
   const isTold = ({ from, to }: ExecutedRange) => told.some(({ seq }) => seq >= from && seq <= to);
   const untold = ranges.slice(-count).filter((range) => !isTold(range));
   const items = accounts.flatMap((account): HistoryItem[] => {
@@ -81,19 +96,22 @@ export function requestItems(state: DashboardState, count: number, columns: numb
   return [...untold.map((range) => rangeItem(state, range)), ...items, ...gaps].sort((a, b) => (a.seq ?? 0) - (b.seq ?? 0));
 }
 
-/** The numbers between two requests, if all of them were empty proposals. Without this row, they would seem lost. */
+/** The numbers between two requests, if none of them had anything new. Without this row, they would seem lost. */
 function gapItem(state: DashboardState, before: Account, next: Account, beforeMs: number): HistoryItem | null {
   const [from, to] = [before.seq + 1, next.seq - 1];
   if (from > to) return null;
-  const empty = state.accounts.filter((each) => each.seq >= from && each.seq <= to && isEmpty(each));
+  const empty = state.accounts.filter((each) => each.seq >= from && each.seq <= to && isIdle(each));
   if (empty.length <= to - from) return null;
   const { seq } = before.rules.words;
   // In a chain, an empty proposal is executed only with the next request, but it was made for the one before.
-  const decidedMs = chainOf(before) === null ? decidedAtMs(state, empty[0] as Account) : null;
+  const decidedMs = chainOf(before) === null ? decidedAtMs(state, empty.at(-1) as Account) : null;
   const atMs = decidedMs === null ? beforeMs : decidedMs + CLOCK_ERROR_MS;
   const hasCommitted = from === to && chainOf(before)?.blocks.at(-1)?.seq === to;
   const purpose = hasCommitted ? `, whose votes committed ${seq} ${before.seq}` : "";
-  const words = [...numbersLabel(seq, from, to), span(`  ${from === to ? EMPTY_NAME : "empty proposals"}${purpose}`, "dim")];
+  const emptyName = from === to ? EMPTY_NAME : "empty proposals";
+  const why = empty.some(isEmpty) ? "" : ": other blocks had the same requests";
+  const name = empty.every(isEmpty) ? emptyName : `nothing new${why}`;
+  const words = [...numbersLabel(seq, from, to), span(`  ${name}${purpose}`, "dim")];
   // A lie can be the reason for an empty proposal, so that row keeps its place like a request.
   const weight = empty.some(({ liars }) => liars.size > 0) && chainOf(before) === null ? "routine" : "minor";
   return { atMs, sentences: [words], weight, seq: to };
@@ -102,6 +120,17 @@ function gapItem(state: DashboardState, before: Account, next: Account, beforeMs
 function numbersLabel(word: string, from: number, to: number): Line {
   if (from === to) return [span(`${word} `, "dim"), span(`${from}`, "strong")];
   return [span(`${plural(word)} `, "dim"), span(`${from} to ${to}`, "strong")];
+}
+
+/** One row has the answers of all clients of a race. It follows the `requests` that have executed them. */
+export function raceItems({ races, clockBeganMs }: DashboardState, requests: readonly HistoryItem[]): readonly HistoryItem[] {
+  return races.flatMap((race) => {
+    const answers = race.rivals.flatMap(({ answer }) => answer ?? []);
+    if (answers.length === 0) return [];
+    const rows = requests.filter((row) => answers.some(({ seq }) => seq === row.seq));
+    const atMs = Math.max(...answers.map(({ at }) => clockBeganMs + at + CLOCK_ERROR_MS), ...rows.map((row) => row.atMs ?? 0));
+    return historyItem(atMs, printable(raceText(race)), "strong");
+  });
 }
 
 /** With a classic: the latest `count` instances with their verdicts. */
@@ -133,8 +162,8 @@ function accountItem(account: Account, atMs: number | null, columns: number): Hi
   const { seq, rules } = account;
   const { result, more, weight } = getOrCreate(known, account, () => clausesOf(account));
   // In a DAG, a request gets its number only when it is executed.
-  const hasNumber = !isDag(rules.protocol) || account.executions.length > 0;
-  const words = [...(hasNumber ? numbersLabel(rules.words.seq, seq, seq) : [span("request", "dim")]), ...result];
+  const isNumbered = isDag(rules.protocol) ? account.executions.length > 0 : hasNumber(account);
+  const words = [...(isNumbered ? numbersLabel(rules.words.seq, seq, seq) : [span("request", "dim")]), ...result];
   for (const clause of more) {
     const added = [span(clause.text.startsWith(" ") ? "" : ", "), clause];
     if (lineWidth([...words, ...added]) <= columns) words.push(...added);
@@ -146,6 +175,10 @@ function accountItem(account: Account, atMs: number | null, columns: number): Hi
 export function showsAnswer(account: Account): boolean {
   const answer = answerOf(account);
   return answer !== null && outcomeOf(account).kind !== "diverged" && widthOf(resultsText(answer.results)) <= RESULT_WIDTH;
+}
+
+function subjectSpan(operations: readonly string[], count: number): Span {
+  return span(`  ${shorten(withoutFiller(printable(operationsName(operations, count, (text) => text))), SUBJECT_WIDTH)}`);
 }
 
 function clausesOf(account: Account): Clauses {
@@ -162,11 +195,20 @@ function clausesOf(account: Account): Clauses {
     return notable([span(" was answered, but no correct replica has executed it", "bad")]);
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
+  const [skip, otherSkip] = correctExecutions(account)[0]?.skipped ?? [];
+  const { how, why } = skip === undefined ? { how: null, why: null } : skipWords(skip.fate, rules.words.seq);
+  const isLost = skip?.fate.kind === "skipped";
+  const skipped = (what: string) => span(`, ${what}${prefixed(" ", how)}`, isLost ? "bad" : "dim");
   if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
     return {
-      result: [subject, span(", skipped", "dim")],
-      more: [span("since its timestamp is a repeat", "dim")],
-      weight: "minor",
+      // The requests of a batch can have different fates.
+      result: [
+        skip && otherSkip ? subjectSpan([skip.operation], skip.count) : subject,
+        skipped("skipped"),
+        ...truthy([isLost && span(`: ${why}`)]),
+      ],
+      more: truthy([skip?.isResent && span("and its client submitted it again")]),
+      weight: isLost ? "event" : "minor",
     };
   const answer = answerOf(account);
   const value = answer === null ? null : shorten(printable(resultsText(answer.results)), RESULT_WIDTH);
@@ -192,5 +234,10 @@ function clausesOf(account: Account): Clauses {
     isRoutine && down.length === 0 && late.length > 0 && span(`later by ${replicasNamed(distinct(late))}`),
   ]);
   const usual = isInternal(account) ? "minor" : "routine";
-  return { result: [subject, ...result], more, weight: isRoutine ? usual : "event" };
+  if (skip === undefined) return { result: [subject, ...result], more, weight: isRoutine ? usual : "event" };
+  // The answer is that of the executed request, which need not be the first of the batch.
+  const { operations = [] } = account.request ?? {};
+  const named = operations.length === 0 ? subject : subjectSpan(operations, operations.length);
+  const partly = [named, ...result, skipped(`but ${printable(skipName(skip))} skipped`)];
+  return { result: partly, more: [], weight: isRoutine && !isLost ? usual : "event" };
 }

@@ -1,4 +1,4 @@
-import { idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { idsOf, printable, replicasNamed, timeSpan } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
 import { currentPrimary, currentView } from "@bft/cluster/model/model";
 import {
@@ -16,12 +16,12 @@ import {
   withViewNames,
 } from "@bft/core";
 import { leaderOf, trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
-import { type Account, changeBefore, sendersIn, shownRound } from "@bft/observe/account";
+import { type Account, carriedText, changeBefore, isEmpty, sendersIn, shownRound } from "@bft/observe/account";
 import { span } from "../../terminal/line.js";
 import type { DashboardState } from "../state.js";
 import { type HistoryItem, historyItem } from "./item.js";
 import { credibleReports, liarsOverTime, reportsOf } from "./reports.js";
-import type { FaultEvent } from "./timeline.js";
+import { type FaultEvent, FaultsInEffect } from "./timeline.js";
 
 /** A correct replica's request for a view. `reason` is null if this release doesn't know its sentence. */
 type Wish = Readonly<{ atMs: number; replica: number; because: string; reason: ReasonForView | null }>;
@@ -58,9 +58,20 @@ export function viewItems(state: DashboardState, timeline: readonly FaultEvent[]
       return historyItem(some[0].atMs, text, "warn", record === first && index === 0 ? "latest-view" : "minor");
     });
     if (primary === null) return requests;
-    const sentences = viewTexts(state, record, primary).map((text) => [span(text, "warn")]);
-    return [...requests, { atMs, sentences, weight: record === latest ? "latest-view" : "event" }];
+    const { paused } = new FaultsInEffect(timeline.slice(0, periodOf(atMs ?? 0)));
+    const sentences = viewTexts(state, record, primary, paused).map((text) => [span(text, "warn")]);
+    const weight = record === latest ? "latest-view" : "event";
+    return [...requests, { atMs, sentences, weight }, ...carriedItems(state, record, weight)];
   });
+}
+
+/** The first request that was still open at some replica, and that the view's primary had to propose again. */
+function carriedItems({ accounts }: DashboardState, { view, enteredAtMs }: ViewRecord, weight: HistoryItem["weight"]) {
+  const texts = accounts.flatMap((account) => {
+    const round = account.acts.find((act) => act.carried !== undefined && act.view === view);
+    return (round && !isEmpty(account) && carriedText(account, round)) || [];
+  });
+  return texts.slice(0, 1).map((text) => historyItem(enteredAtMs, printable(text), "plain", weight));
 }
 
 /** A replica that only joins the others has no reason of its own. */
@@ -122,9 +133,9 @@ function reasonText({ reason, because }: Wish): string {
     case "request-passed-over":
       return `a request timed out after ${timeSpan(reason.ms)}, although others were executed`;
     case "slow-primary":
-      return `replica ${reason.replica} was slow to propose ${reason.late} of the last ${reason.all} requests`;
+      return `${reason.late} of the last ${reason.all} proposals of replica ${reason.replica} came late`;
     case "no-new-view":
-      return `replica ${reason.replica} sent no new-view within ${timeSpan(reason.ms)}`;
+      return `no valid new-view from replica ${reason.replica} arrived within ${timeSpan(reason.ms)}`;
     case "others-ask":
       return `${reason.count} replicas had given up on the primary`;
     case "stops":
@@ -145,7 +156,12 @@ function reasonText({ reason, because }: Wish): string {
   }
 }
 
-function viewTexts({ cluster }: DashboardState, { view, wishes, enteredAtMs }: ViewRecord, primary: number): readonly string[] {
+function viewTexts(
+  { cluster }: DashboardState,
+  { view, wishes, enteredAtMs }: ViewRecord,
+  primary: number,
+  paused: ReadonlySet<number>,
+): readonly string[] {
   const { facts, replicas } = cluster;
   const words = wordsOf(facts.protocol);
   const name = `${words.view} ${viewName(view)}`;
@@ -167,7 +183,9 @@ function viewTexts({ cluster }: DashboardState, { view, wishes, enteredAtMs }: V
   // An earlier epoch can have had another number of replicas.
   const knowsFormer = former !== null && epochOf(view) === epochOf(currentView(replicas) ?? view);
   const gaveUp =
-    namesFormer || !knowsFormer ? "" : `, so ${wasLying(former) ? "the lying " : ""}${words.primary} ${former} was replaced`;
+    namesFormer || !knowsFormer
+      ? ""
+      : `, so ${wasLying(former) && !paused.has(former) ? "the lying " : ""}${words.primary} ${former} was replaced`;
   return [`${title}: ${why}${gaveUp}.`, `The replicas take turns, so replica ${primary} became the ${words.primary} of ${name}.`];
 }
 

@@ -1,9 +1,11 @@
-import { counted, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { counted, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { type ClusterModel, convictionsOf, currentPrimary } from "@bft/cluster/model/model";
+import { droppedSoFar, poolDropsIn } from "@bft/cluster/model/pool";
 import { type LiarsTurn, liarsTurns } from "@bft/cluster/model/turns";
 import { viewChangeOf } from "@bft/cluster/model/view-change";
-import { capital, truthy, viewName } from "@bft/core";
+import { capital, sum, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
+import { RECENT_DROP_MS } from "@bft/replica";
 import { type Span, span } from "../../terminal/line.js";
 import { dueIn, pendingChangeText } from "../sections/progress.js";
 import type { DashboardState } from "../state.js";
@@ -27,12 +29,22 @@ export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
   const turns = liarsTurns(cluster).map((turn) => span(turnText(turn), "lying"));
   return truthy([
     ...doing,
+    ...poolNotes(cluster),
     change !== null && span(change, "warn"),
     ...transfers,
     ...turns.slice(0, 1),
     ...proofNotes(cluster),
     cluster.forkProblem !== null && span(cluster.forkProblem, "warn"),
   ]);
+}
+
+/** Each note fits into one row of 80 columns, because a small terminal can have room for only one. */
+function poolNotes({ replicas, nowMs }: ClusterModel): readonly Span[] {
+  const recent = poolDropsIn(replicas, nowMs).filter(({ isRecent }) => isRecent);
+  if (recent.length === 0) return [];
+  const full = `A pool of requests (or a client's share of it) was full in the last ${timeSpan(RECENT_DROP_MS)}.`;
+  const dropped = droppedSoFar(sum(recent, ({ count }) => count));
+  return [span(full, "warn"), span(`${capital(replicasNamed(recent))}: ${dropped}.`, "warn")];
 }
 
 function turnText({ when, text }: LiarsTurn): string {

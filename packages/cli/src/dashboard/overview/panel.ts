@@ -1,4 +1,4 @@
-import { glyphs, printable } from "@bft/cluster/base/text";
+import { glyphs, printable } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { asTyped } from "../../terminal/commands.js";
 import { fitLine, folded, type Line, lineWidth, span } from "../../terminal/line.js";

@@ -5,7 +5,7 @@
  * takes the longest ones that fit. If the replicas don't fit either, those with equal rows share one.
  */
 
-import { counted, glyphs, plural } from "@bft/cluster/base/text";
+import { counted, glyphs, plural } from "@bft/basics/format";
 import { groupBy, range, type Staked, sum } from "@bft/core";
 import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
 import { slotsText } from "../../terminal/votes.js";

@@ -1,4 +1,4 @@
-import { glyphs, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { glyphs, replicasThat, timeSpan } from "@bft/basics/format";
 import { type ClusterModel, isLying } from "@bft/cluster/model/model";
 import { truthy, viewName } from "@bft/core";
 import { type Account, type AccountStep, outcomeOf, tookMs } from "@bft/observe/account";
@@ -22,7 +22,9 @@ export function replayRemarks({ replay, accounts, cluster }: DashboardState, acc
   if (step === steps.at(-1) && !isOpen) {
     const took = tookMs(account);
     const finished = took === null ? "finished" : `finished in ${timeSpan(took)}`;
-    const which = `${isNewest ? "the last" : "an earlier"} ${account.request === null ? "proposal" : "request"}`;
+    // The traces can lack a request that waits.
+    const last = cluster.waitingSinceMs === null ? "the last" : "the last finished";
+    const which = `${isNewest ? last : "an earlier"} ${account.request === null ? "proposal" : "request"}`;
     const texts = [
       joined(truthy([which, where]).join(", "), finished, held),
       joined(which, finished, held),

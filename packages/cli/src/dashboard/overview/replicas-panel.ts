@@ -1,4 +1,4 @@
-import { glyphs, plural, replicasNamed } from "@bft/cluster/base/text";
+import { glyphs, plural, replicasNamed } from "@bft/basics/format";
 import { currentView, isLying, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
 import { groupBy, idRanges, range, sum, truthy, viewName, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
@@ -79,7 +79,15 @@ export function replicasPanel(state: DashboardState, columns: number, rowsMax: n
   const kept = sum(all, widthAt) - GAP > columns ? without(all, VIEW_COLUMN) : all;
   const padded = (each: Line, column: number) => [...each, span(" ".repeat(widthAt(column) - lineWidth(each)))];
   const lines = table.map((cells) => kept.flatMap((column) => padded(cells[column] ?? [], column)).slice(0, -1));
-  const hidden = groups.slice(rowsMax).flat();
+  // A replica that is behind, or has other data, must not be the one without room.
+  const progressOf = ({ cells }: (typeof rows)[number]) => cells.slice(VIEW_COLUMN).map(lineText).join();
+  const alikeCount = (group: (typeof groups)[number]) => rows.filter((row) => progressOf(row) === progressOf(group[0])).length;
+  const omitted = groups.toSorted((a, b) => alikeCount(a) - alikeCount(b)).slice(rowsMax);
+  const hidden = groups.filter((group) => omitted.includes(group)).flat();
   const remarks = hidden.length === 0 ? [] : [[span(`no room for ${replicasNamed(hidden)}`, "dim")]];
-  return { title: [span("replicas now", "strong")], remarks, lines: lines.slice(0, rowsMax) };
+  return {
+    title: [span("replicas now", "strong")],
+    remarks,
+    lines: lines.filter((_, index) => !omitted.some((group) => group === groups[index])),
+  };
 }

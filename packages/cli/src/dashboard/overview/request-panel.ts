@@ -1,10 +1,10 @@
-import { fit, shorten } from "@bft/cluster/base/text";
+import { fit, shorten } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { type Account, type AccountSentence, type AccountStep, chainOf, outcomeOf, summaryOf } from "@bft/observe/account";
 import { type Line, span } from "../../terminal/line.js";
 import { FINDING_TONES } from "../../terminal/votes.js";
 import { chainLines } from "../figure/chain.js";
-import { subjectOf } from "../figure/figure.js";
+import { numberText, subjectOf } from "../figure/figure.js";
 import { knownSteps } from "../figure/replay.js";
 import { flowed, type Panel, sentenceLines } from "./panel.js";
 import { phaseTableLines, type TableRoom } from "./phase-table.js";
@@ -42,7 +42,7 @@ export function requestPanel(
   const text = textLines(account, steps, index, { ...room, rows: room.rows - height, rowsMax: room.rowsMax - height });
   const subject = shorten(subjectOf(account), SUBJECT_WIDTH);
   return {
-    title: [span(`${account.rules.words.seq} ${account.seq}${subject === "" ? "" : ": "}${subject}`, "strong")],
+    title: [span(`${numberText(account)}${subject === "" ? "" : ": "}${subject}`, "strong")],
     lines: [...filled(table, height), ...text],
   };
 }

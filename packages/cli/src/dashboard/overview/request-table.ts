@@ -1,4 +1,4 @@
-import { counted, glyphs, printable, shorten, withoutFiller } from "@bft/cluster/base/text";
+import { counted, glyphs, printable, shorten, withoutFiller } from "@bft/basics/format";
 import { distinct, range, replicaList, stakeOf, viewName } from "@bft/core";
 import {
   type Account,
@@ -20,6 +20,7 @@ import {
   type Phase,
   resultsText,
   shownRound,
+  skipWords,
   tallyOf,
   toldIn,
   versionsOf,
@@ -64,10 +65,14 @@ function stationsOf(
   isOver: boolean,
 ): readonly Station[] {
   const { rules, request } = account;
-  const hasWorked = (phase: Phase) =>
-    act !== null && phase.isVote
-      ? range(rules.replicas).some((id) => tallyOf(rules, act, phase, id).hasQuorum)
-      : phase.messages.length > 0;
+  const hasWorked = (phase: Phase) => {
+    if (act === null) return false;
+    const all = range(rules.replicas);
+    if (phase.isVote) return all.some((id) => tallyOf(rules, act, phase, id).hasQuorum);
+    // A message that was only sent has achieved nothing yet.
+    const arrived = phase.messages.filter(({ fate }) => fate === "counted").flatMap(({ from, to }) => [from, to]);
+    return stakeOf(rules, distinct([...arrived, ...act.entered])) >= rules.needed.first;
+  };
   const phases =
     act?.phases.map((phase) => ({ name: phase.name, isVote: phase.isVote, isDone: hasWorked(phase) })) ??
     rules.words.phases.map(({ name }, index) => ({ name, isVote: index > 0, isDone: false }));
@@ -145,7 +150,7 @@ function proposalCell({ account, lies }: RequestScene, act: Act, phase: Phase, i
   if (told === null) {
     const fate = phase.messages.find(({ to }) => to === id)?.fate;
     if (fate === "refused") return cell("warn", "refuses it");
-    if (fate === "late") return cell("dim", "gets it too late", "too late");
+    if (fate === "late") return cell("dim", "has moved on", "moved on");
     return phase.messages.length === 0 ? NO_CELL : cell("warn", "gets nothing");
   }
   const [long, short] = namesOf(account, told);
@@ -195,8 +200,13 @@ function replyCell({ account, lies, outcome }: RequestScene, act: Act | null, id
   if (execution === undefined) return down.includes(id) ? NO_CELL : cell("dim", "has not executed it", "not yet");
   if (down.includes(id)) return cell("dim", "caught up after its restart", "caught up");
   const [long, short] = namesOf(account, execution.digest);
-  if (isSkipped(account, execution)) return cell(outcome === "diverged" ? "bad" : "plain", "skips it as a repeat", "skips it");
+  const [skip] = execution.skipped ?? [];
+  if (isSkipped(account, execution)) {
+    const how = skip === undefined ? "" : ` ${skipWords(skip.fate, account.rules.words.seq).how}`;
+    return cell(outcome === "diverged" ? "bad" : "plain", `skips it${how}`, "skips it");
+  }
   const tone = outcome === "diverged" ? "bad" : "good";
+  if (skip !== undefined) return { ...cell(tone, "executes a part of it", "executes a part"), tiny: "a part" };
   if (hasFetched(account, execution))
     return { ...cell(tone, `fetches and executes ${long}`, `fetches ${short}`, "fetches another"), tiny: "fetches" };
   if (hasLearned(account, execution)) return cell(tone, "caught up from the others", "caught up");
@@ -217,9 +227,13 @@ function clientCell({ account }: RequestScene): Cell {
     const enough = rules.stakes ? `replies with stake ${rules.answers}` : counted(rules.answers, "reply", "matching replies");
     return { ...cell(answerTone(account), `${slots(rules.answers)}${enough}: ${accepts}`, `${accepts} ${glyphs.enough}`), early };
   }
+  if (request.answer !== null) {
+    const got = `got ${printable(answerText(request.answer.results))}`;
+    return { ...cell("warn", `${got} from ${rules.words.seq} ${request.answer.seq}`, got), early };
+  }
   const sendersOf = (text: string) => replies.flatMap(({ replica, results }) => (resultsText(results) === text ? replica : []));
   const texts = distinct(replies.map(({ results }) => resultsText(results)));
   const most = Math.max(0, ...texts.map((text) => stakeOf(rules, sendersOf(text))));
   if (most < rules.answers) return { ...cell("warn", `${slots(most)}${most} of ${rules.answers} needed replies`), early };
-  return cell("warn", request.answer === null ? "has no answer" : "has its answer from elsewhere");
+  return cell("warn", "has no answer");
 }

@@ -1,4 +1,4 @@
-import { clockTime, withoutFiller } from "@bft/cluster/base/text";
+import { clockTime, withoutFiller } from "@bft/basics/format";
 import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
 import { type Line, span } from "../../terminal/line.js";

@@ -1,4 +1,4 @@
-import { fit, glyphs } from "@bft/cluster/base/text";
+import { fit, glyphs } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterFacts } from "@bft/cluster/model/model";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";

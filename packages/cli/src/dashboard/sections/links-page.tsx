@@ -1,4 +1,4 @@
-import { fit, glyphs, idsOf } from "@bft/cluster/base/text";
+import { fit, glyphs, idsOf } from "@bft/basics/format";
 import { faultWords, linkOf } from "@bft/cluster/model/links";
 import type { Observation } from "@bft/cluster/model/model";
 import { listed, truthy } from "@bft/core";

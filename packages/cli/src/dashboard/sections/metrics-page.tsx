@@ -1,4 +1,4 @@
-import { compact, glyphs } from "@bft/cluster/base/text";
+import { compact, glyphs } from "@bft/basics/format";
 import { heldBy, sizeText } from "@bft/cluster/folder/stakes";
 import { excessOf } from "@bft/cluster/model/fault-count";
 import { type ClusterModel, isLying, type Observation, rateOf } from "@bft/cluster/model/model";

@@ -1,4 +1,4 @@
-import { glyphs } from "@bft/cluster/base/text";
+import { glyphs } from "@bft/basics/format";
 import { clamp } from "@bft/core";
 import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../status/nodes.js";
 import { type Line, paragraph, span } from "../../terminal/line.js";

@@ -1,4 +1,4 @@
-import { glyphs, printable, shorten, timeSpan } from "@bft/cluster/base/text";
+import { glyphs, printable, shorten, timeSpan } from "@bft/basics/format";
 import { distinct, range, replicaList, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import {

@@ -1,4 +1,4 @@
-import { fit, glyphs, printable } from "@bft/cluster/base/text";
+import { fit, glyphs, printable } from "@bft/basics/format";
 import { convictionsOf, type Observation } from "@bft/cluster/model/model";
 import { clamp, range } from "@bft/core";
 import { Box, type BoxProps, type DOMElement, Text, useBoxMetrics, useInput } from "ink";

@@ -1,4 +1,4 @@
-import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { isCutFrom } from "@bft/cluster/model/links";
 import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "@bft/cluster/model/model";
@@ -94,7 +94,7 @@ export function pendingChangeText(cluster: ClusterModel): string | null {
     // Each message of the leader restarts the timer, so it gets this low only if the leader is not heard.
     const isRunningOut = timer.dueAtMs - nowMs < (facts.viewTimeoutMs ?? 0) / 2 - TICK_MS;
     if (leader?.answers && !isCutFrom(witness, leader) && !isRunningOut) return null;
-    return `replica ${timer.replica} tries to become ${wordsOf(facts.protocol).primary} ${due}`;
+    return `replica ${timer.replica} tries to become ${wordsOf(facts.protocol).primary} ${due}, unless it hears one`;
   }
   if (waitingSinceMs === null || nowMs - waitingSinceMs < ANNOUNCE_AFTER_MS) return null;
   if (usesRuntime(facts.protocol))

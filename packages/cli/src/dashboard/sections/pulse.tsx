@@ -1,4 +1,4 @@
-import { blocks, compact, glyphs, timeSpan } from "@bft/cluster/base/text";
+import { blocks, compact, glyphs, timeSpan } from "@bft/basics/format";
 import { tallyText } from "@bft/cluster/folder/stakes";
 import { type ClusterModel, throughput } from "@bft/cluster/model/model";
 import { clusterCheckpoint } from "@bft/cluster/model/slots";

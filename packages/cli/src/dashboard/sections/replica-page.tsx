@@ -1,13 +1,15 @@
-import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { refusedBy } from "@bft/cluster/explain/reasons";
 import { timerEffect } from "@bft/cluster/explain/upcoming";
 import { tallyText } from "@bft/cluster/folder/stakes";
 import { absenceDetail, whyAbsent } from "@bft/cluster/model/absence";
 import { type ClusterModel, convictionsOf, LOST_DISK, liesOfBehaviour, type Observation, rateOf } from "@bft/cluster/model/model";
+import { poolDropsIn, poolDropsText } from "@bft/cluster/model/pool";
 import { checkpointOf } from "@bft/cluster/model/slots";
 import { clamp, type MachineStatus, requestText, stakeOf, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
+import { POOL_FULL } from "@bft/replica";
 import { Box } from "ink";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, span } from "../../terminal/line.js";
@@ -32,7 +34,7 @@ export const ReplicaPage = section(({ cluster, selected, busy, size: { columns }
       {status !== null && (
         <Box flexDirection={hasTwo ? "row" : "column"} gap={1} paddingTop={1}>
           <Rows of={agreementLines(cluster, replica, status, width)} width={width} />
-          <Rows of={otherLines(cluster.facts.protocol, replica, status, width)} width={width} />
+          <Rows of={otherLines(cluster, replica, status, width)} width={width} />
         </Box>
       )}
     </Scrolled>
@@ -134,7 +136,7 @@ function timerLines(
   return field("timers", texts, width);
 }
 
-function otherLines(protocol: string, replica: Observation, status: ReplicaStatus, width: number): Line[] {
+function otherLines({ facts, nowMs }: ClusterModel, replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { convicted, behaviour, cpuMs, uptimeMs, signatures, memory, metrics } = status;
   const received = `${compact(status.messagesIn)} messages in (${compact(status.bytesIn)}B)`;
   const sent = `${compact(status.messagesOut)} out (${compact(status.bytesOut)}B)`;
@@ -143,10 +145,14 @@ function otherLines(protocol: string, replica: Observation, status: ReplicaStatu
   const proofs = convicted.length === 0 ? "none" : `against ${replicasNamed(convicted)}; see them with: bft evidence`;
   const told = behaviour === null ? "honest" : `${behaviour}, ${counted(liesOfBehaviour(status), "lie")} so far`;
   const used = `${compact(memory.residentBytes)}B, including ${compact(memory.heapUsedBytes)}B of objects`;
+  const { [POOL_FULL]: _, ...notNeeded } = status.dropped;
   return [
     ...linkLines(status.links).map((line, index) => fieldLine(index === 0 ? "links" : "", ...line)),
-    ...refusedLines({ ...status, refused: refusedBy(status, protocol) }, width),
-    ...field("not needed", countsText(status.dropped, REASONS_SHOWN) || "nothing", width, "dim"),
+    ...refusedLines({ ...status, refused: refusedBy(status, facts.protocol) }, width),
+    ...poolDropsIn([replica], nowMs).flatMap((drops) =>
+      field("pool", poolDropsText(drops), width, drops.isRecent ? "warn" : "dim"),
+    ),
+    ...field("not needed", countsText(notNeeded, REASONS_SHOWN) || "nothing", width, "dim"),
     ...field("proofs", proofs, width, convicted.length === 0 ? "dim" : "lying"),
     ...field("behaviour", told, width, behaviour === null ? "good" : "lying"),
     ...field("traffic", `${received}, ${sent}${rateText(replica, "messages")}`, width),

@@ -1,4 +1,4 @@
-import { glyphs, plural, printable, replicasNamed } from "@bft/cluster/base/text";
+import { glyphs, plural, printable, replicasNamed } from "@bft/basics/format";
 import { tallyText } from "@bft/cluster/folder/stakes";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterModel, Observation } from "@bft/cluster/model/model";

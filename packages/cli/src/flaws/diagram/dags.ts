@@ -1,4 +1,4 @@
-import { counted } from "@bft/cluster/base/text";
+import { counted } from "@bft/basics/format";
 import { type DagBlock, distinct, listed, without } from "@bft/core";
 import { span } from "../../terminal/line.js";
 import type { LessonRun } from "./lesson-run.js";

@@ -1,4 +1,4 @@
-import { glyphs, widthOf } from "@bft/cluster/base/text";
+import { glyphs, widthOf } from "@bft/basics/format";
 import { groupBy, replicasDo } from "@bft/core";
 import { type DiagramRow, diagramLayout } from "../../sim/grid.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";

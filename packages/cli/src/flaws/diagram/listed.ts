@@ -1,4 +1,4 @@
-import { widthOf } from "@bft/cluster/base/text";
+import { widthOf } from "@bft/basics/format";
 import { groupBy, replicaList } from "@bft/core";
 import type { DiagramRow } from "../../sim/grid.js";
 import { folded, type Line, paragraph, type Span, span } from "../../terminal/line.js";

@@ -1,4 +1,4 @@
-import { counted, plural } from "@bft/cluster/base/text";
+import { counted, plural } from "@bft/basics/format";
 import { distinct, isObject } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
 import { span } from "../../terminal/line.js";

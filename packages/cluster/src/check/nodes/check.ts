@@ -1,7 +1,7 @@
+import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
 import { evidenceText, forkText, type Loss, type NodesReading, type NodeView, withoutEscapes } from "@bft/nodes";
-import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../base/text.js";
 import { replicasOf } from "../../model/nodes.js";
 import {
   type CheckLine,

@@ -1,7 +1,7 @@
+import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem } from "@bft/core";
 import { mainGroup, missingStake, type NodesReading, type NodeView } from "@bft/nodes";
-import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "../../base/text.js";
 import { missingText, nodeFaults } from "../../model/nodes.js";
 import { type CheckLine, line, orUnknown, violated } from "../report.js";
 

@@ -10,19 +10,19 @@ import { watchNodes } from "../../look/watch-nodes.js";
 import { factsOfNodes } from "../../model/model.js";
 import { leaderIn, replicasOf } from "../../model/nodes.js";
 import { newModel, observe } from "../../model/observe.js";
-import type { FaultOf, RunningCluster } from "../interface.js";
+import type { FaultOf, NodeOutcome, RunningCluster } from "../interface.js";
 import { withSpared } from "../power-failure.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { nodeFaultHandlers } from "./faults.js";
 import { limitsOfNodes, whyNotForNodes } from "./limits.js";
 import { startAllNodes } from "./start.js";
-import { submitToNode } from "./submit.js";
+import { streamToNodes, submitToNode } from "./submit.js";
 
 /**
  * Unchanged nodes of another program. Their supervisor does all the work.
  * @param command the arguments that make `node` run the supervisor
  */
-export function runningNodes(cluster: NodeCluster, command: readonly string[]): RunningCluster {
+export function runningNodes(cluster: NodeCluster, command: readonly string[]): RunningCluster<NodeOutcome> {
   const { dir } = cluster;
   const faults = nodeFaultHandlers(cluster);
   const look = async () => observe(newModel(factsOfNodes(cluster)), await lookAtNodes(cluster));
@@ -74,10 +74,11 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
     logOf: async (replica) => (await askNodes(dir, "look", null)).nodes[replica]?.log ?? "",
 
     connect: async () => {},
-    async submit([operation, ...more], { timeoutMs, awaitsReplica, replica }) {
+    async submit([operation, ...more], options) {
       if (operation === undefined || more.length > 0) throw misuse("a request to nodes has one operation");
-      return submitToNode(cluster, operation, timeoutMs, awaitsReplica, replica);
+      return submitToNode(cluster, operation, options);
     },
+    submitAll: (stream, onOutcome) => streamToNodes(cluster, stream, onOutcome),
     operation: (replica, turn) => askNodes(dir, "operation", { replica, turn }),
     query: (replica, operation) => askNodes(dir, "query", { replica, operation }),
     sample: () => askNodes(dir, "sample", null).catch(() => null),

@@ -3,7 +3,7 @@ import type { Fault } from "@bft/basics/faults";
 import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes/faults";
-import { answerTimeoutOf, ClusterPaths, quorumsOf, sparedIn } from "@bft/replica";
+import { answerTimeoutOf, ClusterPaths, quorumsOf, type SubmitOutcome, sparedIn } from "@bft/replica";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
 import { loadOperation, trafficOperation } from "../../folder/examples.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";
@@ -17,12 +17,13 @@ import { diskTraceOf } from "./disk.js";
 import { replicaFaults } from "./faults.js";
 import { refusalOfReplicas } from "./limits.js";
 import { startAllReplicas } from "./start.js";
+import { streamToReplicas } from "./submit.js";
 
 /**
  * Our own replicas. Each is a process with an admin socket.
  * @param command the arguments that make `node` run a replica
  */
-export function runningOwnReplicas(cluster: Cluster, command: readonly string[]): RunningCluster {
+export function runningOwnReplicas(cluster: Cluster, command: readonly string[]): RunningCluster<SubmitOutcome> {
   const { dir } = cluster;
   const faults = replicaFaults(cluster, command);
   const clients = new Map<string | null, ReturnType<typeof clientOnDemand>>();
@@ -73,6 +74,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
 
     connect: async (client) => void (await clientNamed(client)),
     submit: async (operations, { timeoutMs, client = null }) => (await clientNamed(client)).submit(operations, { timeoutMs }),
+    submitAll: (stream, onOutcome) => streamToReplicas(dir, stream, onOutcome),
     operation: async (_, turn) => loadOperation(cluster, turn),
     query: async () => false,
     sample: async (count) => trafficOperation(cluster, count),

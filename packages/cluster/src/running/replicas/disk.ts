@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
+import { makeFolder, textIfThere } from "@bft/basics/files";
+import { idsOf, replicasNamed } from "@bft/basics/format";
 import { mostMissing, stakeOf } from "@bft/core";
-import { makeFolder, textIfThere } from "@bft/modules";
 import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords } from "@bft/nodes/faults";
 import { ClusterPaths, contentOf, removeOwn, replicaProcess } from "@bft/replica";
-import { idsOf, replicasNamed } from "../../base/text.js";
 import type { Cluster } from "../../folder/cluster.js";
 import { lookAt } from "../../look/look.js";
 

@@ -6,6 +6,7 @@ import { builtModule } from "@bft/modules";
 import { beginTracking, endTracking, isTracked, killAt, requireOwnFolder, trackingWords } from "@bft/nodes/faults";
 import {
   AdminClient,
+  adoptLiar,
   ClusterPaths,
   isSpread,
   killReplica,
@@ -134,9 +135,10 @@ async function behave(cluster: Cluster, ids: readonly number[], behaviour: strin
   try {
     const failed = connected.find((each) => each.status === "rejected");
     if (failed !== undefined) throw failed.reason;
-    const told = ids.map((id, i) =>
-      admins[i]?.ask("behave", { behaviour, accomplices: ids, code: isHere(cluster, id) ? null : code }),
-    );
+    const told = ids.map(async (id, i) => {
+      await admins[i]?.ask("behave", { behaviour, accomplices: ids, code: isHere(cluster, id) ? null : code });
+      if (behaviour !== null) adoptLiar(cluster, id);
+    });
     await Promise.all(told);
   } finally {
     for (const admin of admins) admin.close();

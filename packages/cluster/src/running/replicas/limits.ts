@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
-import { type Fault, firstRefusal, ONLY_NEEDS_NODES, type RestartOptions } from "@bft/basics/faults";
-import { whyNoMessageKind } from "@bft/core";
+import { type Fault, firstRefusal, kindsOf, ONLY_NEEDS_NODES, type RestartOptions } from "@bft/basics/faults";
+import { whyNoMessageKinds } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed, protocolNamed } from "@bft/core/protocols";
 import { whyNoPowerFailure, whyNoSlowDisk } from "@bft/nodes/faults";
@@ -22,7 +22,7 @@ export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | nu
       if (fault.powerFailure) return elsewhere(cluster, fault.replicas, "kill --power-failure");
       return fault.at === undefined ? null : elsewhere(cluster, fault.replicas, `kill --at-${fault.at.kind}`);
     case "link":
-      return refusedKind(cluster, fault.impairment?.kind);
+      return refusedKinds(cluster, fault.impairment && kindsOf(fault.impairment));
     case "byzantine":
     case "partition":
     case "heal":
@@ -30,8 +30,8 @@ export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | nu
   }
 }
 
-function refusedKind({ config }: Cluster, kind: string | undefined): CliError | null {
-  const why = kind === undefined ? null : whyNoMessageKind(protocolNamed(config.protocol), kind);
+function refusedKinds({ config }: Cluster, kinds: readonly string[] | null): CliError | null {
+  const why = kinds && whyNoMessageKinds(protocolNamed(config.protocol), kinds);
   return why === null ? null : misuse(why);
 }
 

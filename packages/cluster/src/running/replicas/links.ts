@@ -1,7 +1,16 @@
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
-import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
-import { idsOf, replicasThat } from "../../base/text.js";
+import { kindsOf } from "@bft/basics/faults";
+import { idsOf, replicasThat } from "@bft/basics/format";
+import {
+  AdminClient,
+  accessTo,
+  type LinkChange,
+  NotOperatorError,
+  type ReplicaStatus,
+  replicaProcess,
+  UnreachableError,
+} from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
 import { lookAt } from "../../look/look.js";
 import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";
@@ -27,7 +36,12 @@ export class ReplicaLinks {
     if (!plan.isRepair) refuseIfStopped(this.#cluster);
     const foreign = plan.changes.find(({ from }) => accessTo(dir, config, from) === "none");
     if (foreign !== undefined) throw new NotOperatorError(foreign.from);
-    if (fault.kind === "link" && fault.impairment?.kind !== undefined) await refuseEarlierRelease(this.#cluster, plan);
+    const kinds = fault.kind === "link" ? kindsOf(fault.impairment ?? {}) : null;
+    if (kinds !== null) {
+      const { replicas } = await lookAt(this.#cluster);
+      const senders = replicas.filter(({ id }) => plan.changes.some(({ from }) => from === id));
+      refuseEarlierRelease(dir, senders, kinds);
+    }
     if (fault.kind === "heal") this.#changes.clear();
     for (const { from, change } of plan.changes) this.#remember(from, change);
     const outcomes = await Promise.all(
@@ -62,13 +76,17 @@ export class ReplicaLinks {
   }
 }
 
-async function refuseEarlierRelease(cluster: Cluster, { changes }: LinkPlan): Promise<void> {
-  const { replicas } = await lookAt(cluster);
-  const senders = replicas.filter(({ id }) => changes.some(({ from }) => from === id));
-  const earlier = senders.filter(({ status }) => status !== null && status.filtersKinds !== true);
+/** A replica that is to apply a link fault. `status` is null if the replica has not answered. */
+type Sender = Readonly<{ id: number; status: Pick<ReplicaStatus, "filtersKinds" | "filtersKindLists"> | null }>;
+
+/** @throws CliError if a sender would accept a fault for these kinds of message, and then misread it */
+export function refuseEarlierRelease(dir: string, senders: readonly Sender[], kinds: readonly string[]): void {
+  const isList = kinds.length > 1;
+  const earlier = senders.filter(({ status }) => status !== null && !(isList ? status.filtersKindLists : status.filtersKinds));
   if (earlier.length === 0) return;
-  const why = `${replicasThat(earlier, "runs", "run")} an earlier release of bft, which has no --kind`;
-  throw new CliError("refused", `${why}; try: bft restart ${idsOf(earlier).join()}${dirFlag(cluster.dir)}`);
+  const lack = isList ? "which takes no list for --kind" : "which has no --kind";
+  const why = `${replicasThat(earlier, "runs", "run")} an earlier release of bft, ${lack}`;
+  throw new CliError("refused", `${why}; try: bft restart ${idsOf(earlier).join()}${dirFlag(dir)}`);
 }
 
 type Outcome = Readonly<{ replica: number; state: Unreachable | null }>;
@@ -86,8 +104,13 @@ async function tell(dir: string, id: number, change: LinkChange): Promise<Unreac
   const found = replicaProcess(dir, id);
   const changesNothing = change.kind === "clear" && found?.hasLinkFaults === false;
   if (found?.state === "paused") return changesNothing ? null : "paused";
+  const kinds = change.kind === "impair" ? kindsOf(change.impairment) : null;
   try {
-    await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
+    await AdminClient.use(dir, id, async (admin) => {
+      // The replica might have been too busy to answer when all senders were checked.
+      if (kinds !== null) refuseEarlierRelease(dir, [{ id, status: (await admin.status()).status }], kinds);
+      await admin.ask("link", { change });
+    });
     return null;
   } catch (error) {
     if (error instanceof UnreachableError) return "unknown";

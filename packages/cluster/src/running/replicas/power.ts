@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { namesIn } from "@bft/modules";
+import { namesIn } from "@bft/basics/files";
 import { type Discarded, discardUnsynced, type TrackedDisk } from "@bft/nodes/faults";
 import { ClusterPaths, markAsRebooted } from "@bft/replica";
 import type { Cluster } from "../../folder/cluster.js";

@@ -51,7 +51,7 @@ export const CRASH: readonly Case[] = [
     subject: SEQ,
     replicas: [leader([open({ view: 3, commits: [0] })], 3), { machine: { view: 5, isPrimary: false } }, "paused"],
     kind: "waits-for-commits",
-    verdict: "instance 12 waits for one more acceptance: replica 0 has accepted, 1 is in ballot 5, 2 is paused",
+    verdict: "instance 12 waits for one more acceptance: replica 0 has accepted; 1 is in ballot 5; 2 is paused",
     section: "§2.2",
   },
   {

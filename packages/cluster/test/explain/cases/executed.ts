@@ -26,7 +26,7 @@ export const EXECUTED: readonly Case[] = [
     subject: SEQ,
     replicas: [executed, executed, executed, at(7, [], { timers: [{ timer: "status", dueInMs: 120 }] })],
     kind: "behind",
-    verdict: "sequence number 12 was executed by replicas 0, 1 and 2; replica 3 has executed 7 and is catching up",
+    verdict: "sequence number 12 was executed by replicas 0, 1 and 2; replica 3 has executed only 7",
     section: "§4.2",
     cause: "this is final: replicas that catch up execute the same at sequence number 12",
     next: "replica 3 reports its progress, and the others send what is missing",
@@ -55,8 +55,7 @@ export const EXECUTED: readonly Case[] = [
     subject: SEQ,
     replicas: [executed, at(11), "down", "down"],
     kind: "behind",
-    verdict:
-      "sequence number 12 was executed by replica 0; replica 1 has executed 11 and is catching up, replicas 2 and 3 are down",
+    verdict: "sequence number 12 was executed by replica 0; replica 1 has executed only 11, replicas 2 and 3 are down",
     section: "§4.2",
     cause: "it is committed, so the others will execute the same, but a client needs 2 matching answers",
   },

@@ -58,7 +58,7 @@ export const IN_FLIGHT: readonly Case[] = [
     subject: SEQ,
     replicas: [at(11, [open({ prepares: [0] })]), at(11, [], { machine: { view: 1 } }), at(11), at(11)],
     kind: "waits-for-prepares",
-    verdict: "sequence number 12 waits for 2 more prepares: replica 0 has voted, 1 is in view 1, 2 and 3 have no pre-prepare",
+    verdict: "sequence number 12 waits for 2 more prepares: replica 0 has voted; 1 is in view 1; 2 and 3 have no pre-prepare",
     section: "§4.2",
   },
   {
@@ -191,7 +191,7 @@ export const IN_FLIGHT: readonly Case[] = [
       at(11, [], { machine: { view: 1 } }),
     ],
     kind: "waits-for-prepares",
-    verdict: "sequence number 12 waits for 2 more prepares: replica 1 has voted, 0 is in view 0, 2 and 3 have no pre-prepare",
+    verdict: "sequence number 12 waits for 2 more prepares: replica 1 has voted; 0 is in view 0; 2 and 3 have no pre-prepare",
     section: "§4.2",
   },
 ];

@@ -32,8 +32,7 @@ export const NOT_PROPOSED: readonly Case[] = [
     subject: REQUEST,
     replicas: [at(11), waits, waits, waits],
     kind: "not-proposed",
-    verdict:
-      "request 3:17 has no sequence number yet: primary 0 does not have it, although replicas 1, 2 and 3 forwarded it: it was lost, or the primary ignores it",
+    verdict: "request 3:17 has no sequence number yet: primary 0 does not have it, although replicas 1, 2 and 3 have it",
     section: "§4.1",
   },
   {
@@ -135,7 +134,7 @@ export const NOT_PROPOSED: readonly Case[] = [
     verdict:
       "request 3:17 has no sequence number yet: the view change to view 1 is in progress: replicas 0, 2 and 3 ask for it; the new-view of replica 1 is missing, because it is down",
     section: "§4.4",
-    next: "the view-change timers of replicas 2 and 3 fire; if replica 1 has not sent a new-view by then, they ask for view 2 with primary 2",
+    next: "the view-change timers of replicas 2 and 3 fire; if no valid new-view from replica 1 has arrived by then, they ask for view 2 with primary 2",
   },
   {
     title: "a slot that is undecided during a view change",

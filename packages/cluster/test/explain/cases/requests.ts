@@ -1,6 +1,8 @@
 import { slot } from "../../support/fixtures.js";
 import { allFour, at, type Case, executed, REQUEST, waits } from "../support.js";
 
+const SKIP = { seq: 12, client: 3, timestamp: 17, fate: { kind: "skipped", because: "other-session" } };
+
 export const REQUESTS: readonly Case[] = [
   {
     title: "a request that the service refused",
@@ -12,6 +14,17 @@ export const REQUESTS: readonly Case[] = [
     section: "§4.1",
   },
   {
+    title: "a request that was committed, but skipped",
+    subject: REQUEST,
+    replicas: allFour(executed),
+    trace: { invoked: true, skips: [0, 1, 2, 3].map((replica) => ({ ...SKIP, replica })) },
+    kind: "skipped",
+    verdict:
+      "request 3:17 was committed at sequence number 12, but skipped for good: its sender did not know of another request of the same client",
+    section: "§4.1",
+    advice: "submit it again",
+  },
+  {
     title: "an executed request whose replies were lost",
     subject: REQUEST,
     replicas: allFour(executed),
@@ -20,7 +33,7 @@ export const REQUESTS: readonly Case[] = [
     verdict:
       "request 3:17 was executed at sequence number 12 in view 0, but its client might not have its answer: replicas 0, 1 and 2 sent matching replies, which is enough",
     section: "§4.1",
-    cause: "the replies were lost or came too late; the request took effect, so check before you submit it again",
+    cause: "its client has recorded no answer, but the request took effect, so check before you submit it again",
   },
   {
     title: "an executed request with different replies",

@@ -6,26 +6,28 @@ import { decodeUtf8 } from "./text.js";
 /** There are no maps, because arrays are half as large and can't have duplicate keys. */
 export type WireValue = number | bigint | string | boolean | null | Uint8Array | readonly WireValue[];
 
-const cbor = new Encoder({ useRecords: false, mapsAsObjects: true, tagUint8Array: false, variableMapSize: true });
+const cbor: { encode(value: WireValue, mode: number): Uint8Array } = new Encoder({
+  useRecords: false,
+  mapsAsObjects: true,
+  tagUint8Array: false,
+  variableMapSize: true,
+});
+
+/** With this mode, cbor-x reuses its buffer instead of allocating new ones. Its entry point omits the constant. */
+const RESET_BUFFER_MODE = 1024;
 
 export function encodeWire(value: WireValue): Uint8Array {
-  return copyBytes(cbor.encode(value));
+  return copyBytes(encodeWireBriefly(value));
 }
 
-/** Faster than `encodeWire`, but don't hold the result for long: it keeps a much larger buffer in memory. */
+/** Faster than `encodeWire`, but use the result at once, because the next encoding overwrites it. */
 export function encodeWireBriefly(value: WireValue): Uint8Array {
-  return cbor.encode(value);
+  return cbor.encode(value, RESET_BUFFER_MODE);
 }
 
 /** cbor-x would write a number of more than 32 bits as a float. */
 export function wireInteger(value: number): number | bigint {
   return value > 0xffff_ffff ? BigInt(value) : value;
-}
-
-/** Safe for untrusted bytes. Never throws. */
-export function decodeWire(bytes: Uint8Array, limits: ScanLimits): Decoded<unknown> {
-  const error = scan(bytes, limits);
-  return error === null ? { ok: true, message: cbor.decode(bytes) } : { ok: false, error };
 }
 
 export type ScanLimits = Readonly<{ depthMax: number; itemsMax: number }>;
@@ -37,22 +39,34 @@ const TEXT = 3;
 const ARRAY = 4;
 const SIMPLE = 7;
 
+/** An array whose items are being read. `length` is only what the sender has announced. */
+type OpenArray = Readonly<{ values: WireValue[]; length: number; depth: number; outer: OpenArray | null }> & { read: number };
+
+/** A short array gets its exact size, which saves memory. A longer array grows only as its items arrive. */
+const RESERVED_ITEMS_MAX = 32;
+
+function openArray(length: number, outer: OpenArray | null): OpenArray {
+  const values = new Array<WireValue>(Math.min(length, RESERVED_ITEMS_MAX));
+  return { values, length, depth: outer === null ? 0 : outer.depth + 1, outer, read: 0 };
+}
+
 /**
- * Checks untrusted CBOR (RFC 8949) in linear time. Allows unsigned integers up to 2^53-1, byte strings, UTF-8 text,
- * arrays, booleans and null, in their shortest form. Other input could harm cbor-x (docs/adr/0020).
+ * Decodes untrusted CBOR (RFC 8949) in linear time, and never throws. Allows unsigned integers up to 2^53-1, byte
+ * strings, UTF-8 text, arrays, booleans and null, in their shortest form (docs/adr/0020).
+ * Integers of more than 32 bits become bigints, and byte strings are views of `bytes`.
  */
-export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null {
-  // For each open array, the number of items that are still to come.
-  const open: number[] = [1];
+export function decodeWire(bytes: Uint8Array, limits: ScanLimits): Decoded<unknown> {
+  const root = openArray(1, null);
+  let open: OpenArray | null = root;
   let position = 0;
   let items = 0;
-  while (open.length > 0) {
-    const left = open[open.length - 1] as number;
-    if (left === 0) {
-      open.pop();
+  while (open !== null) {
+    if (open.read === open.length) {
+      open = open.outer;
       continue;
     }
-    open[open.length - 1] = left - 1;
+    const { values } = open;
+    const index = open.read++;
     if (++items > limits.itemsMax) return refuse("payload-too-many-items", `more than ${limits.itemsMax} items`);
     const head = bytes[position];
     if (head === undefined) return refuse("payload-truncated", `expected an item at byte ${position}`);
@@ -62,6 +76,7 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (major === SIMPLE) {
       // 20, 21 and 22 stand for false, true and null.
       if (info < 20 || info > 22) return refuse("payload-forbidden-type", `simple value or float at byte ${position - 1}`);
+      values[index] = info === 22 ? null : info === 21;
       continue;
     }
     if (major === NEGATIVE || major > ARRAY)
@@ -74,23 +89,30 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (width > 0 && value < (width === 1 ? 24 : 256 ** (width / 2)))
       return refuse("payload-not-canonical", `number longer than needed at byte ${position}`);
     position += width;
-    if (major === UNSIGNED) continue;
+    if (major === UNSIGNED) {
+      values[index] = wireInteger(value);
+      continue;
+    }
     if (major === ARRAY) {
-      if (open.length > limits.depthMax) return refuse("payload-too-deep", `arrays nest deeper than ${limits.depthMax}`);
+      if (open.depth >= limits.depthMax) return refuse("payload-too-deep", `arrays nest deeper than ${limits.depthMax}`);
       // Each item takes at least one byte.
       if (value > bytes.length - position) return refuse("payload-truncated", `${value} items announced at byte ${position}`);
-      open.push(value);
+      open = openArray(value, open);
+      values[index] = open.values;
       continue;
     }
     if (value > bytes.length - position) return refuse("payload-truncated", `${value} bytes announced at byte ${position}`);
-    const isText = major === TEXT;
-    if (isText && !isUtf8(bytes, position, position + value)) return refuse("payload-bad-utf8", `text at byte ${position}`);
-    // cbor-x strips a byte order mark only if its native add-on is missing, so replicas could decode different texts.
-    if (isText && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
+    const end = position + value;
+    const content = major === TEXT ? readText(bytes, position, end) : bytes.subarray(position, end);
+    if (content === null) return refuse("payload-bad-utf8", `text at byte ${position}`);
+    // Some decoders strip a byte order mark, so two programs could read different strings from the same bytes.
+    if (major === TEXT && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
       return refuse("payload-bad-utf8", `byte order mark at byte ${position}`);
-    position += value;
+    values[index] = content;
+    position = end;
   }
-  return position === bytes.length ? null : refuse("payload-trailing-bytes", `${bytes.length - position} bytes after the end`);
+  if (position < bytes.length) return refuse("payload-trailing-bytes", `${bytes.length - position} bytes after the end`);
+  return { ok: true, message: root.values[0] };
 }
 
 function readNumber(bytes: Uint8Array, from: number, width: number): number {
@@ -99,12 +121,23 @@ function readNumber(bytes: Uint8Array, from: number, width: number): number {
   return value;
 }
 
-function refuse(code: DecodeError["code"], detail: string): DecodeError {
-  return { code, detail };
+function refuse(code: DecodeError["code"], detail: string): Decoded<never> {
+  return { ok: false, error: { code, detail } };
 }
 
-function isUtf8(bytes: Uint8Array, from: number, to: number): boolean {
-  let at = from;
-  while (at < to && (bytes[at] as number) < 0x80) at += 1;
-  return at === to || decodeUtf8(bytes.subarray(at, to)) !== null;
+/** For ASCII up to this length, a loop is faster than a call of the platform's decoder. */
+const LOOPED_BYTES_MAX = 32;
+
+function readText(bytes: Uint8Array, from: number, to: number): string | null {
+  return (to - from <= LOOPED_BYTES_MAX ? readAscii(bytes, from, to) : null) ?? decodeUtf8(bytes.subarray(from, to));
+}
+
+function readAscii(bytes: Uint8Array, from: number, to: number): string | null {
+  const codes = new Array<number>(to - from);
+  for (let at = from; at < to; at++) {
+    const code = bytes[at] as number;
+    if (code >= 0x80) return null;
+    codes[at - from] = code;
+  }
+  return String.fromCharCode.apply(null, codes);
 }

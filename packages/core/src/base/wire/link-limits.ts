@@ -10,6 +10,9 @@ export const LINK_LIMITS = {
   clientQueueBytesMax: 8 << 20,
 };
 
+/** How long a replica handles the connections of clients before it turns to other replicas and to its timers. */
+export const CLIENTS_TURN_MS = 30;
+
 /** What a frame's body has besides the payload and the attachment: the signer, the signature and the lengths. */
 export const ENVELOPE_BYTES = 75;
 

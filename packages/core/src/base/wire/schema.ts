@@ -63,12 +63,17 @@ export function text(lengthMax: number): Field<string> {
   };
 }
 
+/** Copies the bytes, because a view of the frame would keep the whole frame in memory. */
 export function bytes(lengthMax: number): Field<Uint8Array> {
+  const { write, read } = viewedBytes(lengthMax);
+  return { write, read: (value, name) => copyBytes(read(value, name)) };
+}
+
+export function viewedBytes(lengthMax: number): Field<Uint8Array> {
   return {
     write: (value) => value,
-    // Copy the bytes, because a slice of the frame would keep the whole frame in memory.
     read: (value, name) =>
-      value instanceof Uint8Array && value.length <= lengthMax ? copyBytes(value) : expected(name, `at most ${lengthMax} bytes`),
+      value instanceof Uint8Array && value.length <= lengthMax ? value : expected(name, `at most ${lengthMax} bytes`),
   };
 }
 

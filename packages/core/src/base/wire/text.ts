@@ -1,18 +1,20 @@
-import { ascending, runsOf } from "../collections.js";
+import { ascending, range, runsOf } from "../collections.js";
 
 /**
  * Whether `text` survives encoding.
- * Lone surrogates have no UTF-8 form, and cbor-x might strip a leading byte order mark.
+ * Lone surrogates have no UTF-8 form, and `decodeWire` refuses a leading byte order mark.
  */
 export function isWireText(text: string): boolean {
   return text.isWellFormed() && text.charCodeAt(0) !== 0xfeff;
 }
 
-// Node.js and browsers both have this class, but the core is compiled without their types.
+// Node.js and browsers both have these classes, but the core is compiled without their types.
 declare const TextDecoder: new (
   label: string,
   options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
 ) => { decode(bytes: Uint8Array): string };
+declare const TextEncoder: new () => { encodeInto(text: string, target: Uint8Array): { read: number; written: number } };
+const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 export function decodeUtf8(bytes: Uint8Array): string | null {
@@ -23,7 +25,23 @@ export function decodeUtf8(bytes: Uint8Array): string | null {
   }
 }
 
+/** For a shorter string, a loop is faster than a call of the platform's encoder. */
+const ENCODED_LENGTH_MIN = 128;
+const scratch = new Uint8Array(64 << 10);
+
+function encodedLength(text: string): number {
+  let bytes = 0;
+  for (let at = 0; at < text.length; ) {
+    const { read, written } = encoder.encodeInto(text.slice(at), scratch);
+    at += read;
+    bytes += written;
+  }
+  return bytes;
+}
+
 export function utf8Length(text: string): number {
+  // A lone surrogate counts as two bytes, but the encoder would replace it with a character of three.
+  if (text.length >= ENCODED_LENGTH_MIN && text.isWellFormed()) return encodedLength(text);
   let bytes = text.length;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
@@ -71,9 +89,23 @@ export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
+/** For a shorter string, one loop is faster than a search for each of `ESCAPED`. */
+export const SEARCHED_LENGTH_MIN = 2048;
+/** The characters that JSON escapes in a well-formed string. The usual ones come first, to end a search early. */
+const ESCAPED = [...new Set(['"', "\n", "\\", ...range(0x20).map((code) => String.fromCharCode(code))])];
+
+/**
+ * True if `text` is long, and its JSON is the same string between quotes. The platform searches many bytes at a time
+ * for a single character, so these 34 searches together are several times as fast as a loop or a regular expression.
+ */
+export function isLongAndUnescaped(text: string): boolean {
+  return text.length >= SEARCHED_LENGTH_MIN && !ESCAPED.some((sign) => text.includes(sign)) && text.isWellFormed();
+}
+
 /** The size of `JSON.stringify(text)` in UTF-8, without creating that string. */
 export function quotedLength(text: string): number {
   let bytes = 2 + utf8Length(text);
+  if (isLongAndUnescaped(text)) return bytes;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     // A control character takes two characters, such as \n, or six, such as \u0000.

@@ -11,7 +11,7 @@ export function inspect(r: PaxosState): ProtocolStatus {
   const instances = r.instances.from((Math.max(r.low, r.keptForFetching) + 1) as SeqNum);
   const hidden = r.instances.size - instances.length;
   return {
-    viewChange: r.entered === null ? { view: r.promised, votes: promisesFor(r) } : null,
+    viewChange: r.entered === null && r.hasSteppedDown ? { view: r.promised, votes: promisesFor(r) } : null,
     transfer: r.transfer && { seq: r.transfer.seq, fetched: r.transfer.state.next, missing: null },
     slots: instances.slice(-SLOTS_SHOWN).map(({ seq, accepted, chosen, acceptors }) => {
       const proposal = chosen ?? accepted;

@@ -9,12 +9,12 @@ export function executeNext(r: PaxosState): boolean {
   if (!instance || !chosen || r.state.end !== null) return false;
   const { seq } = instance;
   r.save(chosenRecord(r, instance, chosen));
-  const requests = executeRequests(r, seq, chosen.value.commands, (command, executed) => {
+  const outcome = executeRequests(r, seq, chosen.value.commands, (command, executed) => {
     if (r.leading !== null) reply(r, r.leading.ballot, command, executed);
   });
   for (const each of [chosen, instance.accepted]) each?.value.pack();
   r.lastExecuted = seq;
-  r.emit({ kind: "executed", seq, view: chosen.ballot, digest: chosen.value.digest, requests });
+  r.emit({ kind: "executed", seq, view: chosen.ballot, digest: chosen.value.digest, ...outcome });
   return true;
 }
 

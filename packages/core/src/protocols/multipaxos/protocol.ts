@@ -22,6 +22,7 @@ export const MULTIPAXOS: Protocol<PaxosMessage> = {
       { name: "accepted", shows: "commits" },
     ],
     messages: { candidate: "prepare", "view-change": "phase 1" },
+    kinds: { candidate: "prepare", promise: "promise", accept: "accept", accepted: "accepted", chosen: "heartbeat" },
   },
   ...CRASH_TOLERANT,
   codec: paxosCodec,

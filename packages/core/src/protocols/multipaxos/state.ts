@@ -93,6 +93,8 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   promised = 0 as Ballot;
   /** Equals `promised` if that ballot has a leader. */
   entered: Ballot | null = 0 as Ballot;
+  /** False until this process learns that a ballot has lost its leader. A restart alone begins no phase 1. */
+  hasSteppedDown = false;
   leading: Leading | null = null;
   candidacy: Candidacy | null = null;
 
@@ -154,6 +156,7 @@ export function follow(r: PaxosState, ballot: Ballot): void {
 /** After this call, the replica can lead again only in a higher ballot. */
 export function stepDown(r: PaxosState): void {
   r.entered = null;
+  r.hasSteppedDown = true;
   r.leading = null;
   r.candidacy = null;
   r.backoff.begin();

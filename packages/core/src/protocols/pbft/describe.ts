@@ -37,14 +37,14 @@ export function inspect(r: ReplicaState): MachineStatus {
 
 /** PBFT's `Machine.memory` omits the votes of a complete quorum, because the next steps do not depend on who voted. */
 export function memory(r: ReplicaState): unknown {
-  const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten } = r;
+  const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, checksAlone, preparedBefore, forgotten } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({
     ...{ phase, committed, certificate, batches: [...batches.keys()] },
     prepares: phase.name === "prepared" ? null : prepares,
     commits: committed === null ? commits : null,
   }));
   const views = { view, inView, viewChanges, newView };
-  return { ...views, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten, slots, waiting: r.pool.memory() };
+  return { ...views, lastAssigned, lastExecuted, checksAlone, preparedBefore, forgotten, slots, waiting: r.pool.memory() };
 }
 
 function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {

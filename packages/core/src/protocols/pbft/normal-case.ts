@@ -208,13 +208,15 @@ export function executeNext(r: ReplicaState): boolean {
   // Count the late requests first, because the execution removes them from the pool.
   const late = lateRequests(r, batch);
   r.allowances.onBatch(batch);
-  const requests = executeBatch(r, seq, batch, repliedTo(r, batch));
+  const outcome = executeBatch(r, seq, batch, repliedTo(r, batch));
+  const { requests } = outcome;
   // Judge the primary's pace only by batches that it proposed in this view.
   if (hasPrepared && view === r.view) {
     r.viewTimer.executed += requests.length;
-    r.viewTimer.late += late;
+    // If the batch has run out of steps, some of its late requests were not executed, and will count again.
+    r.viewTimer.late += r.config.handlesLoad ? Math.min(late, requests.length) : late;
   }
-  r.emit({ kind: "executed", seq, view, digest: batch.digest, requests });
+  r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
   enterEpoch(r);
   return true;
 }
@@ -222,13 +224,13 @@ export function executeNext(r: ReplicaState): boolean {
 /** Replies only to the requests in `answered`, which is empty during a restart. */
 export function executeBatch(r: ReplicaState, seq: SeqNum, batch: Batch, answered: ReadonlySet<Request> = new Set()) {
   invariant(seq === r.nextToExecute, "batches are executed in the order of their sequence numbers");
-  const executed = executeRequests(r, seq, batch.commands, (request, result) => {
+  const outcome = executeRequests(r, seq, batch.commands, (request, result) => {
     if (answered.has(request)) reply(r, r.view, request, result);
   });
   r.lastExecuted = seq;
   batch.pack();
-  if (executed.length > 0) noteWork(r);
-  return executed;
+  if (outcome.requests.length > 0) noteWork(r);
+  return outcome;
 }
 
 export function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {

@@ -14,7 +14,7 @@ import { proposalBytesMax, type ReplicaConfig, startOf } from "../../runtime/rep
 import { epochOf, firstViewOf } from "../../runtime/replication/epochs.js";
 import type { ClientMessage } from "../../runtime/replication/messages.js";
 import { NOTHING_SAVED, type SavedState } from "../../runtime/replication/replica-base.js";
-import { onFetchSession, refusalOf } from "../../runtime/replication/requests.js";
+import { onFetchSession, refusalOf, whyNotPooled } from "../../runtime/replication/requests.js";
 import type { Service } from "../../state/service.js";
 import { inspect, memory } from "./describe.js";
 import type { DropReason } from "./drop-reasons.js";
@@ -81,7 +81,7 @@ export function pbftReplica(
       const isCheap = isAffordable(r, via.id, message) && payload.length <= payloadBytesMax(r, message);
       return isCheap ? null : { message, reason: "budget-exceeded" };
     },
-    reasonToDrop: (from, message) => reasonToDrop(r, from, message),
+    reasonToDrop: (from, message, arrival) => reasonToDrop(r, from, message) ?? whyNotPooled(r, message, arrival),
     step(input) {
       if (input.kind === "start") onStatusTimer(r, true);
       else if (input.kind === "message") charging(r, input, () => onMessage(r, input.signed, input.via));

@@ -86,6 +86,8 @@ export class ViewChangeTimer {
    * The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout.
    */
   timedIn = 0 as View;
+  /** How many requests had left the pool when the timer started. */
+  removedAtStart = 0;
   failedViews = 0;
   calmIntervals = 0;
   wasUpToDate = true;

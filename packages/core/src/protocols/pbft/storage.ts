@@ -110,8 +110,8 @@ function executeAgain(r: ReplicaState, record: PbftRecord & { kind: "executed" }
     const prepared = slot.certificate?.prePrepare.message.view === view ? slot.certificate : null;
     slot.committed = { batch, view, commits, prepared };
   }
-  const requests = executeBatch(r, seq, batch);
-  r.emit({ kind: "executed", seq, view, digest: batch.digest, requests });
+  const outcome = executeBatch(r, seq, batch);
+  r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
   enterEpoch(r);
   takeCheckpoint(r);
 }

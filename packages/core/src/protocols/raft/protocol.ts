@@ -28,6 +28,13 @@ export const RAFT: Protocol<RaftMessage> = {
       chosen: "heartbeat",
       "view-change": "election",
     },
+    kinds: {
+      accept: "append-entries",
+      accepted: "appended",
+      candidate: "request-vote",
+      promise: "vote",
+      chosen: "append-entries",
+    },
   },
   ...CRASH_TOLERANT,
   codec: raftCodec,

@@ -256,12 +256,12 @@ export function execute(r: RaftState): boolean {
     const entry = r.log.entry(r.nextToExecute);
     invariant(entry !== null, "every committed entry that is not executed yet is in the log");
     const { index, term, value } = entry;
-    const requests = executeRequests(r, index, value.commands, (command, executed) => {
+    const outcome = executeRequests(r, index, value.commands, (command, executed) => {
       if (r.isLeader) reply(r, r.term, command, executed);
     });
     value.pack();
     r.lastExecuted = index;
-    r.emit({ kind: "executed", seq: index, view: term, digest: value.digest, requests });
+    r.emit({ kind: "executed", seq: index, view: term, digest: value.digest, ...outcome });
     takeSnapshot(r);
   }
   return true;

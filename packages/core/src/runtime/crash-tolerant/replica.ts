@@ -3,7 +3,7 @@ import type { MessageBase, Signed } from "../../base/messages.js";
 import type { Machine, MachineStatus } from "../machine.js";
 import { joinRequest, regainVote, type TrustedAgain, wantsToJoin } from "../replication/joining.js";
 import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
-import { type Leadership, onFetchSession, onRequest, reasonToDropRequest } from "../replication/requests.js";
+import { type Leadership, onFetchSession, onRequest, reasonToDropRequest, whyNotPooled } from "../replication/requests.js";
 import { plainStatus } from "../replication/status.js";
 import type { CrashState } from "./state.js";
 
@@ -54,7 +54,10 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   }
 
   return {
-    reasonToDrop,
+    reasonToDrop(from, message, arrival) {
+      const isForPool = message.kind === "request" && rules.leadership().leader === r.self;
+      return reasonToDrop(from, message) ?? (isForPool ? whyNotPooled(r, message, arrival) : null);
+    },
     step(input) {
       const { snapshot } = r;
       const { number } = r.state.epoch;

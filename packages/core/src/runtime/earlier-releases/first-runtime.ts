@@ -304,11 +304,11 @@ export class CustomReplica implements Machine<CustomMessage>, Omit<Replica, (typ
     const r = this.#r;
     const view = this.view as View;
     const seq = r.nextToExecute;
-    const requests = executeRequests(r, seq, batch.commands, (request, executed) => {
+    const outcome = executeRequests(r, seq, batch.commands, (request, executed) => {
       if (this.#toleratesLies || r.self === this.#leader) reply(r, view, request, executed);
     });
     r.lastExecuted = seq;
-    r.emit({ kind: "executed", seq, view, digest: batch.digest, requests });
+    r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
     const slot = slotOf(seq, view, batch, { commits: [], committed: true, executed: true });
     this.#recent = [...this.#recent.slice(1 - SLOTS_SHOWN), slot];
   }

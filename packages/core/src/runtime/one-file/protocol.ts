@@ -136,6 +136,7 @@ function naming<T>(name: string, read: () => T): T {
 function hosted(own: CustomProtocol, common: Common): Protocol<RuntimeMessage> {
   const { words = {}, phases = [] } = own;
   const statements = statementsOf(own);
+  const phaseOfStatement = Object.fromEntries(statements.map((kind, i) => [kind, phases[i]]));
   const shown = phases.length === 3 ? (["prePrepared", "prepares"] as const) : (["prePrepared"] as const);
   const [proposal = "proposal", prepare = "vote", commit = prepare] = phases;
   const { slot } = PLAIN_EXPLANATIONS;
@@ -149,7 +150,8 @@ function hosted(own: CustomProtocol, common: Common): Protocol<RuntimeMessage> {
       seq: words.seq ?? PLAIN_WORDS.seq,
       checkpointDone: "is stable",
       phases: statements.length === 0 ? PLAIN_WORDS.phases : phases.map((name, i) => ({ name, shows: shown[i] ?? "commits" })),
-      messages: { ...PLAIN_WORDS.messages, ...Object.fromEntries(statements.map((kind, i) => [kind, phases[i]])) },
+      messages: { ...PLAIN_WORDS.messages, ...phaseOfStatement },
+      kinds: { checkpoint: "checkpoint", ...phaseOfStatement },
     },
     codec: hasLinks ? runtimeCodec : codecWithoutLinks,
     hasLinks,

@@ -105,8 +105,8 @@ export class CheckpointingReplica<
   readonly meter: { readonly checks: number };
   /** The total length of the answers resent in this status interval, by who has asked for them (budget.ts). */
   readonly answeredAgain = new Map<string, number>();
-  /** True if a batch got too few votes in time since the last stable checkpoint (vouching.ts). */
-  waitedInVain = false;
+  /** After a late vote, this replica checks `span` batches itself, up to the number `until` (vouching.ts). */
+  checksAlone = { until: 0, span: 0 };
   /**
    * Only during a restart: the stable checkpoints in the log, oldest first.
    * They can be from a time with another checkpoint interval.

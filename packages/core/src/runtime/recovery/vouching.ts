@@ -18,6 +18,8 @@ type Vote = Readonly<{ from: number; message: object }>;
 
 /** With fewer signatures than this, checking is faster than waiting. */
 const WORTH_WAITING = 2;
+/** How many batches a replica checks after a late vote, and how many timely batches halve a longer span. */
+const SPAN = { first: 4, halvedAfter: 8 } as const;
 
 /** A request in the pool was checked when it arrived. */
 function isChecked({ pool }: Checkpointing, claim: Claimed<Request>): boolean {
@@ -34,13 +36,27 @@ export function requestsAreProven(r: Checkpointing, batch: Batch, verify = r.por
 export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Batch): boolean {
   const { replicas, viewChangeTimeoutMs } = r.config;
   const checking = mostVoters(r.system, moreThanFaulty(r.config));
-  if (r.waitedInVain || (r.self - proposer + replicas) % replicas < checking) return false;
+  if (r.lastExecuted < r.checksAlone.until || (r.self - proposer + replicas) % replicas < checking) return false;
   if (batch.requests.filter((claim) => !isChecked(r, claim)).length < WORTH_WAITING) return false;
   // The wait is about ten times as long as the check would take.
   // With a longer wait, a silent voter could get the leader replaced.
   const delayMs = Math.min(20 + batch.requests.length, Math.ceil(viewChangeTimeoutMs / 2));
   r.emit({ kind: "start-timer", timer: r.rules.timers.vouch, delayMs });
   return true;
+}
+
+/**
+ * Too few replicas have voted in time, so this replica checks the next batches itself. On a busy host, a single late
+ * vote is normal, so it does that for only a few batches. Their number doubles with each late vote, up to the
+ * checkpoint interval, so a silent voter soon causes only one wait in each interval.
+ * Without `handlesLoad`, the replica checks until its next stable checkpoint.
+ */
+export function noteLateVouchers(r: Checkpointing): void {
+  const { handlesLoad, checkpointInterval } = r.config;
+  const timelyBatches = Math.max(0, r.lastExecuted - r.checksAlone.until);
+  const remembered = Math.floor(r.checksAlone.span / 2 ** Math.floor(timelyBatches / SPAN.halvedAfter));
+  const span = Math.min(Math.max(SPAN.first, 2 * remembered), checkpointInterval);
+  r.checksAlone = handlesLoad ? { until: r.lastExecuted + span, span } : { until: Number.MAX_SAFE_INTEGER, span: 0 };
 }
 
 export function areEnoughVouchers(r: Checkpointing, proposer: number, { digest }: Batch, votes: Iterable<Vote>): boolean {

@@ -1,8 +1,8 @@
-import { copyBytes } from "../../base/bytes.js";
+import { compactBytes } from "../../base/bytes.js";
 import type { Digest } from "../../base/ids.js";
 import type { Ports } from "../../base/messages.js";
 import { encodeWire } from "../../base/wire/cbor.js";
-import { decodeBytes, type Field, list, struct } from "../../base/wire/schema.js";
+import { decodeBytes, type Field, list, struct, viewedBytes } from "../../base/wire/schema.js";
 import type { SlotStatus } from "../machine.js";
 import { authorOf } from "./epochs.js";
 import {
@@ -83,8 +83,9 @@ export class Batch extends Value<Request> {
 const messageOf = ({ message }: Claimed<Request>) => message;
 
 const REQUESTS_MAX = WIRE_LIMITS.batchOperationsMax;
+/** The payloads are views of the batch's bytes, so copy a payload that must outlive its batch. */
 const requestList = list(
-  claimed<Request>(() => clientCodec, "request"),
+  claimed<Request>(() => clientCodec, "request", viewedBytes(Number.MAX_SAFE_INTEGER)),
   REQUESTS_MAX,
 );
 /** Requests without their signatures, because crash-tolerant protocols trust the leader. */
@@ -106,9 +107,10 @@ export function makeBatch(requests: readonly Claimed<Request>[], { hash }: Pick<
 
 /** Checks neither the digest nor the clients' signatures. */
 export function readBatch(bytes: Uint8Array, digest: Digest): Batch | null {
-  const requests = readList(requestList, bytes);
+  const kept = compactBytes(bytes);
+  const requests = readList(requestList, kept);
   if (requests === null || requests.some(({ message, signerId }) => authorOf(message).id !== signerId)) return null;
-  return new Batch(requests, copyBytes(bytes), digest);
+  return new Batch(requests, kept, digest);
 }
 
 export function makeValue(commands: readonly Command[], { hash }: Pick<Ports, "hash">): Value {
@@ -123,7 +125,7 @@ export function noOp(ports: Pick<Ports, "hash">): Value {
 
 export function readValue(bytes: Uint8Array, { hash }: Pick<Ports, "hash">): Value | null {
   const commands = readList(commandList, bytes);
-  return commands && new Value(commands, copyBytes(bytes), hash(bytes));
+  return commands && new Value(commands, compactBytes(bytes), hash(bytes));
 }
 
 export function carriedBatch(seq: number, value: Value | null): readonly CarriedBatch[] {

@@ -30,9 +30,10 @@ export interface CallLimits extends BatchLimits {
 }
 
 /** What the next request may contain. */
-interface Choice<C> {
+export interface Choice<C> {
   /** If false, each call travels alone. */
   readonly canShare?: boolean;
+  readonly callsMax?: number;
   /** The request ends before the first call that this refuses. */
   readonly accepts?: (call: C) => boolean;
   /** An operation before those of the calls. The limits must leave room for it, and no call may need to be alone. */
@@ -90,6 +91,17 @@ export class CallQueue<C extends Call> {
     return this.#sent.delete(call);
   }
 
+  /** Gives up the first waiting calls for which `holds` is true, and returns them. */
+  giveUpWhile(holds: (call: C) => boolean): readonly C[] {
+    const calls: C[] = [];
+    for (const [call] of this.#inOrder()) {
+      if (!holds(call)) break;
+      this.#stopWaiting(call);
+      calls.push(call);
+    }
+    return calls;
+  }
+
   /** True if the next request should be sent now. */
   isDue(canShare = true): boolean {
     const { eagerRequests, requestsMax } = this.#limits;
@@ -140,9 +152,12 @@ export class CallQueue<C extends Call> {
   }
 
   /** No call passes another. A request is full if no call that is added later could join it. */
-  #choose({ canShare = true, accepts = () => true }: Choice<C>): { calls: readonly C[]; isFull: boolean } {
+  #choose({ canShare = true, callsMax: allowed = SHARED_MAX.calls, accepts = () => true }: Choice<C>): {
+    calls: readonly C[];
+    isFull: boolean;
+  } {
     const calls: C[] = [];
-    let callsMax = canShare ? SHARED_MAX.calls : 1;
+    let callsMax = canShare ? allowed : 1;
     let bytes = 0;
     for (const [call, needs] of this.#inOrder()) {
       callsMax = Math.min(callsMax, needs.callsMax);

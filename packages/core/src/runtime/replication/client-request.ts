@@ -1,8 +1,8 @@
 import { ascending, clamp, without } from "../../base/collections.js";
-import type { ReplicaId, SessionId } from "../../base/ids.js";
+import type { ReplicaId, SessionId, View } from "../../base/ids.js";
 import type { Signed } from "../../base/messages.js";
-import { firstWith } from "../../base/stakes.js";
-import type { ClientRules } from "./client-types.js";
+import { firstWith, stakeOfOne } from "../../base/stakes.js";
+import type { ClientConfig } from "./client-types.js";
 import type { Reply, Request } from "./messages.js";
 
 export interface Pending {
@@ -13,6 +13,9 @@ export interface Pending {
   accepted: Reply | null;
   sentToAll: boolean;
   retryMs: number;
+  resends: number;
+  /** The highest answered timestamp when this request was submitted. */
+  readonly answeredBefore: number;
 }
 
 /** Doesn't compare `view`, because correct replicas can be in different views during a view change. */
@@ -24,6 +27,23 @@ export function equalReplies(a: Reply, b: Reply): boolean {
     a.results.length === b.results.length &&
     a.results.every((result, i) => result.ok === b.results[i]?.ok && result.value === b.results[i]?.value)
   );
+}
+
+/**
+ * The view in which a request was decided, as the replies of the `agreed` replicas say. A reply names the present view
+ * of its replica, so a later view proves nothing: that replica might have moved on. The earliest view counts, unless
+ * only liars might have named it.
+ */
+export function viewOfReplies(config: ClientConfig, { replies }: Pending, agreed: readonly ReplicaId[]): View | null {
+  let earliest: View | null = null;
+  let stake = 0;
+  for (const replica of agreed) {
+    const view = replies.get(replica)?.view;
+    if (view === undefined || (earliest !== null && view > earliest)) continue;
+    stake = (view === earliest ? stake : 0) + stakeOfOne(config, replica);
+    earliest = view;
+  }
+  return stake > config.liars ? earliest : null;
 }
 
 export function isPreferring({ request, sentToAll }: Pending): boolean {
@@ -57,16 +77,13 @@ export class PreferredRepliers {
   #left: number = LEARNING.min;
   #preferring = false;
   #chosen: Readonly<{ primary: ReplicaId | null; replicas: readonly ReplicaId[] }> | null = null;
-  readonly #rules: ClientRules;
+  readonly #rules: ClientConfig;
 
-  constructor(rules: ClientRules) {
+  constructor(rules: ClientConfig) {
     this.#rules = rules;
   }
 
-  /**
-   * Returns the replicas that should reply, or null for all.
-   * The primary is one of them, because it gets the request anyway.
-   */
+  /** Returns the replicas that should reply, or null for all. */
   next(primary: ReplicaId | null): readonly ReplicaId[] | null {
     if (this.#left === 0 && this.#preferring) this.#learn(this.#learning / 2);
     else if (this.#left === 0) {
@@ -77,9 +94,20 @@ export class PreferredRepliers {
     this.#left -= 1;
     if (this.#chosen?.primary === primary) return this.#chosen.replicas;
     const fastestFirst = [...this.#fast].sort(([, a], [, b]) => b - a).map(([replica]) => replica);
-    const ranked = primary === null ? fastestFirst : [primary, ...without(fastestFirst, primary)];
+    const ranked = primary === null ? fastestFirst : this.#ranked(primary, without(fastestFirst, primary));
     this.#chosen = { primary, replicas: ascending(firstWith(this.#rules, ranked, this.#rules.answers)) };
     return this.#chosen.replicas;
+  }
+
+  /**
+   * The replica that gets the request replies anyway, unless it is a view's primary. The primary and the next backup
+   * check all requests (recovery/vouching.ts), so they are asked only if too few others have proven fast.
+   */
+  #ranked(primary: ReplicaId, others: readonly ReplicaId[]): readonly ReplicaId[] {
+    const { handlesLoad, asks, replicas } = this.#rules;
+    if (!handlesLoad || asks !== "primary-of-view") return [primary, ...others];
+    const checking = others.filter((id) => id === (primary + 1) % replicas);
+    return [...without(others, ...checking), ...checking, primary];
   }
 
   noteFast(agreed: readonly ReplicaId[]): void {

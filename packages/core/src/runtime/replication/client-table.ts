@@ -3,6 +3,7 @@ import { invariant } from "../../base/invariant.js";
 import { arrayIn } from "../../base/wire/text.js";
 import type { OperationResult } from "../../state/service.js";
 import type { Store } from "../../state/store/store.js";
+import type { SkippedRequest } from "../trace/events.js";
 import type { LastSession, Request } from "./messages.js";
 
 export type CachedReply = Readonly<{ timestamp: Timestamp; seq: SeqNum; results: readonly OperationResult[] }>;
@@ -55,6 +56,14 @@ export class ClientTable {
     const row = this.#row(client);
     if (session !== row.session) return after < this.#endOf(row);
     return isDone(row, timestamp);
+  }
+
+  /** Why a request that `isPast` is not executed. */
+  whyPast(request: Place): Pick<SkippedRequest, "because" | "executedAt"> {
+    // Only the number at the beginning is read, because a liar can repeat a request whose results are large.
+    const reply = this.#replyText(request);
+    if (reply !== undefined) return { because: "repeat", executedAt: Number.parseInt(reply.slice(1, 20), 10) };
+    return { because: request.session === this.#row(request.client).session ? "too-old" : "other-session" };
   }
 
   /** True if another request must execute first. */

@@ -27,6 +27,8 @@ export interface ClientConfig extends ClientRules {
   readonly window: number;
   /** How long the client waits before it sends a request to all replicas (§4.1). The wait doubles with each attempt. */
   readonly retryMs: number;
+  /** As in `ReplicaConfig`. */
+  readonly handlesLoad?: boolean;
   readonly session: SessionId;
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
   readonly after: Timestamp | null;
@@ -91,7 +93,8 @@ export interface Outcome {
   readonly seq: SeqNum;
   /** False for an unordered read. In that case, `seq` says when the data last changed. */
   readonly ordered: boolean;
-  readonly view: View;
+  /** The view in which the agreeing replicas answered. Null if their replies don't tell (`viewOfReplies`). */
+  readonly view: View | null;
   readonly agreed: readonly ReplicaId[];
   readonly disagreed: readonly Readonly<{ replica: ReplicaId; results: readonly OperationResult[]; seq: SeqNum }>[];
   readonly silent: readonly ReplicaId[];

@@ -3,7 +3,7 @@ import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type V
 import type { Ports, Signed, SignedOf } from "../../base/messages.js";
 import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.js";
 import { isWireText } from "../../base/wire/text.js";
-import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers } from "./client-request.js";
+import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
 import { provenBeginning, type Successor } from "./reconfiguration-messages.js";
@@ -16,6 +16,8 @@ const SESSION_TRIES = 4;
 
 /** Only the oldest requests are resent, up to this size. Resending all would add to the load that delays them. */
 const RESENT_BYTES_MAX = 1 << 20;
+/** From this size on, a copy of a request costs the replicas so much that the client resends it less often. */
+const LARGE_BYTES = 16 << 10;
 
 /**
  * A client keeps answered requests for two windows, so that late replies still show in `outcome`. If it wants only
@@ -56,6 +58,10 @@ export class Client {
   #nextTimestamp: number;
   #lastInOrder: Timestamp | null = null;
   #lastWantingAll = 0;
+  /** True if the latest answer came only after its request had been resent. */
+  #wasLatestResent = false;
+  /** The highest timestamp of an answered request that was ordered. */
+  #lastAnswered = 0;
   #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
@@ -89,6 +95,11 @@ export class Client {
   /** The requests that the client still resends, oldest first. Their calls might have ended long ago. */
   get unanswered(): readonly Request[] {
     return [...this.#pending.values()].flatMap(({ request, accepted }) => (accepted === null ? request.message : []));
+  }
+
+  /** False once the request is answered, or has ended with its session. */
+  isResending(timestamp: Timestamp): boolean {
+    return this.#pending.get(timestamp)?.accepted === null;
   }
 
   get #oldest(): Timestamp | null {
@@ -161,7 +172,17 @@ export class Client {
       repliers: asksSome ? this.#preferred.next(primary) : null,
     });
     const timer = `retry ${timestamp}`;
-    const pending: Pending = { request, inOrder, timer, replies: new Map(), accepted: null, sentToAll: false, retryMs };
+    const pending: Pending = {
+      request,
+      inOrder,
+      timer,
+      replies: new Map(),
+      accepted: null,
+      sentToAll: false,
+      retryMs,
+      resends: 0,
+      answeredBefore: this.#lastAnswered,
+    };
     this.#pending.set(timestamp, pending);
     if (!isFastRead) this.#outstanding.add(timestamp);
     if (inOrder && !isFastRead) this.#lastInOrder = timestamp;
@@ -187,6 +208,7 @@ export class Client {
     this.#all = range(replicas) as ReplicaId[];
     this.#preferred = new PreferredRepliers(this.#config);
     this.#answered = null;
+    this.#wasLatestResent = false;
     this.#areAllSharing = false;
     this.#view = 0 as View;
     for (const known of [this.#linksUp, this.#views, this.#predatesSharing, this.#lastSessions]) known.clear();
@@ -240,6 +262,8 @@ export class Client {
     for (const [from, other] of pending.replies) if (equalReplies(other, reply)) agree += stakeOfOne(this.#config, from);
     if (agree < this.#config.answers) return;
     pending.accepted = reply;
+    this.#wasLatestResent = pending.resends > 0;
+    if (!pending.request.message.readOnly) this.#lastAnswered = Math.max(this.#lastAnswered, reply.timestamp);
     this.#hasBegun ||= !pending.request.message.readOnly;
     this.#outstanding.delete(reply.timestamp);
     this.#effects.push({ kind: "cancel-timer", timer: pending.timer });
@@ -355,7 +379,8 @@ export class Client {
       if (equalReplies(reply, accepted)) agreed.push(replica);
       else disagreed.push({ replica, results: reply.results, seq: reply.seq });
     }
-    return { timestamp, operations, results, seq, ordered, view: this.#view, agreed, disagreed, silent: this.#silent(pending) };
+    const view = viewOfReplies(this.#config, pending, agreed);
+    return { timestamp, operations, results, seq, ordered, view, agreed, disagreed, silent: this.#silent(pending) };
   }
 
   /**
@@ -367,16 +392,39 @@ export class Client {
     const pending = [...this.#pending.values()].find((each) => each.timer === timer);
     if (pending === undefined || pending.accepted !== null) return;
     if (pending.request.message.readOnly) return this.#fallBack(pending);
-    if (!pending.sentToAll && pending.request.message.timestamp >= this.#moved.since)
+    const seemsQueued = this.#seemsQueued(pending);
+    if (!seemsQueued && !pending.sentToAll && pending.request.message.timestamp >= this.#moved.since)
       this.#moved = { times: this.#moved.times + 1, since: this.#nextTimestamp };
     if (this.#isAmongOldest(pending)) {
-      this.#askAll(pending);
-      // If only the leader keeps requests, no other replica can repeat a lost request.
-      // So the client retries more often.
-      const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
-      pending.retryMs = Math.min(2 * pending.retryMs, longest);
+      if (!seemsQueued) this.#askAll(pending);
+      else if (this.#config.asks === "primary-of-view") this.#sendToAll(pending, this.#primary());
+      pending.resends += 1;
+      pending.retryMs = this.#nextRetryMs(pending);
     }
     this.#startTimer(pending);
+  }
+
+  /**
+   * If the latest answer was late too, or earlier requests were answered meanwhile, a request probably just waits in a
+   * queue. Its first resend then goes only to a primary's backups, which need it to notice that the primary ignores it.
+   * Other protocols skip that resend.
+   */
+  #seemsQueued({ resends, replies, answeredBefore, request }: Pending): boolean {
+    if (!this.#config.handlesLoad || resends > 0 || replies.size > 0) return false;
+    // Where each replica proposes, the chosen one might have stopped. Only a backlog justifies waiting for it.
+    const hasProgress = this.#config.asks !== "one" && this.#lastAnswered > answeredBefore;
+    // If a later request was answered first, this one was probably lost.
+    const isOvertaken = this.#lastAnswered > request.message.timestamp;
+    return !isOvertaken && (this.#wasLatestResent || hasProgress);
+  }
+
+  #nextRetryMs({ request, retryMs }: Pending): number {
+    const { handlesLoad, retryMs: firstMs } = this.#config;
+    const isLarge = handlesLoad && request.payload.length >= LARGE_BYTES;
+    if (!this.#onlyLeaderReplies) return Math.min((isLarge ? 4 : 2) * retryMs, 8 * firstMs);
+    // If only the leader keeps requests, a new leader learns of them only from their clients.
+    // So the client retries often, unless the leader seems to be merely busy.
+    return (isLarge && this.#wasLatestResent ? 4 : 2) * firstMs;
   }
 
   #isAmongOldest(pending: Pending): boolean {
@@ -405,6 +453,7 @@ export class Client {
   #onLinkDown(replica: ReplicaId): void {
     this.#sessionTries = 0;
     this.#linksUp.delete(replica);
+    this.#wasLatestResent = false;
     for (const pending of this.#pending.values()) {
       const { accepted, sentToAll, replies } = pending;
       if (accepted === null && !sentToAll && !replies.has(replica) && this.#isAmongOldest(pending)) this.#askAll(pending);
@@ -454,9 +503,9 @@ export class Client {
     this.#sendToAll(pending);
   }
 
-  #sendToAll(pending: Pending): void {
+  #sendToAll(pending: Pending, except: ReplicaId | null = null): void {
     pending.sentToAll = true;
-    for (const replica of this.#linksUp) if (!pending.replies.has(replica)) this.#send(replica, pending);
+    for (const replica of this.#linksUp) if (replica !== except && !pending.replies.has(replica)) this.#send(replica, pending);
   }
 
   #startTimer(pending: Pending): void {

@@ -24,6 +24,11 @@ export interface ReplicaConfig extends Staked {
    * A transcript of an earlier release lacks this setting, because it must lead to the same run as it did then.
    */
   readonly rests?: boolean;
+  /**
+   * True if the replica follows the rules that save work under load (docs/adr/0200). Real replicas do.
+   * Transcripts up to release 0.11.0 lack this setting, for the same reason as with `rests`.
+   */
+  readonly handlesLoad?: boolean;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
   readonly batchOperationsMax: number;

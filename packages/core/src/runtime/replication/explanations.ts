@@ -1,6 +1,7 @@
 import type { Statement } from "../trace/statements.js";
 
 type PhaseWords = Readonly<{ name: string; shows: "prePrepared" | "prepares" | "commits" }>;
+type NamesOfStatements = { readonly [K in Statement["kind"]]?: string };
 
 /** A protocol's own names for things that every protocol has. They are singular and in lower case. */
 export type ProtocolWords = Readonly<typeof PLAIN_WORDS>;
@@ -20,7 +21,9 @@ export const PLAIN_WORDS = {
     { name: "acknowledge", shows: "commits" },
   ] as readonly PhaseWords[],
   /** The protocol's names for its messages, where they differ from those in a trace. */
-  messages: { accept: "propose", accepted: "acknowledge", chosen: "decided" } as { readonly [K in Statement["kind"]]?: string },
+  messages: { accept: "propose", accepted: "acknowledge", chosen: "decided" } as NamesOfStatements,
+  /** The kind of message that makes each statement, as `bft link --kind` names it. Missing if several kinds can. */
+  kinds: {} as NamesOfStatements,
 };
 
 export type Said = Readonly<{ one: string; many: string }>;

@@ -157,8 +157,12 @@ export const claim = {
 };
 
 /** The inner message is decoded like one that arrived on its own. */
-export function claimed<M extends MessageBase>(codec: () => MessageCodec<MessageBase>, kind: M["kind"]): Field<Claimed<M>> {
-  const { write, read } = struct(claim);
+export function claimed<M extends MessageBase>(
+  codec: () => MessageCodec<MessageBase>,
+  kind: M["kind"],
+  payloadField = claim.payload,
+): Field<Claimed<M>> {
+  const { write, read } = struct({ ...claim, payload: payloadField });
   return {
     write,
     read(value, name) {

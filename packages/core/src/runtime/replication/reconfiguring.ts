@@ -3,7 +3,7 @@ import type { MessageBase, Ports, Signed } from "../../base/messages.js";
 import type { QuorumSystem } from "../../base/quorum.js";
 import type { MessageCodec } from "../../base/wire/schema.js";
 import { rootDigest } from "../../state/store/merkle.js";
-import type { Effect, Input, Machine } from "../machine.js";
+import type { Arrival, Effect, Input, Machine } from "../machine.js";
 import { tellingOf } from "../trace/telling.js";
 import { type ReplicaConfig, startOf } from "./config.js";
 import { fault, repeat, timing } from "./explanations.js";
@@ -90,8 +90,8 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
   let move: Effect | null = null;
   let intervals = 0;
 
-  function reasonToDrop(from: Principal, message: MessageBase): string | null {
-    if (!isReconfigurationMessage(message)) return inner.reasonToDrop(from, message);
+  function reasonToDrop(from: Principal, message: MessageBase, arrival?: Arrival): string | null {
+    if (!isReconfigurationMessage(message)) return inner.reasonToDrop(from, message, arrival);
     if (from.role !== "replica" || from.id >= config.replicas) return "not-from-a-replica";
     if (from.id === self) return "own-message";
     if (message.kind === "find-successor") return proof === null ? ("not-ended" satisfies Reason) : null;

@@ -30,6 +30,8 @@ interface Waiting {
  * One is too few, because a request can arrive just before it ends.
  */
 const LATE_INTERVALS = 2;
+/** Two such idle times belong together if the primary has worked for at most this many intervals between them. */
+const BUSY_BETWEEN_STALLS_MAX = 6;
 
 /** The most requests that a replica relays again in one status interval, and how fast it gets there (`overdue`). */
 const RELAYED = { most: 128, growth: 8 };
@@ -43,6 +45,8 @@ const BACKLOG_MIN = 5;
  * large batch, and forgets a share of it with each further batch. With fewer clients, waiting costs more than it saves.
  */
 const LARGE_BATCH = { requestsMin: 64, kept: 0.9 };
+
+type Sized = Pick<Signed<Request>, "message" | "payload">;
 
 export type RequestKey = string;
 
@@ -67,6 +71,8 @@ export class RequestPool {
   #recentlyTaken = 0;
   /** True after a batch runs out of steps. Clients then take turns until all waiting requests fit into one batch. */
   #isCostly = false;
+  /** True if the last batch had the oldest requests, although they did not all fit (`#isOvertaken`). */
+  #tookOldest = false;
   #removed = 0;
   /** For each client, the value of `#removed` when one of its requests was last removed. */
   readonly #lastRemoved = new Map<ClientId, number>();
@@ -74,6 +80,9 @@ export class RequestPool {
   #idleIntervals = 0;
   /** A request is late if it has waited since this interval or an earlier one. */
   #lateSince = -1;
+  /** How many intervals were not idle since requests last became late. */
+  #busySinceStall = Number.POSITIVE_INFINITY;
+  #hasStalledAgain = false;
   #arrivals = 0;
   /** What `overdue` has returned last, and the value of `#arrivals` at that time. */
   #relayed = { keys: [] as readonly RequestKey[], arrivals: 0 };
@@ -89,11 +98,16 @@ export class RequestPool {
     return this.#waiting.size;
   }
 
+  /** How many requests have left the pool so far. */
+  get removed(): number {
+    return this.#removed;
+  }
+
   get(key: RequestKey | null): Pick<Waiting, "request" | "fromClient"> | undefined {
     return key === null ? undefined : this.#waiting.get(key);
   }
 
-  full(request: Signed<Request>, relayedBy: ReplicaId | null): boolean {
+  full(request: Sized, relayedBy: ReplicaId | null): boolean {
     return !this.#quotas.allow(request, relayedBy);
   }
 
@@ -209,6 +223,16 @@ export class RequestPool {
     this.#intervals += 1;
     this.#idleIntervals = idle ? this.#idleIntervals + 1 : 0;
     if (this.#idleIntervals >= LATE_INTERVALS) this.#lateSince = this.#intervals - LATE_INTERVALS;
+    if (!idle) this.#busySinceStall += 1;
+    const beginsStall = this.#idleIntervals >= LATE_INTERVALS && this.size > 0 && this.#busySinceStall > 0;
+    if (!beginsStall) return;
+    this.#hasStalledAgain = this.#busySinceStall <= BUSY_BETWEEN_STALLS_MAX;
+    this.#busySinceStall = 0;
+  }
+
+  /** True if the latest idle time that made requests late came soon after another. */
+  get hasStalledAgain(): boolean {
+    return this.#hasStalledAgain;
   }
 
   isLate(key: RequestKey): boolean {
@@ -229,15 +253,16 @@ export class RequestPool {
   }
 
   /**
-   * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are
-   * in flight, takes nothing until as many requests wait as the previous batch had, or nearly as many as a recent
-   * large one. So batches grow with the load.
+   * Takes the oldest requests for the next batch. If they do not all fit, clients take turns (but see `#isOvertaken`).
+   * While other batches are in flight, takes nothing until as many requests wait as the previous batch had, or nearly
+   * as many as a recent large one. So batches grow with the load.
    */
   take(othersInFlight: boolean): readonly Signed<Request>[] {
     if (othersInFlight && this.#unproposed < Math.max(this.#lastTaken, this.#recentlyTaken)) return [];
     let taken = fillBatch(this.#notProposed(), this.#config);
     const allFit = taken.length === this.#unproposed;
-    if (!allFit || this.#isCostly) taken = fillBatch(this.#inTurns(), this.#config);
+    this.#tookOldest = !allFit && !this.#tookOldest && this.#isOvertaken(taken[0]);
+    if ((!allFit && !this.#tookOldest) || this.#isCostly) taken = fillBatch(this.#inTurns(), this.#config);
     if (allFit) this.#isCostly = false;
     for (const waiting of taken) this.#mark(waiting, true);
     this.#lastTaken = taken.length;
@@ -245,6 +270,15 @@ export class RequestPool {
     if (taken.length >= LARGE_BATCH.requestsMin) this.#recentlyTaken = Math.max(this.#recentlyTaken, taken.length);
     const hasPostponed = taken.some(({ postponed }) => postponed.length > 0);
     return (hasPostponed ? fillBatch(withPostponed(taken), this.#config) : taken).map(({ request }) => request);
+  }
+
+  /**
+   * True if the request would have been executed by now in the order of arrival. If clients only took turns, a client's
+   * 64th request could wait for 64 turns of all clients, and backups would take that for censorship. So while a request
+   * is overtaken, every second batch has the oldest requests.
+   */
+  #isOvertaken(waiting: Waiting | undefined): boolean {
+    return this.#config.handlesLoad === true && waiting !== undefined && waiting.arrival <= this.#arrivals - this.size;
   }
 
   *#notProposed(): IterableIterator<Waiting> {
@@ -286,6 +320,7 @@ export class RequestPool {
   }
 
   clearProposed(): void {
+    this.#busySinceStall = Number.POSITIVE_INFINITY;
     for (const waiting of this.#waiting.values()) {
       this.#mark(waiting, false);
       waiting.isPostponed = false;
@@ -348,7 +383,7 @@ class Quotas {
    * The primary has a separate share for each backup, so it has room for every request that a correct backup has
    * accepted.
    */
-  allow(request: Signed<Request>, relayedBy: ReplicaId | null): boolean {
+  allow(request: Sized, relayedBy: ReplicaId | null): boolean {
     const share = this.#shares.get(relayedBy);
     const { requests, bytes } = share?.clients.get(request.message.client) ?? { requests: 0, bytes: 0 };
     const free = this.#shareBytes - (share?.bytes ?? 0) - sizeOf(request);
@@ -366,7 +401,13 @@ class Quotas {
   }
 }
 
+/** If no client has more unanswered requests of this size, a pool has room for all of them (`Quotas.allow`). */
+export function fairRequests(config: ReplicaConfig, request: Pick<Signed, "payload">): number {
+  const bytes = MEMORY_BOUNDS.requests.bytes(config) / (config.clients + 1);
+  return Math.max(1, Math.floor(bytes / sizeOf(request)));
+}
+
 /** Estimates the memory: the payload, as much again for the decoded operations, and a kilobyte for the rest. */
-function sizeOf({ payload }: Signed<Request>): number {
+function sizeOf({ payload }: Pick<Signed, "payload">): number {
   return 2 * payload.length + 1024;
 }

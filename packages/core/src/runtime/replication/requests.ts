@@ -3,7 +3,9 @@ import type { MessageBase, Signed } from "../../base/messages.js";
 import { utf8Length } from "../../base/wire/text.js";
 import { type OperationResult, REQUEST_STEPS_MAX, refused, StepBudget, succeeded } from "../../state/service.js";
 import { callOrdered, NO_OPERATION } from "../../state/service-calls.js";
-import type { ExecutedRequest } from "../machine.js";
+import type { Arrival, ExecutedRequest } from "../machine.js";
+import type { SkippedRequest } from "../trace/events.js";
+import { operationName } from "../trace/telling.js";
 import type { CachedReply, Place } from "./client-table.js";
 import type { ReplicaConfig } from "./config.js";
 import { authorOf, isKnownAuthor, joinerIn } from "./epochs.js";
@@ -59,22 +61,44 @@ export function reply(r: AnyReplica, view: View, { client, session }: Place, exe
 }
 
 /**
- * If a batch has at most this many requests, all replicas reply, as in §4.1.
+ * If a batch has at most this many requests and bytes, all replicas reply, as in §4.1.
  * Otherwise, only each request's `repliers` must.
  */
-const SMALL_BATCH = 4;
+const SMALL_BATCH = { requests: 4, bytes: 128 << 10 } as const;
 
 export function repliedTo(
-  r: Pick<AnyReplica, "self" | "pool">,
-  { commands }: { readonly commands: readonly Request[] },
+  r: Pick<AnyReplica, "self" | "pool" | "config">,
+  { commands, bytes }: { readonly commands: readonly Request[]; readonly bytes: Uint8Array },
 ): ReadonlySet<Request> {
   const isAnswered = (request: Request) =>
     request.repliers === null || request.repliers.includes(r.self) || r.pool.get(requestKey(request))?.fromClient;
-  return new Set(commands.length <= SMALL_BATCH ? commands : commands.filter(isAnswered));
+  const isLarge = commands.length > SMALL_BATCH.requests || (r.config.handlesLoad && bytes.length > SMALL_BATCH.bytes);
+  return new Set(isLarge ? commands.filter(isAnswered) : commands);
+}
+
+/** A primary gets every request. So only `repliers`, or a second copy, shows that the client wants its reply. */
+export function asksForReply({ config }: Pick<AnyReplica, "config">, isPrimary: boolean): boolean {
+  return !isPrimary || !config.handlesLoad;
 }
 
 export function reasonToDropRequest(r: AnyReplica, from: Principal, request: Request | FetchSession) {
   return refusalOf(r.config, from, request) ?? (request.kind === "request" && request.readOnly ? "reads-are-ordered" : null);
+}
+
+/**
+ * The reason for which the pool would refuse a client's request, so that its signature needs no check. Under load, most
+ * requests that arrive are such copies. A replica that would forward the copy must not call this function.
+ */
+export function whyNotPooled(r: AnyReplica, message: MessageBase, arrival: Arrival | undefined) {
+  if (!r.config.handlesLoad || arrival === undefined || message.kind !== "request") return null;
+  const request = message as Request;
+  if (request.readOnly || joinerIn(request) !== null || r.state.clients.isPast(request)) return null;
+  const { via, payload } = arrival;
+  const relayedBy = via.role === "replica" ? via.id : null;
+  const known = r.pool.get(requestKey(request));
+  if (known === undefined) return r.pool.full({ message: request, payload }, relayedBy) ? "client-window-full" : null;
+  // With its own copy, a client asks this replica for a reply.
+  return known.fromClient || relayedBy !== null ? "request-known" : null;
 }
 
 export function whyEnded({ state }: Pick<AnyReplica, "state">): "cluster-ended" | null {
@@ -101,7 +125,7 @@ export function onRequest(r: AnyReplica, leadership: Leadership, received: Signe
   const key = requestKey(signed.message);
   const known = r.pool.get(key);
   if (known === undefined && r.pool.full(signed, relayedBy)) return "client-window-full";
-  if (known === undefined) r.pool.add(signed, relayedBy, !asksAll);
+  if (known === undefined) r.pool.add(signed, relayedBy, !asksAll && asksForReply(r, allKeep && leader === r.self));
   else known.fromClient ||= relayedBy === null;
   // Forwarding every copy would let a client flood the leader through all followers.
   if (leader !== null && leader !== r.self && r.pool.mayForward(key, leader)) r.send(leader, known?.request ?? signed);
@@ -118,13 +142,18 @@ export function relayerOf({ signer }: Signed<Request>, via: Principal): ReplicaI
  */
 const BATCH_STEPS = REQUEST_STEPS_MAX;
 
+/** What has become of the requests of a batch, as the effect `executed` reports it. */
+export type BatchOutcome = Readonly<{ requests: readonly ExecutedRequest[]; skipped?: readonly SkippedRequest[] }>;
+
+const POSTPONED = { because: "postponed" } as const;
+
 /** Sends no replies, so that a replica can also use this function to replay its log. */
 export function executeRequests<R extends Place & Pick<Request, "operations" | "oldest">>(
   r: Pick<ReplicaBase<MessageBase>, "service" | "system" | "state" | "pool" | "canEnd" | "config">,
   seq: SeqNum,
-  requests: Iterable<R>,
+  requests: readonly R[],
   onExecuted: (request: R, reply: CachedReply) => void = () => undefined,
-): readonly ExecutedRequest[] {
+): BatchOutcome {
   const { tree, serviceStore, clients } = r.state;
   serviceStore.now = seq;
   const executed: ExecutedRequest[] = [];
@@ -135,16 +164,24 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
     executed.push({ client, timestamp, operations, results, ...(isShared(request) && { shared: true }) });
     onExecuted(request, reply);
   };
+  const skipped: SkippedRequest[] = [];
+  const skip = (request: R, why: Pick<SkippedRequest, "because" | "executedAt">) => {
+    const { client, timestamp, operations } = request;
+    if (joinerIn(request) === null)
+      skipped.push({ client, timestamp, operation: operationName(operations[0] ?? ""), count: operations.length, ...why });
+  };
   const seqForService = r.state.seqForService(seq);
   let used = 0;
-  for (const request of requests) {
+  for (const [index, request] of requests.entries()) {
     const key = requestKey(request);
     const isPast = clients.isPast(request);
     if (!isPast && used >= BATCH_STEPS) {
       r.pool.putBack(key);
+      skip(request, POSTPONED);
       continue;
     }
     const isAhead = !isPast && clients.isAhead(request);
+    if (isPast || isAhead) skip(request, isPast ? clients.whyPast(request) : POSTPONED);
     if (isAhead && r.pool.postpone(key)) continue;
     r.pool.remove(key);
     if (isPast || isAhead) continue;
@@ -161,6 +198,7 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
       r.state.endWith(seq, text, r.system.replicas);
       // The clients send all other requests to the next cluster.
       r.pool.clear();
+      for (const later of requests.slice(index + 1)) skip(later, POSTPONED);
       break;
     }
     const steps = new StepBudget();
@@ -170,5 +208,5 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
   }
   for (const { client, operations } of executed)
     if (operations[0] === NO_OPERATION) r.state.held.hold(client as ClientId, seq, r.state.snapshot());
-  return executed;
+  return skipped.length === 0 ? { requests: executed } : { requests: executed, skipped };
 }

@@ -7,6 +7,7 @@ import { CLASSIC_REPORTS } from "./classic-events.js";
 import {
   boolean,
   type Field,
+  field,
   type Kind,
   type Kinds,
   kind,
@@ -45,6 +46,30 @@ const batchName = { digest: text, operations: list(text), count: natural };
 /** A batch as people know it: its first operations, and how many it has in all. */
 export interface BatchName extends Struct<typeof batchName> {}
 
+/**
+ * Why a request of a committed batch has no effect there (replication/client-table.ts).
+ * - `repeat`: it was executed at `executedAt`.
+ * - `other-session`: another session of its client has had a request executed since its own session began.
+ * - `too-old`: its client has said that it no longer waits for this timestamp.
+ * - `postponed`: a later batch can still execute it.
+ *
+ * With `other-session` and `too-old`, the replica no longer knows whether it has executed the request before.
+ */
+export const SKIP_REASONS = ["repeat", "other-session", "too-old", "postponed"] as const;
+export type SkipReason = (typeof SKIP_REASONS)[number];
+
+const skippedRequest = {
+  client: natural,
+  timestamp: natural,
+  /** The beginning of its first operation, and how many operations it has. */
+  operation: text,
+  count: natural,
+  because: field<SkipReason>((value) => SKIP_REASONS.includes(value as SkipReason)),
+  executedAt: optional(natural),
+};
+/** A request that was committed, but not executed at that sequence number. */
+export interface SkippedRequest extends Struct<typeof skippedRequest> {}
+
 const dagBlock = {
   round: natural,
   author: natural,
@@ -68,8 +93,11 @@ const certifiedBlock = { seq: natural, view: natural, certificate: text, voters:
 /** A block in the proof of a decision. `certificate` is the protocol's name for its votes, such as `qc`. */
 export interface CertifiedBlock extends Struct<typeof certifiedBlock> {}
 
-const proofPart = { certificate: text, of: text, voters: list(natural) };
-/** A certificate in the proof of a decision. `of` is the protocol's name for its votes. */
+const proofPart = { certificate: text, of: text, voters: list(natural), view: optional(natural) };
+/**
+ * A certificate in the proof of a decision. `of` is the protocol's name for its votes.
+ * `view` is that of its votes, if the execution names another one.
+ */
 export interface ProofPart extends Struct<typeof proofPart> {}
 
 /**
@@ -84,6 +112,7 @@ const REPORTS = {
   /**
    * `chain` is set if it took the votes for a later block to commit this one. Otherwise, `proof` is set if the protocol
    * declares what decides, or if it has decided without a quorum of its last votes.
+   * Earlier releases omit `skipped` even if the batch has such requests.
    */
   executed: kind(
     {
@@ -91,6 +120,7 @@ const REPORTS = {
       view,
       digest,
       requests: list<ExecutedRequest>(struct(request)),
+      skipped: optional(list<SkippedRequest>(struct(skippedRequest))),
       chain: optional(list<CertifiedBlock>(struct(certifiedBlock))),
       proof: optional(list<ProofPart>(struct(proofPart))),
     },
@@ -266,8 +296,12 @@ const REPLICA_EVENTS = {
   ),
   /** `peer` is null if the peer hasn't proven its identity. */
   refused: kind({ peer: orNull(text), reason: text }, ({ peer, reason }) => `refuses ${peer ?? "an unknown peer"}: ${reason}`),
+  /**
+   * `fault` is for people. `drops` lists the kinds of message of which the links drop every one, or is `["*"]` for all
+   * kinds. It is missing if there are none, and in the traces of earlier releases.
+   */
   "link-fault": kind(
-    { towards: list(natural), fault: orNull(text) },
+    { towards: list(natural), fault: orNull(text), drops: optional(list(text)) },
     ({ towards, fault }) => `links to ${idList(towards)}: ${fault ?? "no faults"}`,
   ),
   evidence: kind(
@@ -282,9 +316,9 @@ const REPLICA_EVENTS = {
 
 /** All of these events also have the field `client`. */
 const CLIENT_EVENTS = {
-  /** The request can take effect at any time after this event. */
+  /** The request can take effect at any time after this event. In a race, `rivals` has all clients that take part. */
   invoked: kind(
-    { timestamp: natural, operations: list(text), readOnly: boolean, shared },
+    { timestamp: natural, operations: list(text), readOnly: boolean, shared, rivals: optional(list(natural)) },
     ({ timestamp, readOnly, operations }) =>
       `submits ${readOnly ? "the read " : ""}#${timestamp} ${operations.map(quoted).join(", ")}`,
   ),

@@ -90,8 +90,11 @@ const OPERATION_LENGTH_MAX = 80;
 type WholeBatch = Omit<BatchName, "count">;
 
 export function batchNameOf({ digest, operations }: WholeBatch): BatchName {
-  const cut = (text: string) => (text.length > OPERATION_LENGTH_MAX ? `${text.slice(0, OPERATION_LENGTH_MAX)}…` : text);
-  return { digest, operations: operations.slice(0, OPERATIONS_NAMED).map(cut), count: operations.length };
+  return { digest, operations: operations.slice(0, OPERATIONS_NAMED).map(operationName), count: operations.length };
+}
+
+export function operationName(text: string): string {
+  return text.length > OPERATION_LENGTH_MAX ? `${text.slice(0, OPERATION_LENGTH_MAX)}…` : text;
 }
 
 /**

@@ -92,12 +92,11 @@ export function encodeNode(node: Snapshot, hash: Hash): Uint8Array {
   return encodeWire([BRANCH_MARK, node.depth, prefixBytes(node.sample, node.depth), taken, digests.subarray(0, end)]);
 }
 
-/** Don't hold the result for long, because it keeps a much larger buffer in memory. */
 export function encodeLeaf(leaf: Leaf): Uint8Array {
   if (leaf.encoded) return leaf.encoded;
   const entries: string[] = [];
   for (const [i, key] of leaf.keys.entries()) entries.push(key, leaf.values[i] as string);
-  return encodeWireBriefly([LEAF_MARK, entries]);
+  return encodeWire([LEAF_MARK, entries]);
 }
 
 const leafFields = struct({ mark: integer(LEAF_MARK), entries: list(text(Number.MAX_SAFE_INTEGER), 2 * LEAF_ENTRIES_MAX) });

@@ -1,7 +1,7 @@
 // The lies that bft has invented from the fields of a program's messages. Their names say exactly what was changed, so
 // a report tells them even where no further run can show that they matter, as for a hang.
 import { distinct, groupBy, listed, truthy, without } from "@bft/core";
-import { escaped, isCueFor, type LieCue, type Place, phrasesOfLie } from "@bft/sim";
+import { escaped, type InventedMessage, isCueFor, type LieCue, type Place, phrasesOfLie, wrappingText } from "@bft/sim";
 import type { Letter } from "../../recording/notes.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { dependsOnChance, harmName, isHarmless, needsMessages } from "../counterfactual.js";
@@ -13,8 +13,8 @@ const LIES_MAX = 4;
 /** These lies can send a message that a program has really written, which then isn't marked as a lie. */
 const REPEATS = /^(?:twice|echo)\([^+]*$/;
 
-/** One message of a lie. `topic` is that of the true message. */
-type Telling = Readonly<{ letter: Letter; lie: string; topic: Place }>;
+/** One message of a lie. */
+type Telling = InventedMessage<Place> & Readonly<{ letter: Letter }>;
 /** All messages in which one liar tells one lie about one type of message. */
 type InventedLie = readonly [Telling, ...Telling[]];
 
@@ -47,7 +47,7 @@ function cuesIn({ plan }: TraceSlice) {
 function tellingsIn(slice: TraceSlice): readonly Telling[] {
   const marked = new Set(slice.letters.map(({ program }) => program?.invention?.lie));
   const repeats = cuesIn(slice).filter(({ behaviour }) => REPEATS.test(behaviour) && !marked.has(behaviour));
-  return slice.letters.flatMap((letter) => {
+  return slice.letters.flatMap((letter): Telling | readonly Telling[] => {
     const { program, from, taken } = letter;
     if (program === undefined || !slice.correct.some((id) => taken.has(id))) return [];
     if (program.invention !== undefined) return { letter, ...program.invention };
@@ -80,7 +80,7 @@ function isNeeded(slice: TraceSlice, lie: InventedLie): boolean {
 }
 
 function draftsOf(slice: TraceSlice, names: ReportNames, tellings: InventedLie, isCause: boolean): readonly BeatDraft[] {
-  const [{ letter, lie, topic }] = tellings;
+  const [{ letter, lie, topic, wrapped }] = tellings;
   const places = distinct(tellings.map(({ topic: { height, round } }) => `${names.seq(height)}, ${names.view(round)}`));
   const isLasting = cuesOf(slice, tellings).some(({ onward }) => onward);
   const again = places.length > 1 ? ` and in ${countText(places.length - 1)} more` : "";
@@ -99,7 +99,7 @@ function draftsOf(slice: TraceSlice, names: ReportNames, tellings: InventedLie, 
   const doubt = isInstead ? ` (not tried: the true ${topic.type} in its place)` : "";
   const result = isCause ? `; without it, the run has no ${harmName(slice)}${doubt}` : "";
   const sentences = [
-    `Replica ${letter.from} lies in ${where}: it ${listed(phrasesOfLie(lie))}.`,
+    `Replica ${letter.from} lies in ${where}: it ${listed(phrasesOfLie(lie))}${wrappingText(wrapped)}.`,
     `${names.subject(takers, "get")} this lie${result}.`,
   ];
   // In a chain, all messages have one height, which readers would confuse with that of a decision.

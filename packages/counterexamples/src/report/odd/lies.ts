@@ -78,7 +78,7 @@ export function oddLieOf(slice: TraceSlice, names: ReportNames): ViolationCause 
     views: messages.slice(0, 1).map(({ view }) => view),
     // Without causes, the rule that accepts the lie is quoted after the other steps.
     causes: guess !== undefined && isDoubtful(guess) ? undefined : marked,
-    questions: [whyAccepted({ ...letter, kind }, replica, tick)],
+    questions: [{ ...whyAccepted({ ...letter, kind }, replica, tick), isOdd: true }],
   };
 }
 

@@ -3,9 +3,9 @@ import { timeText } from "@bft/sim";
 import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
 import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../drafts.js";
+import { isStep, lastStepOf } from "../last-step.js";
 import { idsText } from "../marks.js";
 import { BARE, ids, type ReportNames, sendersOf } from "../names.js";
-import { isStep, lastStepOf } from "../recap.js";
 import { holdersOf } from "./holders.js";
 import { absenceOf } from "./turn.js";
 

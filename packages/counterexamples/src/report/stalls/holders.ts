@@ -25,8 +25,8 @@ export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly 
     if (holders.length === 0 || lacking.length === 0) continue;
     const informed = lacking.filter((id) => hasCertificate(slice, vote, id, end));
     const gap = `${names.subject(lacking, "hold")} too few ${names.dated(vote, `${vote.kind} messages${names.forBatch(vote)}`)}, but ${idsDo(holders, "hold")} enough.`;
-    const unused = `A message has brought that certificate to ${ids(informed)}; a rule that uses it might be missing.`;
-    const rule = informed.length > 0 ? unused : "A rule that passes that certificate on might be missing.";
+    const unused = `A message has brought that certificate to ${ids(informed)}.`;
+    const rule = informed.length > 0 ? unused : `No message has brought that certificate to ${ids(lacking)}.`;
     return [draft(`${gap} ${rule}`, "fatal", WEIGHTS.vital, end)];
   }
   return [];

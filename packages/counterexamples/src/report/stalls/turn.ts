@@ -95,7 +95,7 @@ function idleText(slice: TraceSlice, names: ReportNames, view: number, inView: r
   if (absence !== null) return `${slice.protocol.words.primary} ${leader} ${absence}`;
   if (!slice.lacksProposal(view)) return false;
   const call = inView
-    .filter((each) => slice.isVote(each) || isReport(names, each))
+    .filter((each) => slice.isVote(each) || (slice.certificates.length === 0 && isReport(names, each)))
     .find((each) => slice.mostOf(each, leader) >= slice.quorum && slice.isInTime(each, leader));
   return `${names.replica(leader, view)} ${call === undefined ? "" : `gets a quorum of ${call.kind}, but `}proposes nothing`;
 }

@@ -15,9 +15,9 @@ import type { Letter, MessageFields } from "../../recording/notes.js";
 import { NIL, type Saying } from "../../recording/reading.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import type { RuleCall } from "../evaluations.js";
+import { lastStepOf } from "../last-step.js";
 import { sendersOf } from "../names.js";
 import type { ReplicaObstacles } from "../obstacles.js";
-import { lastStepOf } from "../recap.js";
 
 // What a replica in a dead end waits for. Its rules say that best. Without a tracer, its last vote has to do.
 

@@ -20,7 +20,7 @@ export class RuleHabits {
   }
 
   /** From 0 to 1, on a logarithmic scale. It is 1 if no ordinary run has one of the evaluation's outcomes. */
-  rarityOf({ outcomes }: Evaluation): number {
+  rarityOf({ outcomes }: Pick<Evaluation, "outcomes">): number {
     if (this.#steps.size === 0) return 0;
     const fewest = Math.min(...[...outcomes].map((each) => this.#steps.get(each) ?? 0));
     return Math.max(0, 1 - Math.log(1 + fewest) / Math.log(COMMON_STEPS));

@@ -4,6 +4,7 @@ import { sum } from "@bft/core";
 import { type Evaluation, placeOf, type QuotedSource } from "../evaluations.js";
 import type { ReportNames } from "../names.js";
 import { isLink } from "../odd/traits.js";
+import { asksWhoLeads } from "./comparisons.js";
 import type { AnsweredQuestion, Inquiry } from "./inquiry.js";
 import { type Reached, sliceOf } from "./source-slice.js";
 import { valueText } from "./values.js";
@@ -26,6 +27,10 @@ const POINTS = {
   lateVote: 2,
   /** A check of a message is the only defence against what a liar writes into it. */
   accepting: 0.5,
+  /** It accepts a message about which nothing is odd, in a way that ordinary runs know. */
+  lawful: -1.5,
+  /** It asks who leads, and goes a way that ordinary runs know. Every proposal has such a line. */
+  leading: -0.75,
   /** Few steps of ordinary runs have its rarest outcome. */
   rare: 2,
   /** It compares numbers or digests, which is more than a test for null. */
@@ -85,7 +90,7 @@ function scoreOf(
   { questions, habits, isStall }: Inquiry,
 ): number {
   const { origin, isAfterRestart = false } = question;
-  const { role, value, written, outcomes, erases, isTimed, oldTimers } = evaluation;
+  const { role, value, written, outcomes, erases, isTimed, oldTimers, comparisons } = evaluation;
   const rarity = habits.rarityOf(evaluation);
   const allowsLateVote = origin === "late vote" && field === null && distance <= LATE_VOTE_REACH;
   const isErased = erases && field !== null && rarity === 1;
@@ -96,8 +101,10 @@ function scoreOf(
     first: origin === "report" && question === questions[0],
     lateVote: allowsLateVote && (distance === 0 ? 2 : 1),
     accepting: question.did === "accept",
+    lawful: question.did === "accept" && question.isOdd !== true && rarity < 1,
+    leading: comparisons.some(asksWhoLeads) && rarity < 1,
     rare: rarity,
-    comparing: evaluation.compares,
+    comparing: !comparisons.every(asksWhoLeads),
     intricate: (Math.min(outcomes.size, OUTCOMES_MAX) - 1) / (OUTCOMES_MAX - 1),
     plain: isBareVerdict(evaluation) || (role === "plain" && typeof value !== "boolean" && written.size === 0),
     parting: isParting,

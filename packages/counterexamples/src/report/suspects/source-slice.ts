@@ -10,12 +10,23 @@ const LINKS = { input: 1, condition: 1, guard: 2, test: 2, caller: 3, writer: 2 
 const DISTANCE_MAX = 12;
 const VISITS_MAX = 300;
 
-/** A statement of a slice. If the way to it leads through the memory, `field` is the last one on that way. */
-export type Reached = Readonly<{ evaluation: Evaluation; distance: number; field: string | null }>;
+/** A statement of a slice. */
+export interface Reached {
+  readonly evaluation: Evaluation;
+  readonly distance: number;
+  /** If the way to the statement leads through the memory, the last field on that way. */
+  readonly field: string | null;
+  /** The last link of that way. Null for the statement that acts. */
+  readonly link: keyof typeof LINKS | null;
+  /** The statement from which that link leads here. */
+  readonly from: Reached | null;
+}
 
 export function sliceOf(starts: readonly Evaluation[], question: SourceQuestion, followsWrites: boolean): readonly Reached[] {
   const reached = new Map<Evaluation, Reached>();
-  const queue = new Map<number, Reached[]>([[0, starts.map((evaluation) => ({ evaluation, distance: 0, field: null }))]]);
+  const queue = new Map<number, Reached[]>([
+    [0, starts.map((evaluation) => ({ evaluation, distance: 0, field: null, link: null, from: null }))],
+  ]);
   for (let distance = 0; distance <= DISTANCE_MAX; distance++)
     for (const each of queue.get(distance) ?? []) {
       if (reached.has(each.evaluation) || reached.size >= VISITS_MAX) continue;
@@ -28,24 +39,21 @@ export function sliceOf(starts: readonly Evaluation[], question: SourceQuestion,
   return all.filter(({ evaluation, field }) => field === null || !direct.has(evaluation.index));
 }
 
-function neighboursOf(
-  { evaluation, distance, field }: Reached,
-  { did }: SourceQuestion,
-  followsWrites: boolean,
-): readonly Reached[] {
+function neighboursOf(from: Reached, { did }: SourceQuestion, followsWrites: boolean): readonly Reached[] {
+  const { evaluation, distance, field } = from;
   const { inputs, conditions, guards, tests, caller, writers } = evaluation;
-  const by = (link: number, some: readonly Evaluation[]) =>
-    some.map((each) => ({ evaluation: each, distance: distance + link, field }));
+  const by = (link: keyof typeof LINKS, some: readonly Evaluation[], through = field): readonly Reached[] =>
+    some.map((each) => ({ evaluation: each, distance: distance + LINKS[link], field: through, link, from }));
   // An early return that was not taken holds no replica back.
   const isObstacle = did === "skip" && field === null;
-  const writes = [...writers].map(([name, writer]) => ({ evaluation: writer, distance: distance + LINKS.writer, field: name }));
+  const writes = [...writers].flatMap(([name, writer]) => by("writer", [writer], name));
   return [
-    ...by(LINKS.input, inputs),
-    ...by(LINKS.condition, conditions),
-    ...by(LINKS.guard, did === "skip" ? [] : guards),
+    ...by("input", inputs),
+    ...by("condition", conditions),
+    ...by("guard", did === "skip" ? [] : guards),
     // A function that returns nothing has only its conditions to explain that.
-    ...by(LINKS.test, isObstacle && evaluation.value === undefined && distance < LINKS.caller ? tests : []),
-    ...by(LINKS.caller, caller === undefined ? [] : [caller]),
+    ...by("test", isObstacle && evaluation.value === undefined && distance < LINKS.caller ? tests : []),
+    ...by("caller", caller === undefined ? [] : [caller]),
     ...(followsWrites ? writes : []),
   ];
 }

@@ -1,5 +1,6 @@
-// Chooses and words the suspects. They are the three best lines. The next best lines behind the same steps follow as
-// their context, above all the declarations that a suspect reads, and the conditions under which it stands.
+// Chooses the suspects. They are the best line, and up to two more that are nearly as good. The next best lines behind
+// the same steps follow as their context, above all the declarations that a suspect reads, the conditions under which
+// it stands, and the definitions of the thresholds in all those.
 import { range, truthy } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import type { Quote, Suspect } from "../counterexample.js";
@@ -7,14 +8,23 @@ import { type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "../drafts.j
 import { placeOf } from "../evaluations.js";
 import type { ReportNames } from "../names.js";
 import type { Tracer } from "../tracer.js";
+import { shownComparisonOf, thresholdsBehind } from "./comparisons.js";
+import type { RuleHabits } from "./habits.js";
 import { inquire } from "./inquiry.js";
 import { type Candidate, candidatesOf } from "./ranking.js";
+import { reasonFor } from "./reasons.js";
 import type { Technique } from "./techniques.js";
 import { restartText, resultText } from "./values.js";
 
 const SUSPECTS_MAX = 3;
 /** Of all suspects together. */
-const LINES_MAX = 10;
+const LINES_MAX = 7;
+/** A further suspect may have so many points fewer than the first one. */
+const MARGIN = 1.5;
+/** The same for a line of context. */
+const CONTEXT_MARGIN = 2;
+/** The definitions of thresholds come on top of the other lines. */
+const THRESHOLDS_MAX = 2;
 /** What a line loses for each suspect about the same sort of step, because the mistake can be in another one. */
 const SAME_STEP = 0.5;
 /** What a line of context gains if a suspect reads it or stands under it, or if the replica stops at it. */
@@ -37,18 +47,18 @@ export function suspectsOf(
   const all = candidatesOf(names, inquiry, uses("writes"));
   const candidates = all.filter((each) => each.score >= SCORE_MIN && !isMereName(each));
   const mains = mainLinesAmong(candidates);
-  const context = contextAmong(candidates, mains);
-  const parts = mains.map((main) => {
+  const context = withThresholds(contextAmong(candidates, mains), mains, all);
+  const parts = mains.map((main, index) => {
     const { question, source } = main;
     const own = context.filter((each) => ownerOf(each, mains) === main);
     const quotes = [main, ...own].map((each) => {
-      const quote = quoteOf(names, each, context.indexOf(each) + 1);
+      const quote = quoteOf(names, inquiry.habits, each, context.indexOf(each) + 1);
       const isEarlier = each.field !== null && main.field === null;
       const where = truthy([each.question !== question && `at replica ${each.question.replica}`, isEarlier && "(earlier)"]);
       return { ...quote, value: quote.value && [quote.value, ...where].join(" ") };
     });
     const lines = quotes.sort((a, b) => a.file.localeCompare(b.file) || a.line - b.line);
-    const suspect = { file: source.path, line: source.line, why: reasonFor(main, mains), lines };
+    const suspect = { file: source.path, line: source.line, why: reasonFor(main, mains.slice(0, index)), lines };
     // The lines have read the memory before their step. What a replica fails to do, it still fails to do at the end.
     return { suspect, drafts: draftsOf(suspect, slice.end, question.did === "skip" ? slice.end : question.tick - 1) };
   });
@@ -81,7 +91,8 @@ function mainLinesAmong(candidates: readonly Candidate[]): readonly Candidate[] 
     const scoreOf = (line: Candidate) => line.score - SAME_STEP * topics.filter((topic) => topic === topicOf(line)).length;
     const ranked = candidates.toSorted((a, b) => scoreOf(b) - scoreOf(a));
     const isNew = ({ source }: Candidate) => mains.every((main) => main.source !== source);
-    mains = extended(mains, ranked.filter(isNew), count);
+    const isClose = (line: Candidate) => scoreOf(line) >= (mains[0]?.score ?? 0) - MARGIN;
+    mains = extended(mains, ranked.filter(isNew).filter(isClose), count);
   }
   return mains;
 }
@@ -101,36 +112,38 @@ function contextAmong(candidates: readonly Candidate[], mains: readonly Candidat
   const scoreOf = (line: Candidate) => line.score + (mains.some((main) => isBeside(line, main)) ? BESIDE_SUSPECT : 0);
   // The timer that has caused an earlier step holds no replica back.
   const isTelling = ({ evaluation, field }: Candidate) => field === null || !evaluation.isTimed;
-  const owned = candidates.filter((line) => isTelling(line) && ownerOf(line, mains) !== undefined);
-  const ranked = owned.sort((a, b) => scoreOf(b) - scoreOf(a));
+  // An early return that compares no numbers usually only picks out another kind of message.
+  const isDispatch = ({ link, evaluation, isRare }: Candidate) =>
+    link === "guard" && !isRare && evaluation.comparisons.length + evaluation.fields.size + evaluation.inputs.length === 0;
+  const owned = candidates.filter((line) => isTelling(line) && !isDispatch(line) && ownerOf(line, mains) !== undefined);
+  const ranked = owned
+    .filter((line) => scoreOf(line) >= (mains[0]?.score ?? 0) - CONTEXT_MARGIN)
+    .sort((a, b) => scoreOf(b) - scoreOf(a));
   return extended(mains, ranked, LINES_MAX).slice(mains.length);
 }
 
-function quoteOf(names: ReportNames, { evaluation, source, question }: Candidate, rank: number): Quote {
-  const { file, line, code } = source;
+/** A threshold is often defined far from its use, by a line that every run takes in the same way. */
+function withThresholds(context: readonly Candidate[], mains: readonly Candidate[], all: readonly Candidate[]) {
+  const definitions = [...mains, ...context].flatMap(({ evaluation, question }) => {
+    const behind = [evaluation, ...evaluation.conditions.slice(-1)].flatMap(thresholdsBehind);
+    return all.filter((each) => each.question === question && behind.includes(each.evaluation));
+  });
+  return extended([...mains, ...context], definitions, LINES_MAX + THRESHOLDS_MAX).slice(mains.length);
+}
+
+function quoteOf(names: ReportNames, habits: RuleHabits, { evaluation, source, question }: Candidate, rank: number): Quote {
+  const { file, line, code, breaks } = source;
+  const quote = { file, line, code, rank, ...(breaks.length > 0 && { breaks }) };
   const restart = question.calls.find(
     ({ did, stack, about }) => did === "wait" && stack[0] === evaluation && about?.["before"] !== undefined,
   );
-  // In `if (a) return b;`, the value after the arrow is that of the condition.
-  const condition = evaluation.conditions.find((each) => placeOf(each.source()) === placeOf(source));
-  return {
-    file,
-    line,
-    code,
-    value: restart === undefined ? resultText(names, condition ?? evaluation) : restartText(restart),
-    rank,
-  };
-}
-
-function reasonFor(main: Candidate, mains: readonly Candidate[]): string {
-  const { question, evaluation, field, isRare } = main;
-  const first = mains.find((each) => each.question === question) ?? main;
-  // A short report is sure to show only the first suspect.
-  const canRefer = first !== main && first === mains[0] && first.source.path === main.source.path;
-  const step = canRefer ? `the same as line ${first.source.line}` : `that ${question.why}`;
-  const write = field !== null && `${evaluation.written.has(field) ? "sets" : "leads to the value of"} ${field}, which`;
-  const rarity = isRare && (first === main || !first.isRare) ? "; no sample run takes it this way" : "";
-  return `${truthy(["It", write, "helps decide", step]).join(" ")}${rarity}.`;
+  if (restart !== undefined) return { ...quote, value: restartText(restart) };
+  // In `if (a) return b;`, the value is that of the condition.
+  const shown = evaluation.conditions.find((each) => placeOf(each.source()) === placeOf(source)) ?? evaluation;
+  const isCompared = rank === 0 || thresholdsBehind(shown).length > 0;
+  const comparison = isCompared ? shownComparisonOf(names, habits, shown) : null;
+  const value = truthy([resultText(names, shown, comparison?.sides), comparison?.sides]).join("; ");
+  return { ...quote, value: value || null, ...(comparison && { focus: comparison.focus }) };
 }
 
 function draftsOf({ file, line, why, lines }: Suspect, tick: number, shownAt: number): readonly BeatDraft[] {

@@ -15,14 +15,19 @@ export function restartText({ about = {} }: RuleCall): string {
   return `a new wait: the last argument of waited changes from ${before} to ${now}`;
 }
 
-/** What a line gave, and unless it only passes a value on, the fields of the memory that it has read. */
-export function resultText(names: ReportNames, each: Evaluation): string | null {
+/**
+ * What a line gave, and unless it only passes a value on, the fields of the memory that it has read.
+ * @param sides the text about one of its comparisons. Other fields are then left out, unless they are stale
+ */
+export function resultText(names: ReportNames, each: Evaluation, sides?: string): string | null {
   const isTest = each.role !== "plain" || typeof each.value === "boolean";
   const read = [...(isTest ? each.fields : [])].flatMap(([field, value]) => {
     const text = valueText(names, { role: "plain", value }, false);
     const since = each.stale.get(field);
     const age = since === undefined ? "" : ` (unchanged since ${names.view(since)})`;
-    return text === null || (typeof value === "boolean" && age === "") ? [] : `${field} = ${text}${age}`;
+    const isPlain = typeof value === "boolean" || sides?.includes(`${field} is `) === true;
+    const isBeside = sides !== undefined && !sides.includes(field) && (age === "" || typeof value === "number");
+    return text === null || isBeside || (isPlain && age === "") ? [] : `${field} = ${text}${age}`;
   });
   const timers = [...each.oldTimers].map(([timer, since]) => `the timer "${timer}" not restarted since ${names.view(since)}`);
   const grounds = [...timers.slice(0, 1), ...read].slice(0, MENTIONS_MAX);

@@ -1,8 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { readJson } from "@bft/basics/decode";
 import { ClusterError, orNull } from "@bft/basics/errors";
+import { holdsOnlyLitter, isLitter, syncFolder, textIfThere } from "@bft/basics/files";
+import { isPresent, takenError } from "@bft/basics/own-files";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
-import { holdsOnlyLitter, isLitter, isPresent, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
 import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";

@@ -1,3 +1,4 @@
+import { natural } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
 import {
   ascending,
@@ -14,12 +15,11 @@ import {
   StepBudget,
   treeOf,
 } from "@bft/core";
-import { natural } from "@bft/modules";
 import * as v from "valibot";
 import type { KeptSettings } from "../../cluster/config.js";
 import { entriesIn } from "../../disk/state-file.js";
 
-/** cbor-x decodes large integers as bigints. */
+/** `decodeWire` returns large integers as bigints. */
 const integer = v.pipe(v.union([v.number(), v.bigint()]), v.transform(Number), natural);
 const bytes = v.instance(Uint8Array);
 const texts = v.array(v.string());

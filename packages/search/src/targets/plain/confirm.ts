@@ -1,5 +1,5 @@
 import { distinct } from "@bft/core";
-import type { Move, Plan } from "@bft/sim";
+import { inWords, type Move, type Plan, smallerClustersOf } from "@bft/sim";
 import { type Confirmation, type Finding, findingIn } from "../../driver/finding.js";
 import { breaking } from "../../driver/invariants.js";
 import { type Ending, type History, type Snapshot, type Step, stepsOf } from "./cluster.js";
@@ -54,6 +54,24 @@ function* simulated(scriptWith: (stepMs: number) => Plan): Confirmation {
   return (yield* findingIn(scriptWith(1))) ?? (yield* findingIn(scriptWith(0)));
 }
 
+/**
+ * A stall of eleven replicas takes many times as long to confirm as one of six, and is harder to read. So the simulator
+ * first tries the same attack on smaller clusters. Those that recover end early, and cost little.
+ * Null unless one of them stalls.
+ */
+function* stallOfSmallerCluster(plan: Plan): Confirmation {
+  for (const smaller of plan.faults > 1 ? smallerClustersOf(inWords(plan)) : []) {
+    const found = (yield* stallOfSmallerCluster(smaller)) ?? (yield* findingIn(smaller));
+    if (found?.violation.checker === "liveness") return found;
+  }
+  return null;
+}
+
+/** For the script of a suspected stall. */
+export function* confirmOnSmallest(plan: Plan): Confirmation {
+  return (yield* stallOfSmallerCluster(plan)) ?? (yield* findingIn(plan));
+}
+
 /** For a run in which correct replicas have executed different batches, or in which the rules have thrown. */
 export function* confirmEnding(end: Snapshot, ending: Ending): Confirmation {
   const shows = (run: Replayed) => run.ending === ending;
@@ -87,7 +105,9 @@ export function* confirmStall(from: Snapshot, down: readonly number[], look?: st
     const stalled = stallOf(run);
     return stalled !== null && (look === undefined || lookOf(stalled) === look);
   };
-  const shortest = yield* confirm(shortened(whole, stalls, testSteps));
+  const short = shortened(whole, stalls, testSteps);
+  const isLarge = from.roles.setting.plan.faults > 1;
+  const shortest = (isLarge ? yield* stallOfSmallerCluster(timelyScriptOf(short, down, 0)) : null) ?? (yield* confirm(short));
   if (shortest !== null) return shortest;
   // The shortest run can depend on the times at which lost messages are repeated. So keep what the replicas remember.
   const beginnings = prefixesOf(from.history).map((history) => replayedTo(from, stepsOf(history)));
@@ -109,7 +129,7 @@ function prefixesOf(history: History | null): readonly History[] {
 /** For a timely run in which an adversary has prevented a decision in view after view, or in one endless view. */
 export function* confirmLoop(end: Snapshot, loop: Loop, period: number): Confirmation {
   const { run, moves } = yield* new LassoShrinker(end, loop, period).shrink();
-  const short = yield* findingIn(timelyScriptOf(replayed(run), (end.synchrony as Synchrony).down, 0, moves));
+  const short = yield* confirmOnSmallest(timelyScriptOf(replayed(run), (end.synchrony as Synchrony).down, 0, moves));
   return short ?? (moves === loop.moves ? null : yield* findingIn(loopScriptOf(end, loop.moves)));
 }
 

@@ -102,6 +102,11 @@ export class Setting {
     this.#owners = new Map(pairs.filter(([evidence]) => module.addedKinds?.includes(evidence)));
   }
 
+  /** The same cluster at its first height, without what runs have taught this setting. */
+  anew(): Setting {
+    return new Setting(this.#pins);
+  }
+
   planWith(liars: readonly number[]): Plan {
     return planFor(this.#pins, liars, this.requests.length);
   }

@@ -17,6 +17,7 @@ type Stopped = Sent & { readonly crossing: Crossing; reason: (typeof REASONS)[nu
 
 /**
  * Sees each message as it is sent. `Round` says which ones to stop; this class delivers them later, lies and restarts.
+ * The section "Programs" of this package's README defines the terms, such as sight, habits, cue and last words.
  */
 export class Adversary implements ReactiveOpponent {
   readonly #stage: Stage;
@@ -134,7 +135,7 @@ export class Adversary implements ReactiveOpponent {
     const before = this.#entered.at(-2);
     if (setting.kind === "engine" && !setting.habits.hasRoundsPerHeight && round.happens("follow", this.#tuning.follow))
       this.#later(1, () => this.#deliver((each) => each.round === before && this.#keepsContest(each)));
-    // The last height is settled. Whoever is still there is needed at this one.
+    // The previous height is decided. Let the slower replicas finish it, because this height needs their votes.
     if (setting.habits.hasRoundsPerHeight && this.#isFirst(`height ${height}`))
       this.#later(1, () => this.#deliver(({ message, reason }) => message.height < height || reason === "decided"));
   }

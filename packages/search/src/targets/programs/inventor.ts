@@ -5,7 +5,7 @@
 // one, so no weight falls to zero. A field about which no correct replica has received a lie comes before the others.
 import { distinct, getOrCreate, groupBy, range } from "@bft/core";
 import type { Step } from "@bft/sim";
-import { fieldsChangedBy, type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
+import { fieldsChangedBy, fieldsShownBy, type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
 import { pickWeighted } from "../../driver/archive.js";
 import { FieldCounts, type MessageField } from "../../driver/field-counts.js";
 import type { Strategy } from "../../driver/strategy.js";
@@ -112,11 +112,12 @@ export class Inventor {
 
   /** Counts the lies of a run that is over. */
   noteRun({ inventions }: Journal): void {
-    for (const invention of inventions.values())
-      for (const field of fieldsIn(invention.topic.type, invention.lie)) {
-        this.fields.note("changed", field);
-        if (this.#received.has(invention)) this.fields.note("received", field);
-      }
+    for (const invention of inventions.values()) {
+      const { topic, lie } = invention;
+      for (const field of fieldsIn(topic.type, lie)) this.fields.note("changed", field);
+      if (!this.#received.has(invention)) continue;
+      for (const field of fieldsShownBy(lie)) this.fields.note("received", { kind: topic.type, field });
+    }
   }
 
   /** A search that goes on should look for other findings than this lie's. */

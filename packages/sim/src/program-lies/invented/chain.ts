@@ -15,6 +15,7 @@ import {
   roundFieldsOf,
   shifted,
   type TreeField,
+  withRound,
   withValues,
 } from "./tree.js";
 
@@ -55,7 +56,7 @@ function heightFieldsOf(tree: Json): readonly TreeField[] {
 }
 
 function inRound(tree: Json, round: number): Json {
-  return withValues(tree, roundFieldsOf(tree), () => round);
+  return withRound(tree, roundFieldsOf(tree), round);
 }
 
 interface Invention {
@@ -82,7 +83,7 @@ export function withInventedAncestors(adapter: FieldAdapter, proposal: ShownMess
     const stale = inRound(renamed(certificate.value, renaming(proposal.blocks.certifies ?? parent, hash)), round);
     const ownVote = proof === "old-votes" || vote === null ? null : voteFor(adapter, vote, hash, round);
     const certified = ownVote === null ? stale : signedOnlyBy(stale, ownVote, proof === "own-vote-repeated");
-    const child = withValues(renamed(tree, renaming(parent, hash)), rounds, () => round + 1);
+    const child = withRound(renamed(tree, renaming(parent, hash)), rounds, round + 1);
     const raised = withValues(child, heightFieldsOf(child), ({ value }) => Number(value) + 1);
     tree = changedAt(raised, certificate.path, certified);
     parent = hash;

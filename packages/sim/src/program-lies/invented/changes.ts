@@ -3,14 +3,13 @@
 // changes, so the meaning of a name must stay.
 import { isObject, mapFields } from "@bft/core";
 import type { Json, JsonObject } from "../../program/lines.js";
+import { LARGE } from "./tree.js";
 
 /** Returns undefined if the change doesn't fit this kind of value. */
 type FieldChange = (value: Json) => Json | undefined;
 
 const TIME = /^\d{4}-\d\d-\d\dT/;
 const BYTES = /^0x[0-9a-f]*$/;
-/** An integer above 2^53, or of a type without a limit. */
-const LARGE = /^-?\d{1,100}$/;
 /** The fields of protobuf's `Timestamp`, and of Rust's `SystemTime`, in the order of the alphabet. */
 const TIME_FIELDS = /^nanos,seconds$|^nanos_since_epoch,secs_since_epoch$/i;
 const SECONDS_PER_YEAR = 365 * 24 * 3600;

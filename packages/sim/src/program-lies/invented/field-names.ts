@@ -14,3 +14,20 @@ export function fieldsChangedBy(lie: string): readonly string[] {
   });
   return [...new Set(names)];
 }
+
+/** The steps after which nothing is left of an earlier change within their field, or might not be. */
+const ERASING = ["drop", "zero", "copy", "remove-last", "keep-first", "repeat-first"];
+
+/** The fields of `fieldsChangedBy` whose changes are still in the message after all steps. */
+export function fieldsShownBy(lie: string): readonly string[] {
+  const steps = lie.split("+");
+  const lasting = steps.filter((step, index) => !steps.slice(index + 1).some((later) => erases(later, step)));
+  return fieldsChangedBy(lasting.join("+"));
+}
+
+function erases(later: string, earlier: string): boolean {
+  const [verb = "", outer = ""] = later.split(/[(,)]/);
+  const [, field = ""] = earlier.split(/[(,)]/);
+  const keepsIt = verb.endsWith("-first") && `${field}.`.startsWith(`${outer}.0.`);
+  return ERASING.includes(verb) && field.startsWith(`${outer}.`) && !keepsIt;
+}

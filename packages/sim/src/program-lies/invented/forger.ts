@@ -3,14 +3,22 @@
 // of a true message, and the liar's adapter signs the result. So a replay needs only the name, and no random numbers.
 
 import { distinct, getOrCreate, groupBy, isObject } from "@bft/core";
-import { blocksIn, type FieldAdapter, type FieldGap, type LiarMemory, type LieDraft, TWICE } from "../../program/invention.js";
+import {
+  blocksIn,
+  type FieldAdapter,
+  type FieldGap,
+  type LiarMemory,
+  type LieDraft,
+  TWICE,
+  type WrappedField,
+} from "../../program/invention.js";
 import { changedAt } from "../../program/json.js";
 import { canonical, type Json } from "../../program/lines.js";
 import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
 import { FIELD_CHANGES } from "./changes.js";
 import { withoutPlaces } from "./field-names.js";
 import { gapsIn } from "./self-check.js";
-import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField } from "./tree.js";
+import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField, wrappedIn } from "./tree.js";
 
 /** Votes for the false versions of the block that the true vote is for. */
 export const SUPPORT = "support()";
@@ -38,6 +46,8 @@ interface Forgery extends ShownMessage {
 
 /** Lies about one message. */
 export class Forger implements LieDraft {
+  /** Of the latest lie that `tell` has made. */
+  wrapped: readonly WrappedField[] = [];
   readonly #body: Json;
   readonly #adapter: FieldAdapter;
   readonly #memory: LiarMemory;
@@ -93,6 +103,7 @@ export class Forger implements LieDraft {
 
   /** The bodies to send. There are none if a step doesn't fit the message, or changes nothing. */
   tell(lie: string): readonly Json[] {
+    this.wrapped = [];
     if (lie === TWICE) return [this.#body];
     const truth = this.#shown(this.#body);
     if (truth === null) return [];
@@ -105,6 +116,7 @@ export class Forger implements LieDraft {
     const forged = lie.endsWith(UNSIGNED) ? this.#forged(forgery, false) : this.#signed(forgery);
     if (forged === null || canonical(forged.body) === canonical(this.#body)) return [];
     if (!isEcho) this.#noteRival(truth, forged);
+    if (!isEcho) this.wrapped = wrappedIn(truth.tree, forgery.tree, forged.tree);
     return [...forgery.ancestors, forged.body];
   }
 

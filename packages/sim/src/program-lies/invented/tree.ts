@@ -1,5 +1,5 @@
 import { isObject, mapFields } from "@bft/core";
-import { escaped } from "../../program/invention.js";
+import { escaped, type WrappedField } from "../../program/invention.js";
 import { changedAt } from "../../program/json.js";
 import type { Json } from "../../program/lines.js";
 
@@ -54,13 +54,44 @@ export function renaming(from: string, to: string): ReadonlyMap<string, string> 
   return new Map([[digitsOf(from), digitsOf(to)]]);
 }
 
+/** An integer above 2^53, or of a type without a limit, such as Go's `*big.Int`. */
+export const LARGE = /^-?\d{1,100}$/;
+
+/** Null unless the value is a whole number, or the digits of one. */
+function integerIn(value: Json | undefined): bigint | null {
+  if (typeof value === "number") return Number.isInteger(value) ? BigInt(value) : null;
+  return typeof value === "string" && LARGE.test(value) ? BigInt(value) : null;
+}
+
 /** The fields that say which round the tree is about. Lower rounds belong to the proofs in it. */
 export function roundFieldsOf(tree: Json): readonly TreeField[] {
-  const rounds = fieldsOf(tree).filter(({ key, value }) => typeof value === "number" && /view|round|slot/i.test(key));
+  const named = fieldsOf(tree).filter(({ key }) => /view|round|slot/i.test(key));
+  const numbers = named.filter(({ value }) => typeof value === "number");
+  // Beside a plain number, a string of digits is more likely an id.
+  const rounds = numbers.length > 0 ? numbers : named.filter(({ value }) => integerIn(value) !== null);
   const highest = Math.max(...rounds.map(({ value }) => Number(value)));
-  return rounds.filter(({ value }) => value === highest);
+  return rounds.filter(({ value }) => Number(value) === highest);
 }
 
 export function shifted(tree: Json, rounds: number): Json {
-  return withValues(tree, roundFieldsOf(tree), ({ value }) => Number(value) + rounds);
+  const later = ({ value }: TreeField) =>
+    typeof value === "string" ? String(BigInt(value) + BigInt(rounds)) : Number(value) + rounds;
+  return withValues(tree, roundFieldsOf(tree), later);
+}
+
+/** Sets these fields to a round. A large integer stays a string. */
+export function withRound(tree: Json, fields: readonly TreeField[], round: number): Json {
+  return withValues(tree, fields, ({ value }) => (typeof value === "string" ? String(round) : round));
+}
+
+/** The numbers that have moved the other way than a lie wanted, because they have left the range of their type. */
+export function wrappedIn(truth: Json, wanted: Json, sent: Json): readonly WrappedField[] {
+  const valuesIn = (tree: Json) => new Map(fieldsOf(tree).map(({ name, value }) => [name, value]));
+  const [before, after] = [valuesIn(truth), valuesIn(sent)];
+  return fieldsOf(wanted).flatMap(({ name, value }) => {
+    if (value === after.get(name)) return [];
+    const [from, aim, to] = [integerIn(before.get(name)), integerIn(value), integerIn(after.get(name))];
+    const hasWrapped = from !== null && aim !== null && to !== null && (aim - from) * (to - from) < 0n;
+    return hasWrapped ? { field: name, value: String(to) } : [];
+  });
 }

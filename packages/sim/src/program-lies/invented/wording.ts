@@ -1,4 +1,6 @@
 // Says in plain words what the steps of an invented lie do (forger.ts). No id or transcript depends on these words.
+import { listed } from "@bft/core";
+import type { WrappedField } from "../../program/invention.js";
 
 type Wording = (...parts: string[]) => string;
 
@@ -42,8 +44,18 @@ export function phrasesOfLie(lie: string): readonly string[] {
   return lie.split("+").map((step) => {
     const [verb = "", list = ""] = step.split(/[()]/);
     const phrase = WORDINGS.get(verb)?.(...list.split(",")) ?? `applies ${step}`;
-    return phrase.replace(/%([\da-f]{1,4});/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16)));
+    return unescaped(phrase);
   });
+}
+
+/** A clause to follow those phrases, because "lowers the round by 1" hides that an unsigned 0 becomes huge. */
+export function wrappingText(wrapped: readonly WrappedField[] = []): string {
+  const clauses = wrapped.map(({ field, value }) => `${unescaped(field)} wraps around to ${value}`);
+  return clauses.length === 0 ? "" : `, so that ${listed(clauses)}`;
+}
+
+function unescaped(text: string): string {
+  return text.replace(/%([\da-f]{1,4});/g, (_, code) => String.fromCharCode(Number.parseInt(code, 16)));
 }
 
 function unitOf(field: string): string {

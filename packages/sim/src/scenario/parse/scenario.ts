@@ -1,5 +1,5 @@
 import { parseDuration } from "@bft/basics/duration";
-import { FAULT_WORDS, parseFaultWithOptions } from "@bft/basics/faults";
+import { FAULT_WORDS, kindsOf, parseFaultWithOptions } from "@bft/basics/faults";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import {
   distinct,
@@ -12,7 +12,7 @@ import {
   type Staked,
   stakesField,
   truthy,
-  whyNoMessageKind,
+  whyNoMessageKinds,
   whyNoStakes,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
@@ -272,8 +272,8 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
           'a client lies for a whole simulated run; instead of this step, write "sim: { lying client: split-request }"',
         );
       const fault = parseFaultWithOptions(`${verb} ${value ?? ""}`, selectors);
-      const kind = fault.ok && fault.value.kind === "link" ? fault.value.impairment?.kind : undefined;
-      const noKind = kind === undefined ? null : whyNoMessageKind(protocolNamed(protocol), kind);
+      const kinds = fault.ok && fault.value.kind === "link" ? kindsOf(fault.value.impairment ?? {}) : null;
+      const noKind = kinds && whyNoMessageKinds(protocolNamed(protocol), kinds);
       if (noKind !== null) return refuse(`${noKind}; nodes have no --kind at all`);
       const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
       if (lie === null || isCustomModule(lie)) return fault;

@@ -1,6 +1,6 @@
 import { type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
 import type { Signed } from "../../../base/messages.js";
-import { areEnoughVouchers, requestsAreProven } from "../../../runtime/recovery/vouching.js";
+import { areEnoughVouchers, noteLateVouchers, requestsAreProven } from "../../../runtime/recovery/vouching.js";
 import type { Batch } from "../../../runtime/replication/batch.js";
 import type { Slot } from "../log.js";
 import type { Commit, PbftSigned, Prepare } from "../messages.js";
@@ -24,12 +24,12 @@ export function takeVouched(r: ReplicaState, slot: Slot): void {
   if (r.log.slots().every((each) => each.unproven === null)) r.emit({ kind: "cancel-timer", timer: VOUCH_TIMER });
 }
 
-/** Too few replicas voted in time. So this replica checks signatures itself until the next stable checkpoint. */
+/** Too few replicas voted in time. So this replica checks the signatures itself. */
 export function onVouchTimer(r: ReplicaState): void {
+  if (r.log.slots().some(({ unproven }) => unproven !== null)) noteLateVouchers(r);
   for (const slot of r.log.slots()) {
     const { unproven } = slot;
     if (unproven === null) continue;
-    r.waitedInVain = true;
     r.touched.add(slot);
     if (requestsAreProven(r, unproven)) accept(slot, unproven);
     else {

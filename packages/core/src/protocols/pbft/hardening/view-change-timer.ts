@@ -7,7 +7,7 @@ import type { ReplicaState, ViewChangeTimer } from "../state.js";
 
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
- * 1. The timer (§4.4) runs for the oldest waiting request.
+ * 1. The timer (§4.4) runs while requests wait, and none of them is executed.
  *    In a view change, it runs from a quorum of view-changes until the new-view.
  * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX`
  *    timeouts. Otherwise, a lying primary could starve a request: it would execute a lying client's older requests one
@@ -37,15 +37,19 @@ function timeoutMs({ config, viewTimer }: ReplicaState): number {
 }
 
 /**
- * Rule 1. Unlike in the paper (§4.4), the timer runs for the oldest request.
- * Otherwise, a primary could ignore one client forever.
+ * Rule 1. As in §4.4, the timer starts again when a request that waits here is executed. Requests reach the replicas in
+ * different orders, so a busy primary can serve this replica's oldest request last. Rule 2 limits that wait.
+ * Without `handlesLoad`, only the execution of the oldest request counts.
  */
 export function adjustTimer(r: ReplicaState): void {
   if (!isBehind(r)) r.viewTimer.wasUpToDate = true;
   const wanted = waitsFor(r);
-  if (wanted === r.viewTimer.timedFor && (wanted === null || r.viewTimer.timedIn === r.view)) return;
+  const hasProgress = r.config.handlesLoad === true && r.inView && r.pool.removed > r.viewTimer.removedAtStart;
+  const runsOn = r.viewTimer.timedIn === r.view && !hasProgress;
+  if (wanted === r.viewTimer.timedFor && (wanted === null || runsOn)) return;
   r.viewTimer.timedFor = wanted;
   r.viewTimer.timedIn = r.view;
+  r.viewTimer.removedAtStart = r.pool.removed;
   if (wanted === null) r.emit({ kind: "cancel-timer", timer: VIEW_CHANGE_TIMER });
   else r.emit({ kind: "start-timer", timer: VIEW_CHANGE_TIMER, delayMs: timeoutMs(r) });
 }
@@ -124,6 +128,8 @@ function tooSlow(r: ReplicaState): string | null {
     viewTimer.slowPrimaries = Math.max(0, viewTimer.slowPrimaries - 1);
     return null;
   }
+  // Under a backlog, one pause of a correct primary, such as for its disk, makes all waiting requests late.
+  if (r.config.handlesLoad && !r.pool.hasStalledAgain) return null;
   viewTimer.slowPrimaries += 1;
   return viewReasonText({ kind: "slow-primary", replica: r.primary, late, all: executed });
 }

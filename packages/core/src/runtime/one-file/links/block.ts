@@ -1,5 +1,5 @@
 import type { Ports } from "../../../base/messages.js";
-import { encodeWireBriefly } from "../../../base/wire/cbor.js";
+import { encodeWire } from "../../../base/wire/cbor.js";
 import { Batch } from "../../replication/batch.js";
 import { shortDigest } from "../../trace/statements.js";
 import type { Block, Link } from "../declared.js";
@@ -22,7 +22,7 @@ export function blockOf(table: MessageTable, epoch: number, from: number, messag
   const inOrder = { kind: message.kind, ...(inDeclaredOrder(type, message, links) as Fields) };
   const { name, body, certificates } = pack(inOrder, epoch, null);
   const proven = certificates.length === 0 ? "" : canonical(partsIn([inOrder]));
-  const link = Object.freeze({ round: message["round"], from, id: hash(encodeWireBriefly([epoch, from, name, body, proven])) });
+  const link = Object.freeze({ round: message["round"], from, id: hash(encodeWire([epoch, from, name, body, proven])) });
   return Object.freeze({ round: link.round, from, id: link.id, link, links, message });
 }
 

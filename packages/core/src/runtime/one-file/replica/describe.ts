@@ -174,14 +174,21 @@ export function chainIn({ protocol, config }: RuntimeState, { seq, epoch, becaus
 }
 
 /** The certificates in a decision's proof. Empty if they only say what screens assume: a quorum of the last votes. */
-export function proofIn({ protocol, system }: RuntimeState, { because }: Decision): readonly ProofPart[] {
-  const { certificates = {}, phases = [], paths = [] }: Expanded = protocol;
+export function proofIn(
+  { protocol, system, config }: RuntimeState,
+  { epoch, because }: Decision,
+  executedIn: number,
+): readonly ProofPart[] {
+  const { certificates = {}, phases = [], paths = [], words = {} }: Expanded = protocol;
   if (because === null || (paths.length === 0 && phases.length < 3)) return [];
   const parts = Object.entries(certificates).flatMap(([certificate, { of }]) => {
     const value = because[certificate];
     // Unless the file declares them, only votes of the phases are known to decide.
     if (!(value instanceof Certified) || (paths.length === 0 && !phases.includes(of))) return [];
-    return { certificate, of, voters: ascending(Certified.packed(value).votes.map(({ signer }) => signer)) };
+    const voters = ascending(Certified.packed(value).votes.map(({ signer }) => signer));
+    const view = value[words.view ?? "view"];
+    const isOfOtherView = isNatural(view) && view !== executedIn;
+    return { certificate, of, voters, ...(isOfOtherView && { view: viewIn(epoch, view, config.replicas) }) };
   });
   const isUsual = ({ of, voters }: ProofPart) => of === phases[2] && stakeOf(system, voters) >= system.quorum;
   return paths.length === 0 && parts.some(isUsual) ? [] : parts;

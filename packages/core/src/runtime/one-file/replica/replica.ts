@@ -18,13 +18,13 @@ import { paceStatusTimer } from "../../recovery/catch-up.js";
 import { digestCheckpoints } from "../../recovery/checkpoint.js";
 import { type Rule, type RuleTable, STATE_RULES } from "../../recovery/rules.js";
 import { replaceTarget } from "../../recovery/state-transfer.js";
-import { areEnoughVouchers, waitForVouchers } from "../../recovery/vouching.js";
+import { areEnoughVouchers, noteLateVouchers, waitForVouchers } from "../../recovery/vouching.js";
 import { Batch } from "../../replication/batch.js";
 import { joinerIn } from "../../replication/epochs.js";
 import type { ClientMessage, Request } from "../../replication/messages.js";
 import type { SavedState } from "../../replication/replica-base.js";
 import { requestKey } from "../../replication/request-pool.js";
-import { onFetchSession, onRequest } from "../../replication/requests.js";
+import { onFetchSession, onRequest, whyNotPooled } from "../../replication/requests.js";
 import type { Message, Protocol } from "../interface.js";
 import type { LinkMessage } from "../links/messages.js";
 import {
@@ -95,7 +95,10 @@ export function runtimeReplica(title: string, protocol: Protocol, context: Conte
       const message = via.role === "replica" ? codec.kindOf(payload) : null;
       return message === null || isAffordable(r, via.id as ReplicaId, message) ? null : { message, reason: "budget-exceeded" };
     },
-    reasonToDrop: (from, message) => reasonToDrop(r, from, message),
+    reasonToDrop(from, message, arrival) {
+      const forwardsRequests = !r.asksAll && r.leader !== r.self;
+      return reasonToDrop(r, from, message) ?? (forwardsRequests ? null : whyNotPooled(r, message, arrival));
+    },
     step(input) {
       charging(r, input, () => onInput(r, input));
       deliverBlocks(r);
@@ -286,12 +289,9 @@ function hold(r: Runtime, proposal: SignedVote): boolean {
   return true;
 }
 
-/**
- * Too few replicas voted in time (recovery/vouching.ts).
- * So this replica checks signatures itself until the next stable checkpoint.
- */
+/** Too few replicas voted in time (recovery/vouching.ts). So this replica checks the signatures itself. */
 function onVouchTimer(r: Runtime): void {
-  r.waitedInVain = true;
+  noteLateVouchers(r);
   for (const { proposal, batch } of release(r)) {
     const from = proposal.from as ReplicaId;
     const reason = handle(r, from, () => (r.reader.areSigned(batch) ? r.instance.react(proposal) : "malformed"));

@@ -208,18 +208,18 @@ export function execute(r: Runtime, decision: Decision, ownView = r.instance?.vi
   const { viewForClients } = r;
   const answers = r.toleratesLies || r.asksAll || r.instance?.leaderId === r.self;
   const answered = answers ? repliedTo(r, batch) : new Set();
-  const requests = executeRequests(r, seq, batch.commands, (request, executed) => {
+  const outcome = executeRequests(r, seq, batch.commands, (request, executed) => {
     if (answered.has(request)) reply(r, viewForClients, request, executed);
   });
   r.lastExecuted = seq;
   const chain = chainIn(r, decision);
-  const proof = chain.length > 0 ? [] : proofIn(r, decision);
+  const proof = chain.length > 0 ? [] : proofIn(r, decision, view);
   r.emit({
     kind: "executed",
     seq,
     view: r.absoluteView(view),
     digest: batch.digest,
-    requests,
+    ...outcome,
     ...(chain.length > 0 && { chain }),
     ...(proof.length > 0 && { proof }),
   });

@@ -67,7 +67,7 @@ function behind(key: string | undefined): string {
   return key === undefined ? "" : `${key}\0`;
 }
 
-/** The operations for people. All others exist only for `bft gateway`. */
+/** With `incr`, these are the operations for people. A refusal lists them, so this list must never change. */
 const BASIC: readonly Operation[] = [
   operation("get <key>", (store, key) => succeeded(store.get(key) ?? null)),
   operation("set <key> <value>", (store, key, value) => {

@@ -9,6 +9,7 @@ import { type TimelyEnding, TimelyNetwork } from "./network.js";
 import { type Daring, NO_DARING, Spoiler } from "./spoiler.js";
 import { hasWayIn, type Play, runningIn, type Synchrony } from "./synchrony.js";
 import { sameAs, type Tactic, turned, varied } from "./tactic.js";
+import { votesBlindly } from "./withholder.js";
 
 /** One view of the game. */
 export type Played = Readonly<{ next: Snapshot; ending: TimelyEnding }>;
@@ -44,7 +45,7 @@ export class Game {
       const known = isRedone ? sameAs(last) : random.chance(timely.reuse) ? this.#anyTactic(from) : null;
       const tactic = known && random.chance(timely.vary) ? varied(known, random, runningIn(from)) : known;
       const all = isOpening && count > 0 ? timely.openings : timely.darings;
-      const darings = all.filter((each) => from.roles.setting.hasEvidence || !("boasts" in each));
+      const darings = all.filter((each) => isPossible(each, from.roles.setting));
       const daring = { ...NO_DARING, ...mapFields(random.pick(darings), (rates) => random.pick(rates)) };
       const played = this.#play(start, tactic, daring);
       if (isWon(played)) return played;
@@ -65,6 +66,11 @@ export class Game {
       .slice(-2)
       .reverse();
     const isLedByLiar = !runningIn(from).includes(leaderIn(from));
+    // A silent leader wins its view, too, so this lie would otherwise wait for a try that begins in such a view.
+    if (isLedByLiar && lately.length === 0 && votesBlindly(from.roles.setting)) {
+      const played = this.#play(from, null, { ...NO_DARING, withholds: 1 });
+      if (isWon(played)) return played;
+    }
     const tactics = [
       ...inPlace.map(sameAs),
       ...lately.slice(0, 1).map(sameAs),
@@ -98,6 +104,11 @@ export class Game {
     ]);
     return played;
   }
+}
+
+function isPossible(daring: object, setting: Setting): boolean {
+  if ("boasts" in daring) return setting.hasEvidence;
+  return !("withholds" in daring) || votesBlindly(setting);
 }
 
 const periods = new WeakMap<Setting, number>();

@@ -9,6 +9,7 @@ import type { TimelyAdversary, TimelyNetwork } from "./network.js";
 import type { Cue, Slowed, Told } from "./plays.js";
 import { postponingLies, putsOff } from "./postponer.js";
 import type { Tactic } from "./tactic.js";
+import { proposalOf, withheld } from "./withholder.js";
 
 /** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
 export type Daring = Readonly<{
@@ -18,6 +19,7 @@ export type Daring = Readonly<{
   holds: number;
   quits: number;
   boasts: number;
+  withholds: number;
   delays: number;
   slowReplica: number;
   slowProposals: number;
@@ -30,6 +32,7 @@ export const NO_DARING: Daring = {
   holds: 0,
   quits: 0,
   boasts: 0,
+  withholds: 0,
   delays: 0,
   slowReplica: 0,
   slowProposals: 0,
@@ -58,6 +61,8 @@ export class Spoiler implements TimelyAdversary {
   readonly #quits: boolean;
   /** Whether the liars still want to complete a certificate of this view with votes that lack evidence. */
   #boasts: boolean;
+  /** Whether a lying leader still wants to propose a digest whose batch nobody has. */
+  #withholds: boolean;
   #repertoire: Repertoire | null = null;
   #hasBegun = false;
 
@@ -70,6 +75,7 @@ export class Spoiler implements TimelyAdversary {
     this.#waiting = tactic?.told.filter(({ isQuitting }) => !isQuitting) ?? [];
     this.#quits = this.#waiting.length < (tactic?.told.length ?? 0) || (daring.quits > 0 && random.chance(daring.quits));
     this.#boasts = daring.boasts > 0 && random.chance(daring.boasts);
+    this.#withholds = daring.withholds > 0 && random.chance(daring.withholds);
     this.#slowReplica = random.chance(daring.slowReplica) ? (random.pick(network.running) as number) : null;
   }
 
@@ -113,6 +119,7 @@ export class Spoiler implements TimelyAdversary {
         this.#replace(cue, tell);
     }
     if (this.#boasts) this.#boast(cues, tell);
+    if (this.#withholds) this.#withhold(cues.at(-1) as Cue, tell);
     const told = this.#dare(cues);
     if (told) tell(told);
   }
@@ -133,6 +140,17 @@ export class Spoiler implements TimelyAdversary {
     const lie = certificate && forger.around(certificate, this.#random.pick(cluster.roles.liars), cue.view);
     if (lie === null) return;
     this.#boasts = false;
+    tell({ cue, lies: [lie], receivers: running });
+  }
+
+  /** The twin's proposal has the certificates that this view needs. */
+  #withhold(cue: Cue, tell: (told: Told) => void): void {
+    const { cluster, running } = this.#network;
+    const { setting, liars } = cluster.roles;
+    const truth = liars.map((liar) => proposalOf(cluster, liar, cue.view)).find((each) => each !== undefined);
+    const lie = truth && this.#lies.forger.withRightHashes(truth.from, withheld(setting, truth.message), truth.view);
+    if (!lie || !cluster.overheard.allows(lie)) return;
+    this.#withholds = false;
     tell({ cue, lies: [lie], receivers: running });
   }
 

@@ -1,10 +1,10 @@
 import { stakeOf } from "@bft/core";
 import { sampleWithin, viewsMaxOf } from "@bft/sim";
 import type { Try } from "../../../driver/contract.js";
-import { type Finding, findingIn } from "../../../driver/finding.js";
+import type { Finding } from "../../../driver/finding.js";
 import type { Allowed } from "../../../driver/options.js";
 import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.js";
-import { confirmLoop, confirmStall, loopScriptOf } from "../confirm.js";
+import { confirmLoop, confirmOnSmallest, confirmStall, loopScriptOf } from "../confirm.js";
 import { cellOf } from "../features.js";
 import type { Judge } from "../judge.js";
 import type { Roles } from "../setting.js";
@@ -12,6 +12,7 @@ import { Game, type Played } from "./game.js";
 import { type Loop, loopIn, movesOf } from "./loop.js";
 import { isUnfinished, lookOf, recoveryFrom } from "./recovery.js";
 import { afterGst, failedLeadersIn } from "./synchrony.js";
+import { afterFirstWithholding, votesBlindly } from "./withholder.js";
 
 /** The tries that look for dead ends and loops, in a timely network. */
 export class StallTries {
@@ -43,7 +44,10 @@ export class StallTries {
   /** Many loops need no way in. */
   spoilFromStart(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
     const start = begun(attempt, from);
-    return start && this.spoil(attempt, start);
+    if (start === null) return null;
+    const withholds = votesBlindly(from.roles.setting) && attempt.random.chance(attempt.tuning().timely.withholdsAtOnce);
+    const deceived = withholds ? afterFirstWithholding(start) : null;
+    return deceived === null ? this.spoil(attempt, start) : this.checkRecovery(attempt, deceived, []);
   }
 
   /** Some need no adversary at all, but only the right replicas to be silent. */
@@ -60,7 +64,7 @@ export class StallTries {
   /** Without a loop, the script has each move of each view. */
   #suspectLoop(attempt: Try<Snapshot>, end: Snapshot, loop: Loop | null, period: number): Finding | null {
     const details = { script: () => loopScriptOf(end, loop?.moves ?? movesOf(end).flat()) };
-    const confirm = () => (loop === null ? findingIn(details.script()) : confirmLoop(end, loop, period));
+    const confirm = () => (loop === null ? confirmOnSmallest(details.script()) : confirmLoop(end, loop, period));
     return (
       this.checkRecovery(attempt, end, end.synchrony?.down) ?? this.#judge.suspect(attempt, "livelock", end, confirm, details)
     );

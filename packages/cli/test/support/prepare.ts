@@ -1,0 +1,8 @@
+import * as lifecycle from "@bft/cluster/lifecycle/prepare";
+import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
+
+/** Prepares the folder as `bft up` does, and starts nothing. */
+export async function prepareCluster(request: lifecycle.UpRequest) {
+  const { cluster, created } = await lifecycle.prepareCluster(request, { serviceToReplicate, warnOfDifferences, onNote() {} });
+  return { config: cluster.config, created };
+}

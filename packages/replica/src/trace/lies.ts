@@ -1,0 +1,30 @@
+// Whether a trace shows that its replica was set to lie. The latest header tells of earlier lies, and each later lie
+// has a `behaves` event, even with `--trace off`. So one segment is enough.
+import { orNull } from "@bft/basics/errors";
+import { ringSegments } from "../disk/ring.js";
+import { headerIn } from "./format.js";
+import { textOf } from "./packing.js";
+import { traceSegments } from "./segments.js";
+
+/** Text inside a client's operation can't match this pattern, because JSON escapes its quotes. */
+const LIE = /"kind":"behaves",[^{}\n]*"behaviour":"/;
+
+/** For the replica that continues the trace. `clusters` are those that have had this replica as a member. */
+export function everLied(folder: string, clusters: readonly string[]): boolean {
+  for (const { path } of ringSegments(folder).toReversed()) {
+    // Skip a damaged segment, because an error would stop the writer.
+    const text = orNull(() => textOf(path)) ?? "";
+    const header = headerIn(text);
+    if (header !== null && !clusters.includes(header.clusterId)) return false;
+    if (LIE.test(text)) return true;
+    if (header !== null) return header.standing.lied;
+  }
+  return false;
+}
+
+/** For the trace of one cluster, which can have ended. */
+export function showsLie(folder: string, clusterId: string): boolean {
+  const last = traceSegments(folder, true).findLast(({ header }) => header?.clusterId === clusterId);
+  if (last === undefined) return false;
+  return last.header?.standing.lied === true || LIE.test(orNull(() => textOf(last.path)) ?? "");
+}

@@ -1,0 +1,180 @@
+import { Random } from "@bft/basics/random";
+import { CallQueue, PacedQueue, range, sum } from "@bft/core";
+import { protocolNamed, registerProtocol } from "@bft/core/protocols";
+import { MeasuredCluster } from "../../src/perf/cluster.js";
+
+// Programs that call a simulated cluster as `connect()` does, on a slow host with the settings of `bft up`.
+
+/** Microseconds. `hashKb` includes the disk and the trace. */
+const SLOW_HOST = { sign: 60, verify: 160, hash: 3, hashKb: 35, step: 50, receive: 40, send: 30, kb: 5, execute: 60 };
+
+/** When a timer of one of these names fires, a one-file protocol gives up on a leader. */
+const LEADER_TIMERS = ["view", "absent", "propose", "prevote", "precommit", "leader"];
+
+export interface Trial {
+  readonly protocol: string;
+  readonly programs: number;
+  readonly valueBytes: number;
+  readonly seed: number;
+  /** The programs read the values instead of writing them. */
+  readonly reads?: boolean;
+  readonly canShare?: boolean;
+  readonly timeoutMs?: number;
+  readonly viewTimeoutMs?: number;
+  /** Lies need the protocol under its own name, so `copies` and `viewChanges` are then not counted. */
+  readonly allowsLies?: boolean;
+  /** Those that behave as in release 0.11.0. */
+  readonly old?: "clients" | "clients and replicas";
+}
+
+/** The queue of release 0.11.0 sends whatever the client's window allows. */
+class UnpacedQueue extends CallQueue {
+  shed = () => [];
+  timeOut = (call) => this.giveUp(call);
+  answered(request, { results }) {
+    return super.answered(request, results);
+  }
+}
+
+export class Programs {
+  /** `copies` are the requests that reached a replica outside a batch. */
+  readonly counts = { answered: 0, failed: 0, requests: 0, copies: 0, viewChanges: 0 };
+  readonly cluster: MeasuredCluster;
+  readonly #trial: Trial;
+  readonly #random: Random;
+  readonly #operations: readonly string[];
+  readonly #programs;
+  #open = 0;
+
+  constructor(trial: Trial) {
+    const { protocol, programs, valueBytes, seed, old } = trial;
+    this.#trial = trial;
+    this.#random = new Random(seed, "programs");
+    const writes = range(16).map((key) => `set k${key} ${"v".repeat(valueBytes)}`);
+    this.#operations = trial.reads ? writes.map((_, key) => `get k${key}`) : writes;
+    const network = { roundTripMs: [[this.#random.pick([0.2, 1, 4])]], jitter: 0.3, loss: 0, megabitsPerSecond: null };
+    const host = { cores: { shared: 2 }, costs: SLOW_HOST, diskMs: this.#random.pick([0.1, 1]) };
+    const timeouts = { viewChangeTimeoutMs: trial.viewTimeoutMs ?? 1_500, statusIntervalMs: 250, clientRetryMs: 500 };
+    const sizes = { replicas: protocolNamed(protocol).replicasFor(1), batchOperations: 1024, pipelineDepth: 2 };
+    const name = trial.allowsLies ? protocol : this.#watched(protocol);
+    const run = { protocol: name, service: "kv", load: { clients: programs }, faults: [], seed };
+    const changes = { batchBytesMax: 1 << 18, rests: true, handlesLoad: old !== "clients and replicas" };
+    this.cluster = new MeasuredCluster({ ...network, ...host, ...timeouts, ...sizes, ...run }, changes);
+    this.#programs = range(programs).map((id) => this.#program(id));
+    this.cluster.start();
+    this.wait(1_000);
+    for (const id of range(programs)) this.call(id, undefined, "set a 1");
+    if (trial.reads) for (const write of writes) this.call(0, undefined, write);
+    this.drain();
+    // The first election replaces no leader.
+    this.counts.viewChanges = 0;
+  }
+
+  get now(): number {
+    return this.cluster.scheduler.now;
+  }
+
+  get unansweredRequests(): number {
+    return sum(this.#programs, ({ queue }) => queue.unansweredRequests);
+  }
+
+  call(program: number, onEnd?: () => void, operation = this.#random.pick(this.#operations)): void {
+    const { queue, wake } = this.#programs[program % this.#programs.length];
+    const { timeoutMs = 10_000 } = this.#trial;
+    let isOpen = true;
+    const end = (how: "answered" | "failed") => {
+      isOpen = false;
+      this.#open -= 1;
+      this.counts[how] += 1;
+      onEnd?.();
+    };
+    const call = { operations: [operation], since: this.now, timeoutMs, end };
+    this.#open += 1;
+    queue.add(call);
+    this.cluster.scheduler.after(timeoutMs, () => {
+      if (!isOpen) return;
+      queue.timeOut(call);
+      end("failed");
+    });
+    wake();
+  }
+
+  /** Returns the answers per second in that time. */
+  wait(ms: number): number {
+    const before = this.counts.answered;
+    this.cluster.scheduler.runTo(this.now + ms);
+    return (1000 * (this.counts.answered - before)) / ms;
+  }
+
+  /** Returns the milliseconds until all calls have ended. */
+  drain(): number {
+    const began = this.now;
+    while (this.#open > 0) this.wait(10);
+    return this.now - began;
+  }
+
+  /** Keeps `calls` open, spread over the first `programs`, until the returned function is called. */
+  closedLoop(calls: number, programs = calls): () => void {
+    let isOn = true;
+    const again = (program: number) => isOn && this.call(program, () => again(program));
+    for (const call of range(calls)) again(call % programs);
+    return () => {
+      isOn = false;
+    };
+  }
+
+  /** Makes calls at random times in the next `ms`, whether or not earlier ones are answered. */
+  offer(perSecond: number, ms: number): void {
+    for (const call of range(Math.round((perSecond * ms) / 1000)))
+      this.cluster.scheduler.after(ms * this.#random.next(), () => this.call(call));
+  }
+
+  #program(id: number) {
+    const { canShare = true, old } = this.#trial;
+    const limits = { ...this.cluster.config, eagerRequests: 4, requestsMax: this.cluster.config.clientWindow };
+    const queue = old === undefined ? new PacedQueue(limits) : new UnpacedQueue(limits);
+    let isAwake = false;
+    const client = this.cluster.addClient(id, () => {
+      isAwake = false;
+      if (!queue.isDue(canShare)) return null;
+      for (const call of queue.shed(this.now)) call.end("failed");
+      if (queue.isEmpty) return null;
+      const request = queue.take({ canShare }, this.now);
+      const onAnswer = (outcome) => {
+        this.counts.requests += 1;
+        for (const call of queue.answered(request, outcome, this.now).keys()) call.end("answered");
+        wake();
+      };
+      return { operations: request.operations, onAnswer };
+    });
+    const wake = () => {
+      if (isAwake || !queue.isDue(canShare)) return;
+      isAwake = true;
+      this.cluster.scheduler.after(0, client.wake);
+    };
+    return { queue, wake };
+  }
+
+  /** Registers the protocol under another name, with replicas that count for this run. */
+  #watched(name: string): string {
+    const protocol = protocolNamed(name);
+    const replica = (...settings) => {
+      const machine = protocol.replica(...settings);
+      const reasonToLeaveUnread = (via, signed) => {
+        if (signed.kind === "request") this.counts.copies += 1;
+        return machine.reasonToLeaveUnread?.(via, signed) ?? null;
+      };
+      const step = (input) => {
+        const effects = machine.step(input);
+        const hasGivenUp = protocol.usesRuntime
+          ? LEADER_TIMERS.includes(input.timer)
+          : effects.some(({ kind }) => kind === "view-change-started");
+        if (hasGivenUp) this.counts.viewChanges += 1;
+        return effects;
+      };
+      return { ...machine, reasonToLeaveUnread, step };
+    };
+    registerProtocol({ ...protocol, name: `watched ${name}`, replica });
+    return `watched ${name}`;
+  }
+}

@@ -1,0 +1,35 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { expect } from "chai";
+import { inProject } from "../support/project.js";
+
+const { HARNESSES } = await import(inProject("scripts/lib/harnesses.mjs"));
+const { scripts } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));
+
+const launch = (...args: readonly string[]) =>
+  spawnSync(process.execPath, ["scripts/launch.mjs", ...args], { cwd: inProject(), encoding: "utf8" });
+
+describe("the scripts of npm", () => {
+  it("are at most 20", () => {
+    expect(Object.keys(scripts)).to.have.length.at.most(20);
+  });
+
+  it("include each script and campaign that a page cites", () => {
+    const manual = readdirSync(inProject("docs"), { recursive: true, encoding: "utf8" }).map((file) => `docs/${file}`);
+    const pages = ["README.md", "CONTRIBUTING.md", "test/README.md", ...manual.filter((file) => file.endsWith(".md"))];
+    const text = pages.map((page) => readFileSync(inProject(page), "utf8")).join("\n");
+    expect(Object.keys(scripts)).to.include.members(text.match(/(?<=npm run )[a-z][\w:-]*/g) as string[]);
+    expect(Object.keys(HARNESSES.campaign.named)).to.include.members(text.match(/(?<=run campaign -- )[a-z]+/g) as string[]);
+  });
+
+  for (const script of ["campaign", "bench"])
+    it(`list the names of ${script}, each with a program, and refuse another name`, () => {
+      const [listed, refused] = [launch(script, "--list"), launch(script, "constructor")];
+      expect([listed.status, refused.status === 0]).to.deep.equal([0, false]);
+      for (const [name, { file }] of Object.entries<{ file: string }>(HARNESSES[script].named)) {
+        expect(existsSync(inProject(file)), file).to.equal(true);
+        expect(listed.stdout).to.include(`\n  ${name} `);
+        expect(refused.stderr).to.include(name);
+      }
+    });
+});
