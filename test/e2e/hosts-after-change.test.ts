@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { ClusterClient, ClusterPaths, createHostFolders, killReplica, startReplica } from "@bft/replica";
 import { expect } from "chai";
 import { freePorts } from "../../packages/replica/src/ports.js";
+import { ALL_SERVE } from "../support/hosts.js";
 import { finished, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
@@ -28,7 +29,7 @@ describe("a cluster on several machines, after a change of the members", () => {
   const kept = (name: string) => join(lab.dir, "cluster", name);
   const running = (name: string) => join(lab.dir, "hosts", name);
   const ok = (...args: readonly string[]) => lab.ok(...args, "--dir", kept("operator"));
-  const isServing = async () => (await ok("status")).endsWith("serves: 4 of 4 up, quorum 3\n");
+  const isServing = async () => ALL_SERVE.test(await ok("status"));
 
   const command = [inProject("packages", "cli", "bundle", "replica-main.cjs")];
   async function start(name: string, id: number): Promise<void> {
@@ -90,7 +91,7 @@ describe("a cluster on several machines, after a change of the members", () => {
 
   it("shows itself to another operator, whose folder is from before the change", async () => {
     const status = await lab.ok("status", "--dir", join(lab.dir, "colleague"));
-    expect(status, status).to.match(/serves: 4 of 4 up, quorum 3\n$/);
+    expect(status, status).to.match(ALL_SERVE);
   });
 
   it("tells an operator who repeats an interrupted command that the change has taken effect", async () => {

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Hosts } from "../support/hosts.js";
+import { ALL_SERVE, Hosts } from "../support/hosts.js";
 import { finished, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
@@ -26,14 +26,13 @@ describe("a cluster on several machines", () => {
     return stdout;
   };
   const submit = (operation: string) => ok("submit", operation, "--timeout", "20s");
-  const serving = async (count: number) => {
+  const serving = async () => {
     let seen = "";
     const isServing = async () => {
       seen = (await bft("status")).stdout;
-      // If one of them does not vote yet, the line goes on.
-      return seen.endsWith(`serves: ${count} of 4 up, quorum 3\n`);
+      return ALL_SERVE.test(seen);
     };
-    await until(`${count} replicas`, isServing).catch((error: Error) => expect.fail(`${error.message}\n${seen}`));
+    await until("all replicas", isServing).catch((error: Error) => expect.fail(`${error.message}\n${seen}`));
   };
 
   before(async function () {
@@ -76,7 +75,7 @@ describe("a cluster on several machines", () => {
     const script = (init?.[2] ?? "").replaceAll("/etc/bft", secret);
     start("c", pod, ["sh", "-ec", `(${script}); exec "$@"`, "sh", ...(run ?? [])], 1000, "/home/node");
     start("d", folder("d"), ["bft", "run", "--dir", "/var/lib/bft"], 0, "/root");
-    await serving(4);
+    await serving();
     expect(await submit("set x 1")).to.match(/^result +ok/);
   });
 
@@ -100,7 +99,7 @@ describe("a cluster on several machines", () => {
       hosts.plug(name, "down");
       expect(await submit(`set x ${name}`)).to.match(/^result +ok/);
       hosts.plug(name, "up");
-      await serving(4);
+      await serving();
     }
   });
 
@@ -138,7 +137,7 @@ describe("a cluster on several machines", () => {
         name,
         hosts.start(name, place, [process.execPath, join(later, "bin", "bft.js"), "run", "--dir", "/var/lib/bft"]),
       );
-      await serving(4);
+      await serving();
     }
     load.kill("SIGTERM");
     const { code, stdout, stderr } = await finished(load);
@@ -161,7 +160,7 @@ describe("a cluster on several machines", () => {
     hosts.plug("c", "down");
     expect(await submit("set x moved")).to.match(/^result +ok/);
     hosts.plug("c", "up");
-    await serving(4);
+    await serving();
   });
 
   it("replaces a lost machine by another one, and keeps its data", async () => {
@@ -173,7 +172,7 @@ describe("a cluster on several machines", () => {
     const { code, stdout, stderr } = await replacing;
     expect(code, stderr).to.equal(0);
     expect(stdout).to.match(/ 4 replicas \(f = 1\)/);
-    await serving(4);
+    await serving();
     expect((await bft("check")).stdout).to.match(/^holds: /m);
     expect((await bft("explain", "1")).stdout, "the operator has the records of the old cluster").to.match(/was executed by/);
     // Without a, the others need the new one.

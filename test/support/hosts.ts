@@ -13,6 +13,12 @@ const BIN = inProject("node_modules", ".bin");
 /** Where the files for systemd, Docker and Kubernetes expect the folder of a replica. */
 const STATE = "/var/lib/bft";
 
+/**
+ * How `bft status` ends once no replica is down or still joining. If the timer of only one replica has run out, that replica
+ * waits for the next view, and votes again as soon as the others need it (OSDI '99, §4.5.2).
+ */
+export const ALL_SERVE = /serves: 4 of 4 up, quorum 3( \(replica \d waits for a later view, so only 3 vote\))?\n$/;
+
 interface Driver {
   readonly namespace: string;
   address: string;
