@@ -401,10 +401,14 @@ class Quotas {
   }
 }
 
-/** If no client has more unanswered requests of this size, a pool has room for all of them (`Quotas.allow`). */
+/**
+ * If no client has more unanswered requests of this size, a pool has room for all of them (`Quotas.allow`). That includes
+ * a replica which is one batch behind those that have answered, and so still holds the requests of that batch.
+ */
 export function fairRequests(config: ReplicaConfig, request: Pick<Signed, "payload">): number {
-  const bytes = MEMORY_BOUNDS.requests.bytes(config) / (config.clients + 1);
-  return Math.max(1, Math.floor(bytes / sizeOf(request)));
+  const room = MEMORY_BOUNDS.requests.bytes(config) / sizeOf(request);
+  const batch = Math.min(config.batchOperationsMax, config.batchBytesMax / request.payload.length);
+  return Math.max(1, Math.floor(room / (config.clients + 1) - batch / config.clients));
 }
 
 /** Estimates the memory: the payload, as much again for the decoded operations, and a kilobyte for the rest. */
