@@ -21,7 +21,7 @@ import {
 export interface Breach {
   readonly checker: "frame-limit" | "signature-checks" | "log-bytes" | "power-failure" | "backup" | "agreed-time";
   readonly what: string;
-  /** For `log-bytes`: by how many bytes the writes exceed the bound. */
+  /** For `log-bytes` and `frame-limit`: by how many bytes the writes or the message exceed the bound. */
   readonly excess?: number;
 }
 

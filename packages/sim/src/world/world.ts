@@ -517,8 +517,9 @@ export class World implements Environment {
   #refuseFrame({ principal: from, isLying }: Sender, to: Principal, signed: Signed): void {
     this.#tellFate({ from, to, signed }, "it does not fit into a frame");
     if (isLying || from.role !== "replica") return;
-    const sizes = `it has ${frameBytesOf(signed)} bytes, and a frame has room for ${limitsBetween(from, to).frame}`;
-    this.violated(from.id, { checker: "frame-limit", what: `could not send a ${kindOf(signed)}: ${sizes}` });
+    const [bytes, room] = [frameBytesOf(signed), limitsBetween(from, to).frame];
+    const what = `could not send a ${kindOf(signed)}: it has ${bytes} bytes, and a frame has room for ${room}`;
+    this.violated(from.id, { checker: "frame-limit", what, excess: bytes - room });
   }
 
   isAhead(id: number, view: number): boolean {

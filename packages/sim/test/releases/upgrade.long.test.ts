@@ -1,3 +1,4 @@
+import { LINK_LIMITS } from "@bft/core";
 import { expect } from "chai";
 import { matrix, scaled, seeds } from "../../../../test/support/profile.js";
 import { FORM_LIES, HUGE_PADDING } from "./forms.js";
@@ -11,14 +12,21 @@ const SLOW = ["huge-vote", "large-vote", "full-frame"];
 const FORMS = FORM_LIES.map(({ name }) => name).filter((name) => !SLOW.includes(name));
 
 function survives(upgrade: Upgrade): void {
-  const { violation, stats } = simulateUpgrade(upgrade);
+  const { violation, stats, hasLostMessage } = simulateUpgrade(upgrade);
+  // Only safety is promised once inherited padding exceeds a frame (docs/reference/earlier-releases.md).
+  if (hasLostMessage && violation?.checker === "liveness") return;
   expect(violation, JSON.stringify(upgrade)).to.equal(null);
   expect(stats.answered).to.be.above(8);
 }
 
-/** HotStuff of 0.4.0 keeps a padded vote in a certificate, which the upgraded replicas must store (ADR 91). */
+/** Release 0.4.0 keeps a padded vote in a certificate, which the upgraded replicas must store and send (ADR 91). */
+const INHERITED: Readonly<Record<string, number>> = {
+  "hotstuff 0.4.0 huge-vote": HUGE_PADDING,
+  "tendermint 0.4.0 pad": LINK_LIMITS.frameBytesMax,
+};
+
 function inheritedBy(protocol: string, release: string, lie: string): number {
-  return protocol === "hotstuff" && release === "0.4.0" && lie === "huge-vote" ? HUGE_PADDING : 0;
+  return INHERITED[`${protocol} ${release} ${lie}`] ?? 0;
 }
 
 /** In CI, the lies about forms are told only to the release that accepts them. */
@@ -52,12 +60,17 @@ describe("a cluster in which lies were told under an earlier release", () => {
     survives({ protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "pad", after: "silent", seed: 14_162 });
   });
 
-  for (const seed of scaled([], [14_179]))
-    it("stores a padded vote, and writes no more than that padding beyond the bound", function () {
+  const EXCEEDING = [
+    ["hotstuff", "huge-vote", 14_179, "log-bytes"],
+    ["tendermint", "pad", 81_338, "log-bytes"],
+    ["tendermint", "pad", 81_339, "frame-limit"],
+  ] as const;
+  for (const [protocol, before, seed, checker] of scaled(EXCEEDING.slice(2), [...EXCEEDING]))
+    it(`exceeds ${checker} by no more than a vote that was padded under 0.4.0 (${protocol})`, function () {
       this.timeout(0);
-      const upgrade = { protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "huge-vote", after: "silent", seed } as const;
-      expect(simulateUpgrade(upgrade).violation?.checker).to.equal("log-bytes");
-      survives({ ...upgrade, inheritedBytes: HUGE_PADDING });
+      const upgrade = { protocol, releases: ["0.4.0", TODAY], before, after: "silent", seed } as const;
+      expect(simulateUpgrade(upgrade).violation?.checker).to.equal(checker);
+      survives({ ...upgrade, inheritedBytes: inheritedBy(protocol, "0.4.0", before) });
     });
 
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };

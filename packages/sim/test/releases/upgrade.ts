@@ -19,11 +19,16 @@ export interface Upgrade {
   readonly after: string | null;
   /** If true, the liar keeps the first release, and so never announces an upgrade. */
   readonly liarStays?: boolean;
-  /** By so many bytes, the writes of an upgraded replica may exceed the bound of `log-bytes`. */
+  /** By so many bytes, an upgraded replica may exceed the bounds of `log-bytes` and `frame-limit`. */
   readonly inheritedBytes?: number;
   /** By default, the seed chooses. */
   readonly liar?: number;
   readonly seed: number;
+}
+
+export interface UpgradeReport extends SimulationReport {
+  /** True if inherited bytes have made a correct replica's message too large for a frame. */
+  readonly hasLostMessage: boolean;
 }
 
 /** How long each release but the last one runs. */
@@ -60,7 +65,7 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
 }
 
 /** @param onEvent makes the run slower */
-export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) => void) | null = null): SimulationReport {
+export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) => void) | null = null): UpgradeReport {
   const { protocol, releases, before, after, liarStays = false, inheritedBytes = 0, seed } = upgrade;
   const [creator] = releases;
   const random = new Random(seed, `upgrade of ${protocol} after ${before}`);
@@ -114,15 +119,19 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
     actions: actions.toSorted((a, b) => a.at - b.at),
     heal: { at: endMs, core: without(all, liar), withinMs: 60_000 },
   };
-  return simulate(plan, onEvent, [], {
+  let hasLostMessage = false;
+  const report = simulate(plan, onEvent, [], {
     onWorld(world) {
       now = () => world.scheduler.now;
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
       world.violated = (id, breach) => {
         const isInherited = breach.excess !== undefined && breach.excess <= inheritedBytes;
-        if (releaseOf(id) === TODAY && !isInherited) violated(id, breach);
+        if (releaseOf(id) !== TODAY) return;
+        if (isInherited) hasLostMessage ||= breach.checker === "frame-limit";
+        else violated(id, breach);
       };
     },
   });
+  return { ...report, hasLostMessage };
 }
