@@ -7,6 +7,7 @@ import {
   ClusterTrace,
   changeCluster,
   convertFormat2,
+  keptLiars,
   loadCluster,
   orderChange,
   planChange,
@@ -292,6 +293,14 @@ describe("a cluster of an earlier release", () => {
     const { verdict, viewTimeoutMs } = JSON.parse((await lab.run("status", "--json")).stdout);
     expect(verdict.cause).to.deep.include({ kind: "fork", seq: 2, replicas: [2, 3] });
     expect(viewTimeoutMs).to.equal(5_000);
+  });
+
+  it("knows since when a restarted replica of release 0.12.0 has lied", async () => {
+    unpack(lab.dir, "3/0.12-restarted-liar");
+    expect(keptLiars({ dir: lab.cluster, config: await loadCluster(lab.cluster) })).to.deep.equal([{ id: 1, afterSeq: 1 }]);
+    await onFreePorts(join(lab.cluster, "cluster.json"));
+    await lab.up();
+    expect(await lab.value("get a")).to.equal("3");
   });
 
   it("is judged by the records of release 0.7.0", async () => {
