@@ -402,8 +402,8 @@ class Quotas {
 }
 
 /**
- * If no client has more unanswered requests of this size, a pool has room for all of them (`Quotas.allow`). That includes
- * a replica which is one batch behind those that have answered, and so still holds the requests of that batch.
+ * If no client has more unanswered requests of this size, a pool has room for all of them (`Quotas.allow`). That
+ * includes a replica which is one batch behind those that have answered, and so still holds the requests of that batch.
  */
 export function fairRequests(config: ReplicaConfig, request: Pick<Signed, "payload">): number {
   const room = MEMORY_BOUNDS.requests.bytes(config) / sizeOf(request);
