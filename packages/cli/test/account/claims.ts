@@ -1,4 +1,4 @@
-import { range } from "@bft/core";
+import { range, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { answerIn, type Said, Truth } from "./truth.js";
 
@@ -20,6 +20,8 @@ const NAME = `((?:(?:another |a falsified )?${QUOTED}|(?:an?|another) ${UNQUOTED
 const SEQ = "(?:[Ss]equence number|[Ii]ndex|[Ii]nstance|[Hh]eight)";
 /** How a request was skipped. The reason after it follows from the replica's own table. */
 const HOW = `(as a repeat of ${SEQ} \\d+|for good|for now)(?:: [\\w ]+)?`;
+/** The role of a proposer, with its view if it has been replaced. */
+const ROLE = "the \\w+(?: of the earlier \\w+ (\\S+))?";
 const VALUE = '"?([^"]*)"?';
 
 export function idsIn(text: string): number[] {
@@ -82,6 +84,12 @@ function isMissing(p: Place, at: number, id: number, why: string): boolean {
   return own.length > 0;
 }
 
+const hasProposed = ({ truth, view }: Place, id: string, name: string) =>
+  truth.messages(0, view, name).some(({ from }) => from === Number(id));
+
+const hasRole = ({ truth, view }: Place, earlier?: string) =>
+  earlier === undefined || (earlier === viewName(view) && truth.all("view-entered").some((entered) => entered.view > view));
+
 type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[]) => boolean];
 
 const CLAIMS: readonly Claim[] = [
@@ -115,9 +123,8 @@ const CLAIMS: readonly Claim[] = [
   ],
   ["IDS (?:is|are) down", ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
-    "Replica (\\d+), the \\w+, gives NAME SEQ (\\d+)(?:, and tells (?:the others|only IDS))?",
-    ({ truth, view }, id, name, seq) =>
-      Number(seq) === truth.seq && truth.messages(0, view, name).some(({ from }) => from === Number(id)),
+    `Replica (\\d+), ${ROLE}, gives NAME SEQ (\\d+)(?:, and tells (?:the others|only IDS))?`,
+    (p, id, earlier, name, seq) => Number(seq) === p.truth.seq && hasProposed(p, id, name) && hasRole(p, earlier),
   ],
   [
     "IDS (?:have|has) not received it",
@@ -128,8 +135,8 @@ const CLAIMS: readonly Claim[] = [
       ),
   ],
   [
-    "Replica (\\d+), the \\w+, gives SEQ (\\d+) to NAME(?:, and tells (?:the others|only IDS))?",
-    ({ truth, view }, id, seq, name) => +seq === truth.seq && truth.messages(0, view, name).some(({ from }) => from === +id),
+    `Replica (\\d+), ${ROLE}, gives SEQ (\\d+) to NAME(?:, and tells (?:the others|only IDS))?`,
+    (p, id, earlier, seq, name) => Number(seq) === p.truth.seq && hasProposed(p, id, name) && hasRole(p, earlier),
   ],
   [
     "Replica (\\d+) lies: it proposes NAME",
@@ -354,10 +361,11 @@ const CLAIMS: readonly Claim[] = [
     ({ truth, view }) => truth.messages(0, view).every(({ id }) => truth.messages(1, view).some((vote) => vote.id === id)),
   ],
   [
-    "(?:After (?:an? )?([\\w ]+), r|R)eplica (\\d+), the \\w+, proposed NAME",
-    ({ truth, view }, change, id, name) =>
-      truth.messages(0, view, name).some(({ from }) => from === Number(id)) &&
-      (change === undefined || (change === "timeout" ? truth.all("timer-fired").length > 0 : (view ?? 0) > 0)),
+    `(?:After (?:an? )?([\\w ]+), r|R)eplica (\\d+), ${ROLE}, proposed NAME`,
+    (p, change, id, earlier, name) =>
+      hasProposed(p, id, name) &&
+      hasRole(p, earlier) &&
+      (change === undefined || (change === "timeout" ? p.truth.all("timer-fired").length > 0 : (p.view ?? 0) > 0)),
   ],
   [
     "The proposal got the needed quorum: (\\d+) matching votes( in \\S+ and \\S+)?",

@@ -118,6 +118,15 @@ describe("the dashboard, if a message is missing", () => {
     expect(history).to.contain("no valid new-view from replica 1 arrived within").and.not.contain("sent no");
   });
 
+  it("doesn't call a replica the leader that has missed its replacement", () => {
+    const lecture = after(["set x 1", { kind: "partition", groups: [[0]] }], "multipaxos");
+    const { shown } = lecture.play([dropping("accepted", lecture.ids, lecture.ids), "set x 2"], 500);
+    const told = stepsOf(shown.accounts.at(-1)).map(({ text }) => text);
+    expect(told.join())
+      .to.contain("Replica 1, the leader, gives")
+      .and.contain("Replica 0, the leader of the earlier ballot 0, gives");
+  });
+
   it("doesn't call a replica down that was killed only after the decision", () => {
     const lecture = after([dropping("commit,committed", [3]), "set x 1", killing(3)], "pbft", PATIENT);
     expect(lecture.shown.accounts[0]).to.deep.include({ down: [], downLater: [3] });

@@ -40,6 +40,7 @@ import {
   divergenceText,
   executionWords,
   operationsName,
+  proposerRole,
   votesNameIn,
   winnersIn,
 } from "./words.js";
@@ -226,7 +227,7 @@ function proposalText(account: Account, act: Act, phase: Phase, isLie: boolean):
   // "and 2 more sequence number 10" would be a riddle.
   const isLong = account.batches.some((batch) => batch.digest === digest && batch.count > 2);
   const what = isLong ? `${seqName(account)} to ${name}` : `${name} ${seqName(account)}`;
-  const gives = `Replica ${leader}, the ${rules.words.primary}, gives ${what}`;
+  const gives = `Replica ${leader}, ${proposerRole(account, act)}, gives ${what}`;
   const hasArrived = (id: number) => phase.messages.some(({ to, fate }) => to === id && (fate === "refused" || fate === "late"));
   const missed = lacking.filter((id) => told.includes(id) && !hasArrived(id));
   return sentences(

@@ -17,7 +17,7 @@ import { hiddenLiesIn } from "./hidden-lies.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.js";
 import type { AccountSentence } from "./steps.js";
-import { answerText, batchText, carriedText, caughtUpText, executionWords, winnersIn } from "./words.js";
+import { answerText, batchText, carriedText, caughtUpText, executionWords, proposerRole, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
 export interface SummarySentence extends AccountSentence {
@@ -54,12 +54,13 @@ export function changeName({ rules }: Account, { view }: Act): string {
 }
 
 function proposalText(account: Account, round: Act): string | false {
-  const { rules } = account;
   const { leader } = round;
   if (leader === null) return false;
   const change = changeBefore(account, round);
   const after = change === undefined ? "" : `after ${changeName(account, change)}, `;
-  return capital(`${after}replica ${leader}, the ${rules.words.primary}, proposed ${batchText(account, toldIn(round, leader))}.`);
+  return capital(
+    `${after}replica ${leader}, ${proposerRole(account, round)}, proposed ${batchText(account, toldIn(round, leader))}.`,
+  );
 }
 
 function decisionText(account: Account, round: Act): string | false {

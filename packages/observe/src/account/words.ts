@@ -178,3 +178,12 @@ export function carriedText(account: Account, round: Act): string | null {
   const carriers = `the view-change${carried.by.length > 1 ? "s" : ""} of ${replicaList(carried.by)}`;
   return `Replica ${leader} had to ${again}: ${carriers} carried its prepared certificate from view ${viewName(carried.view)}.`;
 }
+
+/** A leader that is cut off goes on proposing after the others have replaced it. */
+export function proposerRole({ rules, acts, liars }: Account, round: Act): string {
+  const { primary, view: viewWord } = rules.words;
+  const { view, at } = round;
+  const hasBegun = ({ entered }: Act) => entered.some((id) => !liars.has(id));
+  const isReplaced = view !== null && acts.some((act) => act.at < at && (act.view ?? 0) > view && hasBegun(act));
+  return isReplaced ? `the ${primary} of the earlier ${viewWord} ${viewName(view)}` : `the ${primary}`;
+}
