@@ -99,8 +99,8 @@ describe("what is saved can be played, and a repair passes", () => {
     return first;
   }
 
-  async function tendermintCopy(change: RegExp): Promise<Recipe> {
-    const { recipes } = await template("tendermint");
+  async function copyOf(name: string, change: RegExp): Promise<Recipe> {
+    const { recipes } = await template(name);
     return recipes.find(({ mutant }) => change.test(mutant.change)) ?? expect.fail(`no copy has ${change}`);
   }
 
@@ -108,14 +108,19 @@ describe("what is saved can be played, and a repair passes", () => {
     for (const seed of range(6, 6 * SEED)) expectReadableCandidates(drawPlan(seed, { size: "small" }), new Random(seed));
   });
 
-  // The livelock needs a chosen seed and a minute, so CI tries only the fork.
+  // The livelock needs a chosen seed and a minute, so CI tries only the forks.
   const FINDINGS = {
     async "for a fork"() {
-      const found = await tryCopy("tendermint", await tendermintCopy(/certificate commit/), 1, 200);
+      const found = await tryCopy("tendermint", await copyOf("tendermint", /certificate commit/), 1, 200);
       expect(found).to.not.equal(null);
     },
+    async "for a fork that comes after the end of faults"() {
+      const found = await tryCopy("mysticeti", await copyOf("mysticeti", /^certificates\.some\(.* → true/), 679925, 200);
+      if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a steered run");
+      expect(found.violation.checker).to.not.equal("liveness");
+    },
     async "for a livelock, also after bft sim shrink"() {
-      const found = await tryCopy("tendermint", await tendermintCopy(/faults - 1 .*other\.round/), 1, 5_000);
+      const found = await tryCopy("tendermint", await copyOf("tendermint", /faults - 1 .*other\.round/), 1, 5_000);
       if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
       const { plan } = await shrunk(found.plan, found.violation, 500, {
         stopped: never,
@@ -126,7 +131,7 @@ describe("what is saved can be played, and a repair passes", () => {
       await expectLawful(identified({ plan, violation }), join(dir, "tendermint.ts"), 0);
     },
   };
-  for (const [title, test] of matrix(Object.entries(FINDINGS), (_, index) => index === 0)) it(title, test);
+  for (const [title, test] of matrix(Object.entries(FINDINGS), (_, index) => index < 2)) it(title, test);
 
   for (const name of matrix(TEMPLATES, (name) => name === "paxos"))
     it(`for random copies of ${name}`, async () => {

@@ -29,11 +29,13 @@ function isOfOneFile(protocol: string): boolean {
 
 /**
  * The script of a livelock can have a line for each message, and its deadline then ends with it, often before the first
- * timeout. That says nothing about code that has left the script, or that has a timer which might still help.
+ * timeout. That says nothing about code that has left the script, or that has a timer which might still help. If such a
+ * script has ended in another violation, such as a fork, its deadline is only the moment of that violation.
  */
 export function hasMissedOnlyItsScript(transcript: Transcript, observed: Observed): boolean {
   const { plan, violation, fruitlessViews } = observed.report;
   if (transcript.course === undefined || !outlastsFaults(plan) || violation?.checker !== "liveness") return false;
+  if (transcript.violated !== null && transcript.violated !== "liveness") return true;
   if (awaitsTimer(observed.watcher.world as World)) return true;
   const hasFailedAnyway = missedLines(observed).length === 0 && fruitlessViews >= FAILED_TURNS_MIN * plan.replicas;
   return misfitIn(transcript, observed) !== null && !hasFailedAnyway;
