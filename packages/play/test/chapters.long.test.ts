@@ -171,6 +171,16 @@ describe("the reader's own story", () => {
       ]);
     });
 
+  it("still counts a lie that has stopped Multi-Paxos after the liar's restart", () => {
+    expectTrueStory("multipaxos", [
+      { order: { kind: "byzantine", replicas: [1], behaviour: "huge-view" }, frames: 0 },
+      { order: { kind: "submit", client: 3, operations: ["get seat"] }, frames: 37 },
+      { order: { kind: "restart", replicas: [1] }, frames: 0 },
+      { order: { kind: "partition", groups: [[1]] }, frames: 0 },
+      { order: { kind: "submit", client: 0, operations: ["cas seat free Alice"] }, frames: 55 },
+    ]);
+  });
+
   for (const protocol of PROTOCOL_NAMES)
     it(`contains only true sentences, whatever the reader does and when (${protocol})`, () => {
       const moves = array(record({ order: orderOf(protocol), frames: integer({ min: 0, max: 400 }) }), {

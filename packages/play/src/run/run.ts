@@ -198,9 +198,9 @@ export class Run {
   execute(execution: Execution): void {
     const { at, replica, seq, digest, results } = execution;
     this.executions.push(execution);
-    const first = this.executions.find((each) => each.seq === seq && this.#isCorrect(each)) ?? execution;
+    const first = this.executions.find((each) => each.seq === seq && this.isCorrect(each)) ?? execution;
     const differs = first.digest !== digest || JSON.stringify(first.results) !== JSON.stringify(results);
-    if (differs && this.#isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
+    if (differs && this.isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
     // If replicas disagree, one can execute an empty batch, and another a request.
     // The page must then show this number after all.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
@@ -208,7 +208,7 @@ export class Run {
   }
 
   /** A replica that was ever told to lie no longer counts as correct. */
-  #isCorrect({ replica, at }: Execution): boolean {
+  isCorrect({ replica, at }: Pick<Execution, "replica" | "at">): boolean {
     return !this.states[replica]?.some((state) => state.lie !== null && state.at <= at);
   }
 
