@@ -13,6 +13,7 @@ import {
   type ProtocolName,
   type ReplicaId,
   type Request,
+  range,
   replicaPrincipal,
   SERVICES,
   type Service,
@@ -176,7 +177,9 @@ describe("a liar among crash-tolerant replicas", () => {
     for (const { name } of matrix(behavioursOf(protocol), ({ name }) => name !== "flood" || protocol === "raft"))
       it(`\`${name}\` causes no exception when events occur in random order (${protocol})`, () => {
         let [executed, read, refused] = [0, 0, 0];
-        for (const [seed, cast] of castsWith(name).entries()) {
+        // After a huge term, Raft soon falls silent, so enough messages take more runs.
+        const casts = range(name === "huge-view" ? 5 : 1).flatMap(() => castsWith(name));
+        for (const [seed, cast] of casts.entries()) {
           const chaos = new Chaos(protocol, new Map(cast), seed + SEED - 1);
           for (let i = 0; i < STEPS; i++) chaos.step();
           executed += chaos.executed;
