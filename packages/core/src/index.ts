@@ -60,6 +60,7 @@ export {
   epochOf,
   HUGE_VIEW,
   joinerId,
+  joinerIn,
   VIEWS_PER_EPOCH,
   viewInEpoch,
   viewName,

@@ -1,6 +1,7 @@
 import { explainSlot, subjectNow } from "@bft/cluster/explain/explain";
 import { shownSeq, situationOf } from "@bft/cluster/explain/situation";
 import { searchFor } from "@bft/cluster/explain/trace-search";
+import { joinerIn } from "@bft/core";
 import { explainLines, shortLines } from "../../src/explain/lines.js";
 import { lineText } from "../../src/terminal/line.js";
 import { idsIn, pattern } from "./claims.js";
@@ -33,9 +34,23 @@ export function explanationOf(lecture, subject, { model = lecture.firstLook(), e
   return explainSlot(situationOf(config, model, subject, { ...trace, ...known }));
 }
 
-function* falseFate({ subject, verdict }, truth) {
+/** After a fork, the verdict says what each side did with the number, which can be about other requests. */
+function* falseSides({ seq, verdict }, truth) {
+  const here = new Truth(truth.run, seq, truth.events);
+  for (const [ids, name] of matches(verdict.text, "IDS executed NAME"))
+    if (!idsIn(ids).every((id) => here.hasExecuted(id, name))) yield `was not executed by ${ids}`;
+  for (const [ids, name] of matches(verdict.text, "IDS skipped NAME"))
+    if (!idsIn(ids).every((id) => here.hasSkipped(id, name))) yield `was not skipped by ${ids}`;
+}
+
+function* falseFate({ subject, seq, verdict }, truth) {
   if (subject.kind !== "request") return;
-  const executions = truth.all("executed").filter(({ requests }) => requests.some((each) => isSame(each, subject)));
+  if (verdict.text.includes("which was executed differently")) return yield* falseSides({ seq, verdict }, truth);
+  // No execution lists a request to join, so only its number can be looked up.
+  const isJoin = joinerIn(subject) !== null;
+  if (isJoin && !verdict.text.includes("request to join")) yield "has no readable name";
+  const isOwn = (event) => (isJoin ? event.seq === seq : event.requests.some((each) => isSame(each, subject)));
+  const executions = truth.all("executed").filter(isOwn);
   const isCalledExecuted = / was executed(?! differently)/.test(verdict.text);
   if (isCalledExecuted && executions.length === 0) yield "was never executed";
   const isCalledSkipped = /skipped|never/.test(verdict.text);

@@ -41,6 +41,15 @@ describe("the screens, after each step of a random lecture", () => {
     expect(untruthsOn("hotstuff", 282618, [...lies, ...repairs])).to.deep.equal([]);
   });
 
+  for (const [what, ...lecture] of [
+    ["a repair of links follows another fault at once", "hotstuff", 1, 1626126],
+    ["one side of a fork skips a request", "pbft", 1, 1626152],
+    ["the oldest waiting request is a liar's request to join", "pbft", 2, 271027],
+  ])
+    it(`stay true if ${what}`, () => {
+      expect(firstUntruths(...lecture)).to.deep.equal([]);
+    });
+
   for (const protocol of ALL_PROTOCOL_NAMES)
     for (const faults of [1, 2])
       it(`agree with what has happened (${protocol}, f = ${faults})`, () => {

@@ -2,8 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
 import { idsOf, missingText, printable } from "@bft/basics/format";
-import { ascending, type RequestName, requestText, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
-import type { Finding, RequestFate } from "@bft/observe/account";
+import { ascending, type RequestName, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
+import { type Finding, type RequestFate, requestWords } from "@bft/observe/account";
 import { type Fork, isSpread, type ReplicaStatus } from "@bft/replica";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.js";
 import { collectFiles } from "../folder/collect.js";
@@ -231,7 +231,7 @@ function isWorthRepeating({ trace }: Situation, kind: ExplainKind): boolean {
 function judge(s: Situation): Judgement {
   const { subject, seq } = s;
   const about = (name: string, judgement: Judgement): Judgement => ({ ...judgement, text: `${name} ${judgement.text}` });
-  const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : `request ${requestText(subject)}`;
+  const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : requestWords(subject);
   const skipped = judgeSkipped(s);
   if (skipped !== null) return about(name, skipped);
   const withSkip = (judgement: Judgement) => ({

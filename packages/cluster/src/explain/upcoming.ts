@@ -1,6 +1,7 @@
 import { idsOf, prefixed, replicasNamed, timeSpan } from "@bft/basics/format";
-import { groupBy, idRanges, type MachineStatus, requestText, viewName } from "@bft/core";
+import { groupBy, idRanges, type MachineStatus, viewName } from "@bft/core";
 import { leaderOf, protocolNamed } from "@bft/core/protocols";
+import { requestWords } from "@bft/observe/account";
 import type { ClusterModel, Reporter } from "../model/model.js";
 import { blockerOf } from "./faults.js";
 import type { ExplainKind, Point, Situation } from "./situation.js";
@@ -91,7 +92,7 @@ function givingUp(timer: string, { view, viewChange, transfer, waiting }: Machin
     return (names, many) => `${names} ${many ? "stand" : "stands"} for election in term ${viewName(view + 1)}, ${unless}`;
   if (timer !== "view-change") return null;
   const [oldest] = waiting;
-  const request = oldest === undefined ? "the waiting request" : `request ${requestText(oldest)}`;
+  const request = oldest === undefined ? "the waiting request" : requestWords(oldest);
   const leader = prefixed("replica ", leaderIn(model, view)) || "the new leader";
   const missing = viewChange === null ? `${request} is not executed` : `no valid new-view from ${leader} has arrived`;
   return (names, many) => {

@@ -8,7 +8,7 @@ export { type RequestFate, type Skip, skipOf, skipText, skipWords } from "./fate
 export { type Finding, findingsOf } from "./findings.js";
 export type * from "./grid.js";
 export { hiddenLiesIn } from "./hidden-lies.js";
-export { internalName } from "./internal.js";
+export { internalName, requestWords } from "./internal.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
 export { SHORT_NEW_VIEW } from "./post.js";

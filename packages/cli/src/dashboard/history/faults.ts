@@ -41,9 +41,13 @@ export function faultItems(
 function isAlike(a: FaultEvent, b: FaultEvent): boolean {
   if (a.kind === "lie" && b.kind === "lie") return a.behaviour === b.behaviour;
   if (a.kind === "down" && b.kind === "down") return a.why === b.why;
-  // A command changes all links of one replica at once.
-  if (a.kind === "links" && b.kind === "links") return a.replica !== b.replica || b.atMs - a.atMs <= AT_ONCE_MS;
-  return a.kind === b.kind;
+  if (a.kind !== "links" || b.kind !== "links") return a.kind === b.kind;
+  // A command changes all links of one replica at once. A different change can be the next command's, so it keeps its place.
+  return b.atMs - a.atMs <= AT_ONCE_MS || (a.replica !== b.replica && changeOf(a) === changeOf(b));
+}
+
+function changeOf({ fault }: LinkEvent): string | null {
+  return fault && faultWords(fault);
 }
 
 /** @param faults those that are in effect after `run` */
@@ -128,7 +132,7 @@ function linkItems(
     ? historyItem(atMs, `${linksText(healed, all)} were healed.`)
     : { ...historyItem(atMs, "Link faults were removed."), ends: "links" };
   const isOver = cluster.replicas.every(({ status }) => status?.links.every(({ fault }) => fault === null) ?? true);
-  const byFault = groupBy(without(run, ...healed), ({ fault }) => fault && faultWords(fault));
+  const byFault = groupBy(without(run, ...healed), changeOf);
   const harms = Array.from(byFault, ([words, events]): HistoryItem => {
     const text = events[0].fault?.cut ? cutText(events, all, faults) : `${linksText(events, all)} got a fault: ${words}.`;
     return { ...historyItem(atMs, text, "warn", "cause"), ...(isOver && { ending: { fault: "links", text: ENDED } }) };

@@ -99,7 +99,7 @@ export function joinerId(replica: ReplicaId): ClientId {
   return (CLIENTS_MAX + replica) as ClientId;
 }
 
-export function joinerIn({ client }: Authored): ReplicaId | null {
+export function joinerIn({ client }: Readonly<{ client: number }>): ReplicaId | null {
   return client < CLIENTS_MAX ? null : ((client - CLIENTS_MAX) as ReplicaId);
 }
 
