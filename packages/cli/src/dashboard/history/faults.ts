@@ -42,7 +42,7 @@ function isAlike(a: FaultEvent, b: FaultEvent): boolean {
   if (a.kind === "lie" && b.kind === "lie") return a.behaviour === b.behaviour;
   if (a.kind === "down" && b.kind === "down") return a.why === b.why;
   if (a.kind !== "links" || b.kind !== "links") return a.kind === b.kind;
-  // A command changes all links of one replica at once. A different change can be the next command's, so it keeps its place.
+  // A command changes all links of one replica at once. A different change can be the next command's.
   return b.atMs - a.atMs <= AT_ONCE_MS || (a.replica !== b.replica && changeOf(a) === changeOf(b));
 }
 
