@@ -126,9 +126,7 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
       world.violated = (id, breach) => {
-        // `log-bytes` adds up all writes, and Tendermint writes a certificate again when its field changes (ADR 91).
-        const copies = breach.checker === "log-bytes" && protocol === "tendermint" ? 2 : 1;
-        const isInherited = breach.excess !== undefined && breach.excess <= copies * inheritedBytes;
+        const isInherited = breach.excess !== undefined && breach.excess <= inheritedBytes;
         if (releaseOf(id) !== TODAY) return;
         if (isInherited) hasLostMessage ||= breach.checker === "frame-limit";
         else violated(id, breach);
