@@ -65,8 +65,8 @@ describe("a cluster in which lies were told under an earlier release", () => {
     ["tendermint", "pad", 81_338, "log-bytes"],
     ["tendermint", "pad", 81_339, "frame-limit"],
   ] as const;
-  for (const [protocol, before, seed, checker] of scaled(EXCEEDING.slice(2), [...EXCEEDING]))
-    it(`exceeds ${checker} by no more than a vote that was padded under 0.4.0 (${protocol})`, function () {
+  for (const [protocol, before, seed, checker] of matrix(EXCEEDING, ([name]) => name === "tendermint"))
+    it(`exceeds ${checker} only by the padding that it has inherited from 0.4.0 (${protocol})`, function () {
       this.timeout(0);
       const upgrade = { protocol, releases: ["0.4.0", TODAY], before, after: "silent", seed } as const;
       expect(simulateUpgrade(upgrade).violation?.checker).to.equal(checker);
