@@ -87,8 +87,11 @@ function isMissing(p: Place, at: number, id: number, why: string): boolean {
 const hasProposed = ({ truth, view }: Place, id: string, name: string) =>
   truth.messages(0, view, name).some(({ from }) => from === Number(id));
 
-const hasRole = ({ truth, view }: Place, earlier?: string) =>
-  earlier === undefined || (earlier === viewName(view) && truth.all("view-entered").some((entered) => entered.view > view));
+function hasRole({ truth, view }: Place, earlier?: string): boolean {
+  if (earlier === undefined) return true;
+  const proposedAt = Math.min(...truth.messages(0, view).map(({ at }) => at));
+  return earlier === viewName(view) && truth.all("view-entered").some((next) => next.view > view && next.at <= proposedAt);
+}
 
 type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[]) => boolean];
 

@@ -127,6 +127,17 @@ describe("the dashboard, if a message is missing", () => {
       .and.contain("Replica 0, the leader of the earlier ballot 0, gives");
   });
 
+  it("still calls a replica the primary that proposes while others only ask for its replacement", () => {
+    const lecture = after(["set x 0", dropping("view-change"), doing("pause", 0), "set x 1"]);
+    lecture.play([doing("resume", 0), { kind: "heal" }], 300).wait(30_000);
+    const account = lecture.shown.accounts.at(-1);
+    const [change, round] = account.acts;
+    expect([change.kind, round.kind, round.view]).to.eql(["change", "round", 0]);
+    expect(account.acts.some(({ entered }) => entered.length > 0)).to.equal(true);
+    const told = stepsOf(account).map(({ text }) => text);
+    expect(told.join()).to.contain("Replica 0, the primary, gives").and.not.contain("of the earlier view");
+  });
+
   it("doesn't call a replica down that was killed only after the decision", () => {
     const lecture = after([dropping("commit,committed", [3]), "set x 1", killing(3)], "pbft", PATIENT);
     expect(lecture.shown.accounts[0]).to.deep.include({ down: [], downLater: [3] });

@@ -84,6 +84,8 @@ export interface Act {
   readonly collector: number | null;
   /** In a change: the replicas that have entered the view. */
   readonly entered: readonly number[];
+  /** In a change: when the first correct replica entered the view. */
+  readonly begunAt?: number;
   readonly down: readonly number[];
   /** After a new-view of PBFT: whose view-changes carry the certificate that forces the proposal. */
   readonly carried?: Readonly<{ view: number; by: readonly number[] }>;

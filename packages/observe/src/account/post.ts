@@ -249,10 +249,11 @@ export class Post {
     return wasTimer ? (entry?.begin("change", null, at, [[name, true]]) ?? null) : null;
   }
 
-  #onEntered({ replica, view, primary }: EventOf<"view-entered">): void {
+  #onEntered({ at, replica, view, primary }: EventOf<"view-entered">): void {
     const change = this.#changes.get(view);
     if (change === undefined || change.entry.absent.has(replica) || change.entered.includes(replica)) return;
     change.leader = primary;
+    if (this.#entries.lieOf(replica) === undefined) change.begunAt = Math.min(at, change.begunAt ?? at);
     change.entered = [...change.entered, replica].sort((a, b) => a - b);
     this.#entries.touch(change.entry);
   }

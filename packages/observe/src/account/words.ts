@@ -180,10 +180,9 @@ export function carriedText(account: Account, round: Act): string | null {
 }
 
 /** A leader that is cut off goes on proposing after the others have replaced it. */
-export function proposerRole({ rules, acts, liars }: Account, round: Act): string {
+export function proposerRole({ rules, acts }: Account, round: Act): string {
   const { primary, view: viewWord } = rules.words;
   const { view, at } = round;
-  const hasBegun = ({ entered }: Act) => entered.some((id) => !liars.has(id));
-  const isReplaced = view !== null && acts.some((act) => act.at < at && (act.view ?? 0) > view && hasBegun(act));
+  const isReplaced = view !== null && acts.some((act) => (act.view ?? 0) > view && (act.begunAt ?? at) < at);
   return isReplaced ? `the ${primary} of the earlier ${viewWord} ${viewName(view)}` : `the ${primary}`;
 }

@@ -53,8 +53,6 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly gateOf?: (signed: Signed) => Place;
   /** The messages to itself that a replica has read within its latest step, after exactly so many effects. */
   readonly ownMessagesAfter?: (effects: number) => readonly Signed[];
-  /** Called at each start of a replica. Without it, all bytes of its log count for the checker `log-bytes`. */
-  readonly newLogMeter?: () => (record: Uint8Array) => number;
   /** The value that a program's message proposes or votes for, as its decisions or executions name it. */
   readonly valueIn?: (signed: Signed) => string | undefined;
   /** A program's phases, from the proposal on. This can run the program, so don't call it during a run. */

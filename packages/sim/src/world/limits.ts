@@ -21,12 +21,9 @@ import {
 export interface Breach {
   readonly checker: "frame-limit" | "signature-checks" | "log-bytes" | "power-failure" | "backup" | "agreed-time";
   readonly what: string;
-  /** For `frame-limit`: by how many bytes the message exceeds the bound. */
+  /** For `log-bytes` and `frame-limit`: by how many bytes the writes or the message exceed the bound. */
   readonly excess?: number;
 }
-
-/** How many bytes of a record count for `log-bytes`. */
-export type LogMeter = (record: Uint8Array) => number;
 
 export function frameBytesOf({ payload, attachment }: Signed): number {
   return ENVELOPE_BYTES + payload.length + (attachment?.length ?? 0);
@@ -67,9 +64,8 @@ export class Work {
   readonly #checksPerBatch: number;
   readonly #loggedMax: number;
   readonly #statusTimer: string | null;
-  readonly #bytesOf: LogMeter;
 
-  constructor({ explanations }: Protocol, config: ReplicaConfig, bytesOf: LogMeter = (record) => record.length) {
+  constructor({ explanations }: Protocol, config: ReplicaConfig) {
     const { replicas, checkpointInterval, batchOperationsMax, pipelineDepth } = config;
     const slots = 2 * checkpointInterval + 16;
     this.#checksMax = 12_000 + 8 * slots * replicas + 2 * (pipelineDepth + 2) * batchOperationsMax;
@@ -77,7 +73,6 @@ export class Work {
     this.#checksPerBatch = 2 * batchOperationsMax + 4 * replicas + 16;
     this.#loggedMax = 2 * slots * (largestBatch(config) + 512 * replicas ** 2);
     this.#statusTimer = explanations.timers.catchUp;
-    this.#bytesOf = bytesOf;
   }
 
   /** The ports for the replica's machine. */
@@ -96,7 +91,7 @@ export class Work {
     let logged = 0;
     let executed = 0;
     for (const effect of effects) {
-      if (effect.kind === "persist") logged += this.#bytesOf(effect.record);
+      if (effect.kind === "persist") logged += effect.record.length;
       if (effect.kind === "executed") executed += 1;
     }
     if (executed > 0) this.#pay(executed * this.#checksPerBatch);
@@ -120,7 +115,7 @@ export class Work {
       return null;
     }
     const what = `wrote ${bytes} bytes to its log for messages of ${sender}, and executed nothing`;
-    return { checker: "log-bytes", what };
+    return { checker: "log-bytes", what, excess: bytes - this.#loggedMax };
   }
 
   get #hasDebts(): boolean {

@@ -169,8 +169,8 @@ export abstract class SimReplica {
     if (this.disk.mightLackRecords(log) && saved.powerFailed !== true)
       this.world.violated(this.id, { checker: "power-failure", what: "starts as if its power had not failed" });
     this.#backups = new Backups();
-    const { core, hasBudgets, newLogMeter } = this.world.protocol;
-    this.#work = hasBudgets && core.toleratesLies ? new Work(core, this.#config, newLogMeter?.()) : null;
+    const { core, hasBudgets } = this.world.protocol;
+    this.#work = hasBudgets && core.toleratesLies ? new Work(core, this.#config) : null;
     const machine = this.orBreak(() => this.#machineIn(this.cluster, saved, this.#work));
     if (machine === null) return;
     this.disk.begin(log);

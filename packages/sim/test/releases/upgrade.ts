@@ -6,7 +6,6 @@ import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.j
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
 import { FORM_LIES } from "./forms.js";
-import { meterWithoutPadding } from "./padding.js";
 import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
 
 /** A cluster with a liar, under one release after the other. */
@@ -20,7 +19,7 @@ export interface Upgrade {
   readonly after: string | null;
   /** If true, the liar keeps the first release, and so never announces an upgrade. */
   readonly liarStays?: boolean;
-  /** The most padding that a message or a record of an upgraded replica may hold beyond the usual bounds. */
+  /** By so many bytes, an upgraded replica may exceed the bounds of `log-bytes` and `frame-limit`. */
   readonly inheritedBytes?: number;
   /** By default, the seed chooses. */
   readonly liar?: number;
@@ -91,8 +90,7 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
     return release === TODAY ? machine : adapted(machine, its, today, config.self === liar);
   };
   const name = `${protocol} of ${releases.join(", ")}`;
-  const meter = inheritedBytes > 0 && { newLogMeter: () => meterWithoutPadding(inheritedBytes) };
-  addSimProtocol({ ...simulated, ...meter, core: { ...today, name, replica } });
+  addSimProtocol({ ...simulated, core: { ...today, name, replica } });
 
   // A liar that stays gets time for several joins.
   const endMs = Math.max(...all.flatMap(upgradesOf)) + (liarStays ? 3 * RELEASE_MS : RELEASE_MS / 2);
@@ -130,7 +128,7 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       world.violated = (id, breach) => {
         const isInherited = breach.excess !== undefined && breach.excess <= inheritedBytes;
         if (releaseOf(id) !== TODAY) return;
-        if (isInherited) hasLostMessage = true;
+        if (isInherited) hasLostMessage ||= breach.checker === "frame-limit";
         else violated(id, breach);
       };
     },
