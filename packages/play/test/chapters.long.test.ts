@@ -181,6 +181,19 @@ describe("the reader's own story", () => {
     ]);
   });
 
+  it("doesn't say that a former liar of Raft still lies", () => {
+    const { player } = new Lesson({ protocol: "raft", faults: 1, seed: 1 }, null);
+    const [{ name: behaviour }] = behavioursOf("raft");
+    const faultsAfter = (order: Order) => {
+      player.act([order]);
+      player.finish();
+      return verdictsAt(momentOf(player.run, player.t), player.isAtRest)[0]?.text;
+    };
+    expect(faultsAfter({ kind: "byzantine", replicas: [1], behaviour })).to.equal("1 liar, 0 allowed");
+    expect(faultsAfter({ kind: "restart", replicas: [1] })).to.equal("1 former liar, 0 allowed");
+    expect(faultsAfter({ kind: "byzantine", replicas: [2], behaviour })).to.equal("2 liars so far, 0 allowed");
+  });
+
   for (const protocol of PROTOCOL_NAMES)
     it(`contains only true sentences, whatever the reader does and when (${protocol})`, () => {
       const moves = array(record({ order: orderOf(protocol), frames: integer({ min: 0, max: 400 }) }), {

@@ -21,13 +21,15 @@ function faultsAt({ run, t, states }: Moment): Verdict {
   const { faults, toleratesLies } = run.facts;
   // A protocol that expects only crashes need not recover when a lie ends.
   const liars = run.replicas.filter((replica) => !run.isCorrect({ replica, at: t })).length;
-  const liar = states.some(({ lie }) => lie !== null) ? "liar" : "former liar";
+  const lying = states.filter(({ lie }) => lie !== null).length;
+  const liar = lying === 0 ? "former liar" : "liar";
   const works = (id: number) => run.stateAt(id, t).up && run.isHonest(id, t);
   const working = run.groupsAt(t).map((group) => group.filter(works).length);
   const crashes = `At most ${faults} of ${states.length} replicas may crash`;
   const hint = toleratesLies ? `${crashes}, lie or be cut off.` : `${crashes} or be cut off, and none may lie.`;
   const isLie = !toleratesLies && liars > 0;
   const [count, limit] = isLie ? [liars, 0] : [states.length - Math.max(...working), faults];
-  const text = `${count} ${isLie ? liar : "fault"}${count === 1 ? "" : "s"}, ${limit} allowed`;
+  const soFar = isLie && lying > 0 && lying < liars ? " so far" : "";
+  const text = `${count} ${isLie ? liar : "fault"}${count === 1 ? "" : "s"}${soFar}, ${limit} allowed`;
   return { text, hint, state: count > limit ? "bad" : "open" };
 }
