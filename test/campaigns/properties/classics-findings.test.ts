@@ -51,7 +51,8 @@ describe("the law that a saved attack on a classic can be played, before and aft
 
 describe("the law that an attack on a weakened classic can be played, and passes on the original", () => {
   it("holds for a few copies of dolev-strong", () => checkCopies("dolev-strong", 2, 1_000));
-  // Without rounds, the first attack takes many more steps.
+  // Without rounds, the attack on a usual mistake takes many more steps. The drawn copies might all be correct.
+  const EFFORT = { bracha: [1, 20_000], "ben-or": [4, 20_000] };
   for (const name of matrix(Object.keys(CLASSICS) as (keyof typeof CLASSICS)[], (name) => name === "phase-king"))
-    it(`holds for copies of ${name}`, () => (name === "bracha" ? checkCopies(name, 1, 20_000) : checkCopies(name, 4, 3_000)));
+    it(`holds for copies of ${name}`, () => checkCopies(name, ...(EFFORT[name] ?? [4, 3_000])));
 });
