@@ -1,5 +1,5 @@
 import type { Random } from "@bft/basics/random";
-import type { MessageBase, Protocol, Signed, UntimedEvent } from "@bft/core";
+import type { Machine, MessageBase, Protocol, Signed, UntimedEvent } from "@bft/core";
 import type { Lie } from "@bft/lies";
 import type { ProtocolChecks } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
@@ -53,6 +53,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> extends Protoc
   readonly gateOf?: (signed: Signed) => Place;
   /** The messages to itself that a replica has read within its latest step, after exactly so many effects. */
   readonly ownMessagesAfter?: (effects: number) => readonly Signed[];
+  /** How many bytes of this machine's records count for the checker `log-bytes`. By default, all of them do. */
+  readonly logMeterOf?: (machine: Machine) => (record: Uint8Array) => number;
   /** The value that a program's message proposes or votes for, as its decisions or executions name it. */
   readonly valueIn?: (signed: Signed) => string | undefined;
   /** A program's phases, from the proposal on. This can run the program, so don't call it during a run. */

@@ -39,6 +39,8 @@ const WITH_CLIENTS = { frame: LINK_LIMITS.clientFrameBytesMax, queue: LINK_LIMIT
 
 export { kindOf };
 
+const lengthOf = (record: Uint8Array) => record.length;
+
 /** How a replica compares with the others. */
 interface Lag {
   /** Whether another correct replica has executed more. */
@@ -85,13 +87,13 @@ export class Work {
   }
 
   /** Call this after each step of the machine. */
-  afterStep(input: Input, effects: readonly Effect[], { isBehind, isAhead }: Lag): Breach | null {
+  afterStep(input: Input, effects: readonly Effect[], { isBehind, isAhead }: Lag, bytesOf = lengthOf): Breach | null {
     const checks = this.#checks;
     this.#checks = 0;
     let logged = 0;
     let executed = 0;
     for (const effect of effects) {
-      if (effect.kind === "persist") logged += effect.record.length;
+      if (effect.kind === "persist") logged += bytesOf(effect.record);
       if (effect.kind === "executed") executed += 1;
     }
     if (executed > 0) this.#pay(executed * this.#checksPerBatch);

@@ -337,7 +337,9 @@ export abstract class SimReplica {
   #measure(machine: Machine, input: Input, effects: readonly Effect[]): void {
     const isBehind = () => this.world.executed > machine.inspect().lastExecuted;
     const isAhead = (sender: number) => this.world.isAhead(sender, machine.inspect().view);
-    const breach = this.#work?.afterStep(input, effects, { isBehind, isAhead }) ?? this.#backups.afterStep(machine, effects);
+    const bytesOf = this.world.protocol.logMeterOf?.(machine);
+    const breach =
+      this.#work?.afterStep(input, effects, { isBehind, isAhead }, bytesOf) ?? this.#backups.afterStep(machine, effects);
     if (breach !== null && !this.isLying) this.world.violated(this.id, breach);
   }
 

@@ -1,34 +1,42 @@
 import { expect } from "chai";
 import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages.js";
-import { meterWithoutPadding } from "./padding.js";
+import { metersWithoutPadding } from "./padding.js";
 
 const MEGABYTE = 1 << 20;
 
-function record({ body = "{}", voteBytes = 100, batchBytes = 100 }): Uint8Array {
+function record({ kind = "valid", round = 0, voteBytes = MEGABYTE, batchBytes = 100 }): Uint8Array {
+  const body = JSON.stringify({ memory: {}, told: [{ message: { kind, round } }] });
   const certificates = [{ name: "polka", payloads: [new Uint8Array(voteBytes)], votes: [] }];
   return recordCodec.encode({ kind: "step", epoch: 0, body, batches: [new Uint8Array(batchBytes)], certificates });
 }
 
+function replica() {
+  const state = { lastExecuted: 3, view: 0 };
+  return { state, bytesOf: metersWithoutPadding(MEGABYTE)({ inspect: () => state }) };
+}
+
 describe("the bytes that count in the log of a replica with inherited padding", () => {
-  it("leave out the padding of a vote in each new record", () => {
-    const bytesOf = meterWithoutPadding(MEGABYTE);
-    for (const body of ["valid", "proposal"]) expect(bytesOf(record({ body, voteBytes: MEGABYTE }))).to.be.below(2_000);
+  it("leave out the padding once for each kind of message in a view", () => {
+    const { state, bytesOf } = replica();
+    for (const view of [0, 1]) {
+      state.view = view;
+      for (const kind of ["valid", "proposal"]) expect(bytesOf(record({ kind }))).to.be.below(2_000);
+    }
   });
 
-  it("include a record that is written again", () => {
-    const bytesOf = meterWithoutPadding(MEGABYTE);
-    const padded = record({ voteBytes: MEGABYTE });
-    bytesOf(padded);
-    expect(bytesOf(padded)).to.equal(padded.length);
+  it("include a second copy in the same view, even if the message differs", () => {
+    const { bytesOf } = replica();
+    bytesOf(record({}));
+    expect(bytesOf(record({ round: 1 }))).to.be.above(MEGABYTE);
   });
 
   it("include padding beyond what was inherited", () => {
     const padded = record({ voteBytes: 2 * MEGABYTE });
-    expect(meterWithoutPadding(MEGABYTE)(padded)).to.equal(padded.length - MEGABYTE);
+    expect(replica().bytesOf(padded)).to.equal(padded.length - MEGABYTE);
   });
 
-  it("include everything else that is large", () => {
-    const large = record({ body: "x".repeat(MEGABYTE), batchBytes: MEGABYTE });
-    expect(meterWithoutPadding(MEGABYTE)(large)).to.equal(large.length);
+  it("include a large batch", () => {
+    const large = record({ voteBytes: 100, batchBytes: MEGABYTE });
+    expect(replica().bytesOf(large)).to.equal(large.length);
   });
 });

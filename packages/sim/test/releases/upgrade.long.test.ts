@@ -11,22 +11,23 @@ const TRIES_ALL_LIES = scaled(false, true);
 const SLOW = ["huge-vote", "large-vote", "full-frame"];
 const FORMS = FORM_LIES.map(({ name }) => name).filter((name) => !SLOW.includes(name));
 
-function survives(upgrade: Upgrade): void {
+function survives(upgrade: Upgrade, mayStall = true): void {
   const { violation, stats, hasLostMessage } = simulateUpgrade(upgrade);
   // Only safety is promised once inherited padding exceeds a frame (docs/reference/earlier-releases.md).
-  if (hasLostMessage && violation?.checker === "liveness") return;
+  if (mayStall && hasLostMessage && violation?.checker === "liveness") return;
   expect(violation, JSON.stringify(upgrade)).to.equal(null);
   expect(stats.answered).to.be.above(8);
 }
 
 /** Release 0.4.0 keeps a padded vote in a certificate, which the upgraded replicas must store and send (ADR 91). */
-const INHERITED: Readonly<Record<string, number>> = {
-  "hotstuff 0.4.0 huge-vote": HUGE_PADDING,
-  "tendermint 0.4.0 pad": LINK_LIMITS.frameBytesMax,
+const INHERITED: Readonly<Record<string, Partial<Upgrade>>> = {
+  "hotstuff 0.4.0 huge-vote": { inheritedBytes: HUGE_PADDING },
+  // In one round, a replica can adopt a polka, propose it, and relay it to the next proposer.
+  "tendermint 0.4.0 pad": { inheritedBytes: LINK_LIMITS.frameBytesMax, repeatsPadding: true },
 };
 
-function inheritedBy(protocol: string, release: string, lie: string): number {
-  return INHERITED[`${protocol} ${release} ${lie}`] ?? 0;
+function inheritedBy(protocol: string, release: string, lie: string): Partial<Upgrade> {
+  return INHERITED[`${protocol} ${release} ${lie}`] ?? {};
 }
 
 /** In CI, the lies about forms are told only to the release that accepts them. */
@@ -47,7 +48,7 @@ describe("a cluster in which lies were told under an earlier release", () => {
           for (const seed of seeds(1, 3)) {
             const lies = { protocol, before, after: "silent", seed: seed + index };
             try {
-              survives({ ...lies, releases: [release, TODAY], inheritedBytes: inheritedBy(protocol, release, before) });
+              survives({ ...lies, releases: [release, TODAY], ...inheritedBy(protocol, release, before) });
             } catch (error) {
               // Some lies stop the earlier release itself, for example with a lock that doesn't fit into a frame.
               const isLost = TRIES_ALL_LIES && simulateUpgrade({ ...lies, releases: [release, release] }).violation !== null;
@@ -70,7 +71,7 @@ describe("a cluster in which lies were told under an earlier release", () => {
       this.timeout(0);
       const upgrade = { protocol, releases: ["0.4.0", TODAY], before, after: "silent", seed } as const;
       expect(simulateUpgrade(upgrade).violation?.checker).to.equal(checker);
-      survives({ ...upgrade, inheritedBytes: inheritedBy(protocol, "0.4.0", before) });
+      survives({ ...upgrade, ...inheritedBy(protocol, "0.4.0", before) }, checker === "frame-limit");
     });
 
   const stranded = { protocol: "hotstuff", before: "extra-field", after: null, liar: 1, seed: 5 };

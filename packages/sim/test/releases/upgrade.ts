@@ -6,6 +6,7 @@ import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.j
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
 import { FORM_LIES } from "./forms.js";
+import { metersWithoutPadding } from "./padding.js";
 import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
 
 /** A cluster with a liar, under one release after the other. */
@@ -21,6 +22,8 @@ export interface Upgrade {
   readonly liarStays?: boolean;
   /** By so many bytes, an upgraded replica may exceed the bounds of `log-bytes` and `frame-limit`. */
   readonly inheritedBytes?: number;
+  /** If true, the allowance for `log-bytes` is not a sum: each new message may hold the padding (padding.ts). */
+  readonly repeatsPadding?: boolean;
   /** By default, the seed chooses. */
   readonly liar?: number;
   readonly seed: number;
@@ -66,7 +69,7 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
 
 /** @param onEvent makes the run slower */
 export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) => void) | null = null): UpgradeReport {
-  const { protocol, releases, before, after, liarStays = false, inheritedBytes = 0, seed } = upgrade;
+  const { protocol, releases, before, after, liarStays = false, inheritedBytes = 0, repeatsPadding = false, seed } = upgrade;
   const [creator] = releases;
   const random = new Random(seed, `upgrade of ${protocol} after ${before}`);
   const simulated = simulatedAs(protocol, creator);
@@ -90,7 +93,8 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
     return release === TODAY ? machine : adapted(machine, its, today, config.self === liar);
   };
   const name = `${protocol} of ${releases.join(", ")}`;
-  addSimProtocol({ ...simulated, core: { ...today, name, replica } });
+  const meters = repeatsPadding && { logMeterOf: metersWithoutPadding(inheritedBytes) };
+  addSimProtocol({ ...simulated, ...meters, core: { ...today, name, replica } });
 
   // A liar that stays gets time for several joins.
   const endMs = Math.max(...all.flatMap(upgradesOf)) + (liarStays ? 3 * RELEASE_MS : RELEASE_MS / 2);
@@ -126,7 +130,8 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
       // An earlier release isn't judged by limits that it never promised.
       const violated = world.violated.bind(world);
       world.violated = (id, breach) => {
-        const isInherited = breach.excess !== undefined && breach.excess <= inheritedBytes;
+        const allowance = repeatsPadding && breach.checker === "log-bytes" ? 0 : inheritedBytes;
+        const isInherited = breach.excess !== undefined && breach.excess <= allowance;
         if (releaseOf(id) !== TODAY) return;
         if (isInherited) hasLostMessage ||= breach.checker === "frame-limit";
         else violated(id, breach);
