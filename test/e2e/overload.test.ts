@@ -31,6 +31,15 @@ describe("more requests than a cluster can take", () => {
     expect(JSON.parse(await lab.ok("status", "--json")).poolDrops).to.deep.equal([]);
   });
 
+  it("don't hide that replicas are down", async () => {
+    await lab.ok("kill", "2,3");
+    await using cluster = await connect({ dir: lab.cluster, timeoutMs: PATIENCE_MS });
+    for (const key of range(80)) cluster.submit(`set k${key} ${VALUE}`).catch(() => {});
+    const error = await cluster.submit("set late 1", { timeoutMs: 50 }).catch((thrown) => thrown);
+    expect(error).to.include({ code: "window-full", mayHaveExecuted: false });
+    expect(error.message).to.contain("2 and 3 are down").and.contain("nothing was submitted");
+  });
+
   it("fill a pool if the client doesn't pace itself, and bft status counts the drops", async () => {
     await using client = await ClusterClient.open(lab.cluster);
     const options = { timeoutMs: PATIENCE_MS, linger: false };

@@ -80,6 +80,7 @@ export class Calls {
   #untold: ReplacedError | null = null;
   /** The id of the latest such cluster that the program knows of. */
   #toldOf: string | null = null;
+  #latestLook: Readonly<{ look: string; message: string }> | null = null;
   #isSending = false;
   #isClosed = false;
 
@@ -203,7 +204,14 @@ export class Calls {
     if (cause === "sent") return this.#fail(call, client.noQuorum(timeoutMs, { client: client.id, timestamp }), true);
     const couldBeLoad = queue.unansweredRequests > 0 && client.reachable >= quorumOf(client.config);
     if (couldBeLoad) this.#fail(call, unsent(call, cause), false);
-    else this.#fail(call, call.isBacklog ? windowFull(timeoutMs) : client.noQuorum(timeoutMs, null), false);
+    else this.#fail(call, call.isBacklog ? this.#whyBacklogFails(timeoutMs) : client.noQuorum(timeoutMs, null), false);
+  }
+
+  /** Finding out which replicas are down reads files, and thousands of calls can fail at once. So they share a look. */
+  #whyBacklogFails(timeoutMs: number): Reason {
+    const look = `${timeoutMs} ${this.#client.reachable} ${Math.floor(systemClock.now() / LOOK_EVERY_MS)}`;
+    if (this.#latestLook?.look !== look) this.#latestLook = { look, message: this.#client.noQuorum(timeoutMs, null).message };
+    return { code: "window-full", message: this.#latestLook.message };
   }
 
   readonly #onAbort = ({ target }: Event): void => {
