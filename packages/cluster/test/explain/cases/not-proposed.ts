@@ -161,7 +161,7 @@ export const NOT_PROPOSED: readonly Case[] = [
     trace: { refusals: [{ replica: 0, from: "client 3", message: "request", reason: "client-window-full", count: 2 }] },
     kind: "not-proposed",
     verdict:
-      "request 3:17 has no sequence number yet: primary 0 refused it: this client's waiting requests are already too many or too large",
+      "request 3:17 has no sequence number yet: primary 0 refused it: the pool of waiting requests, or this client's share of it, is full",
     section: "§4.1",
   },
 ];

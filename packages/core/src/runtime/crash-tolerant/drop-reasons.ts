@@ -10,7 +10,7 @@ export const SHARED_REASONS = {
   "request-too-old": repeat("its result is no longer kept, or another program now uses the client's key"),
   "cluster-ended": timing("this cluster has ended; the client sends the request to the next one"),
   "request-known": repeat("this replica already has it and is waiting for it to be ordered"),
-  "client-window-full": bound("this client's waiting requests are already too many or too large"),
+  "client-window-full": bound("the pool of waiting requests, or this client's share of it, is full"),
   "not-leader": timing("this replica is not the leader and cannot forward it; the client will resend it"),
   "not-from-a-replica": fault("only replicas can send it, but its signer is not a replica"),
   "own-message": fault("it names this replica as its sender"),
