@@ -104,7 +104,8 @@ const CHANGES: readonly CellClaim[] = [
   [/^asks for view (\d+)$/, (p, view) => Number(view) === p.view && hasSent(p, "view-change")],
   [/^(○+)$/, (p, slots) => slots.length === p.quorum],
   [/^asks for votes$/, (p) => hasSent(p, "candidate")],
-  [/^times out$/, (p) => hasSent(p, "other")],
+  [/^times out$/, (p) => hasSent(p, "other") && p.truth.hasTimedOut(p.id)],
+  [/^gives up$/, (p) => hasSent(p, "other")],
   [/^votes$/, (p) => hasSent(p, "promise")],
   [
     /^no vote$/,

@@ -183,9 +183,7 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     "IDS (?:was|were) set to lie \\(.*\\), and IDS timed out, and gave up on a \\w+",
-    ({ truth }, liars, ids) =>
-      every(liars, (id) => truth.wasSetToLie(id)) &&
-      every(ids, (id) => truth.all("timer-fired").some(({ replica }) => replica === id)),
+    ({ truth }, liars, ids) => every(liars, (id) => truth.wasSetToLie(id)) && every(ids, (id) => truth.hasTimedOut(id)),
   ],
   ["Replica (\\d+) lies: it proposes (.*)", (p, id, text) => hasSent(p, 0, id, text)],
   ["Replica (\\d+) votes twice: it sends a (\\S+) for (.*)", (p, id, kind, text) => hasSent(p, placeOf(p, kind), id, text)],

@@ -209,7 +209,7 @@ const CLAIMS: readonly HistoryClaim[] = [
     ({ run, events }, ids, seq, id, view) => {
       const truth = new Truth(run, Number(seq), events);
       const hasProposed = id === undefined || truth.messages(0, Number(view)).some(({ from }) => from === Number(id));
-      return hasProposed && every(ids, (each) => truth.all("timer-fired").some(({ replica }) => replica === each));
+      return hasProposed && every(ids, (each) => truth.hasTimedOut(each));
     },
   ],
 ];

@@ -296,6 +296,10 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
     expect([1224613, 1224809, 1224811].flatMap((seed) => problemsIn(randomRun("pbft", seed)))).to.deep.equal([]);
   });
 
+  it("show only what is true if replicas join a timeout before their own timers fire", () => {
+    expect(problemsIn(randomRun("hotstuff", 2952847))).to.deep.equal([]);
+  });
+
   it("show only what is true if proposals arrive in a short new-view", () => {
     const run = randomRun("pbft", 37687, SCRIPTS["a dead replica beside a liar"]);
     expect([...(run.shortForms?.values() ?? [])].flat()).to.have.length.above(0);

@@ -85,6 +85,10 @@ export class Truth {
     return this.said.filter((each) => each.place === place && (view === null || each.view === view) && isNamed(each));
   }
 
+  hasTimedOut(id: number): boolean {
+    return this.all("timer-fired").some(({ replica, timer }) => replica === id && timer !== "status");
+  }
+
   hasTaken(replica: number, { id, from }: Pick<Said, "id" | "from">): boolean {
     if (from === replica) return true;
     // A short new-view is of no use until the replica has rebuilt the whole one.

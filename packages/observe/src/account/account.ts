@@ -86,6 +86,8 @@ export interface Act {
   readonly entered: readonly number[];
   /** In a change: when the first correct replica entered the view. */
   readonly begunAt?: number;
+  /** In a change without a view: the senders whose own timers have fired. Others can have joined them. */
+  readonly timedOut?: readonly number[];
   readonly down: readonly number[];
   /** After a new-view of PBFT: whose view-changes carry the certificate that forces the proposal. */
   readonly carried?: Readonly<{ view: number; by: readonly number[] }>;

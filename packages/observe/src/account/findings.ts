@@ -103,7 +103,7 @@ function whyHiddenLiesFailed(account: Account, lies: readonly HiddenLie[]): stri
   const has = (kind: HiddenLie["kind"]) => lies.some((lie) => lie.kind === kind);
   if (has("held-back")) return `the ${backup}s timed out, and replaced the ${primary}`;
   if (has("copied")) return "a correct replica executes each request only once";
-  return `the others ${timedOutIn(account).length > 0 ? "timed out, and then " : ""}had a quorum by themselves`;
+  return `the others had a quorum by themselves${timedOutIn(account).length > 0 ? " after a timeout" : ""}`;
 }
 
 /** Too many liars seldom break anything by chance. */

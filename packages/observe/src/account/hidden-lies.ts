@@ -46,7 +46,6 @@ function toldOnly({ rules }: Account, { phases: [proposal] }: Act, leader: numbe
 
 /** The correct replicas that have given up on a leader of a one-file protocol. Its traces don't name that leader. */
 export function timedOutIn({ acts, liars }: Account): readonly number[] {
-  const timeouts = acts.filter(({ kind, view }) => kind === "change" && view === null);
-  const senders = timeouts.flatMap(({ phases }) => phases.flatMap(sendersIn));
+  const senders = acts.flatMap(({ phases, timedOut }) => phases.flatMap(sendersIn).filter((id) => timedOut?.includes(id)));
   return ascending(new Set(senders)).filter((id) => !liars.has(id));
 }

@@ -245,8 +245,10 @@ export class Post {
     const wasTimer = this.#timedOut.delete(from);
     const entry = this.#entries.waiting();
     const latest = entry?.attempts.at(-1);
-    if (latest?.kind === "change") return latest.phases[0]?.name === name ? latest : null;
-    return wasTimer ? (entry?.begin("change", null, at, [[name, true]]) ?? null) : null;
+    const change = latest?.kind === "change" ? latest : wasTimer ? entry?.begin("change", null, at, [[name, true]]) : undefined;
+    if (change === undefined || change.phases[0]?.name !== name) return null;
+    if (wasTimer && !change.timedOut?.includes(from)) change.timedOut = [...(change.timedOut ?? []), from];
+    return change;
   }
 
   #onEntered({ at, replica, view, primary }: EventOf<"view-entered">): void {

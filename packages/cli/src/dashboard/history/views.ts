@@ -194,9 +194,9 @@ export function timeoutText(account: Account): string | null {
   const { acts, rules, seq, liars } = account;
   const round = shownRound(account);
   const before = round && changeBefore(account, round);
-  const asking = (before ?? acts.findLast(({ kind }) => kind === "change"))?.phases[0];
-  // A liar needs no timeout to give up.
-  const late = asking === undefined ? [] : sendersIn(asking).filter((id) => !liars.has(id));
+  const change = before ?? acts.findLast(({ kind }) => kind === "change");
+  // A liar needs no timeout to give up, and neither does a replica that joins f+1 others.
+  const late = (change?.phases.flatMap(sendersIn) ?? []).filter((id) => !liars.has(id) && change?.timedOut?.includes(id));
   if (late.length === 0 || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
   const { words } = rules;
   const leader = before === undefined ? null : (round?.leader ?? null);

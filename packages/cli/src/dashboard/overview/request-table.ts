@@ -179,7 +179,7 @@ function changeCell({ account }: RequestScene, act: Act, phase: Phase, id: numbe
   const isElection = act.phases[1]?.isVote === true;
   if (phase === act.phases[0]) {
     if (!hasSent) return NO_CELL;
-    if (view === null) return cell("warn", "times out");
+    if (view === null) return cell("warn", act.timedOut?.includes(id) ? "times out" : "gives up");
     return isElection ? cell("warn", "asks for votes") : cell("warn", `asks for ${view}`);
   }
   if (isElection) return hasSent ? cell("plain", "votes") : cell("dim", "no vote");
