@@ -12,7 +12,7 @@ function record({ kind = "valid", round = 0, voteBytes = MEGABYTE, batchBytes = 
 
 function replica() {
   const state = { lastExecuted: 3, view: 0 };
-  return { state, bytesOf: metersWithoutPadding(MEGABYTE)({ inspect: () => state }) };
+  return { state, bytesOf: metersWithoutPadding()({ inspect: () => state }) };
 }
 
 describe("the bytes that count in the log of a replica with inherited padding", () => {
@@ -28,11 +28,6 @@ describe("the bytes that count in the log of a replica with inherited padding", 
     const { bytesOf } = replica();
     bytesOf(record({}));
     expect(bytesOf(record({ round: 1 }))).to.be.above(MEGABYTE);
-  });
-
-  it("include padding beyond what was inherited", () => {
-    const padded = record({ voteBytes: 2 * MEGABYTE });
-    expect(replica().bytesOf(padded)).to.equal(padded.length - MEGABYTE);
   });
 
   it("include a large batch", () => {

@@ -1,4 +1,3 @@
-import { LINK_LIMITS } from "@bft/core";
 import { expect } from "chai";
 import { matrix, scaled, seeds } from "../../../../test/support/profile.js";
 import { FORM_LIES, HUGE_PADDING } from "./forms.js";
@@ -19,15 +18,16 @@ function survives(upgrade: Upgrade, mayStall = true): void {
   expect(stats.answered).to.be.above(8);
 }
 
-/** Release 0.4.0 keeps a padded vote in a certificate, which the upgraded replicas must store and send (ADR 91). */
-const INHERITED: Readonly<Record<string, Partial<Upgrade>>> = {
-  "hotstuff 0.4.0 huge-vote": { inheritedBytes: HUGE_PADDING },
-  // In one round, a replica can adopt a polka, propose it, and relay it to the next proposer.
-  "tendermint 0.4.0 pad": { inheritedBytes: LINK_LIMITS.frameBytesMax, repeatsPadding: true },
-};
+/** These lies pad a vote by megabytes. */
+const PADDING = ["pad", "huge-vote", "full-frame"];
 
+/**
+ * In release 0.4.0, a one-file protocol keeps a padded vote in a certificate, which the upgraded replicas must store
+ * and send (ADR 91). In one round of Tendermint, a replica can adopt such a certificate, propose it, and relay it.
+ */
 function inheritedBy(protocol: string, release: string, lie: string): Partial<Upgrade> {
-  return INHERITED[`${protocol} ${release} ${lie}`] ?? {};
+  if (release !== "0.4.0" || protocol === "pbft" || !PADDING.includes(lie)) return {};
+  return { padding: protocol === "hotstuff" && lie === "huge-vote" ? HUGE_PADDING : "in each message" };
 }
 
 /** In CI, the lies about forms are told only to the release that accepts them. */
@@ -63,10 +63,11 @@ describe("a cluster in which lies were told under an earlier release", () => {
 
   const EXCEEDING = [
     ["hotstuff", "huge-vote", 14_179, "log-bytes"],
+    ["hotstuff", "pad", 177_200, "frame-limit"],
     ["tendermint", "pad", 81_338, "log-bytes"],
     ["tendermint", "pad", 81_339, "frame-limit"],
   ] as const;
-  for (const [protocol, before, seed, checker] of matrix(EXCEEDING, ([name]) => name === "tendermint"))
+  for (const [protocol, before, seed, checker] of matrix(EXCEEDING, ([, lie]) => lie === "pad"))
     it(`exceeds ${checker} only by the padding that it has inherited from 0.4.0 (${protocol})`, function () {
       this.timeout(0);
       const upgrade = { protocol, releases: ["0.4.0", TODAY], before, after: "silent", seed } as const;

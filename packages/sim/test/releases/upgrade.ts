@@ -1,12 +1,13 @@
 import { Random } from "@bft/basics/random";
-import { range, type TraceEvent, without } from "@bft/core";
+import { range, type Signed, type TraceEvent, without } from "@bft/core";
 import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
 import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
+import type { Breach } from "../../src/world/limits.js";
 import { FORM_LIES } from "./forms.js";
-import { metersWithoutPadding } from "./padding.js";
+import { metersWithoutPadding, paddingOf } from "./padding.js";
 import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
 
 /** A cluster with a liar, under one release after the other. */
@@ -20,10 +21,11 @@ export interface Upgrade {
   readonly after: string | null;
   /** If true, the liar keeps the first release, and so never announces an upgrade. */
   readonly liarStays?: boolean;
-  /** By so many bytes, an upgraded replica may exceed the bounds of `log-bytes` and `frame-limit`. */
-  readonly inheritedBytes?: number;
-  /** If true, the allowance for `log-bytes` is not a sum: each new message may hold the padding (padding.ts). */
-  readonly repeatsPadding?: boolean;
+  /**
+   * If set, the padding of votes doesn't count for `frame-limit`, and this says how it counts for `log-bytes`: all
+   * writes together may exceed the bound by so many bytes, or each new message may hold the padding (padding.ts).
+   */
+  readonly padding?: number | "in each message";
   /** By default, the seed chooses. */
   readonly liar?: number;
   readonly seed: number;
@@ -69,7 +71,7 @@ function trouble(random: Random, { core }: SimProtocol, all: readonly number[], 
 
 /** @param onEvent makes the run slower */
 export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) => void) | null = null): UpgradeReport {
-  const { protocol, releases, before, after, liarStays = false, inheritedBytes = 0, repeatsPadding = false, seed } = upgrade;
+  const { protocol, releases, before, after, liarStays = false, padding, seed } = upgrade;
   const [creator] = releases;
   const random = new Random(seed, `upgrade of ${protocol} after ${before}`);
   const simulated = simulatedAs(protocol, creator);
@@ -93,7 +95,7 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
     return release === TODAY ? machine : adapted(machine, its, today, config.self === liar);
   };
   const name = `${protocol} of ${releases.join(", ")}`;
-  const meters = repeatsPadding && { logMeterOf: metersWithoutPadding(inheritedBytes) };
+  const meters = padding === "in each message" && { logMeterOf: metersWithoutPadding() };
   addSimProtocol({ ...simulated, ...meters, core: { ...today, name, replica } });
 
   // A liar that stays gets time for several joins.
@@ -127,13 +129,22 @@ export function simulateUpgrade(upgrade: Upgrade, onEvent: ((event: TraceEvent) 
   const report = simulate(plan, onEvent, [], {
     onWorld(world) {
       now = () => world.scheduler.now;
-      // An earlier release isn't judged by limits that it never promised.
+      let sending: Signed | null = null;
+      const send = world.send.bind(world);
+      world.send = (sender, to, signed) => {
+        sending = signed;
+        send(sender, to, signed);
+      };
+      const isInherited = ({ checker, excess }: Breach) => {
+        if (padding === undefined || excess === undefined) return false;
+        if (checker === "frame-limit") return excess <= paddingOf(sending.message.certificates ?? []);
+        return padding !== "in each message" && excess <= padding;
+      };
       const violated = world.violated.bind(world);
       world.violated = (id, breach) => {
-        const allowance = repeatsPadding && breach.checker === "log-bytes" ? 0 : inheritedBytes;
-        const isInherited = breach.excess !== undefined && breach.excess <= allowance;
+        // An earlier release isn't judged by limits that it never promised.
         if (releaseOf(id) !== TODAY) return;
-        if (isInherited) hasLostMessage ||= breach.checker === "frame-limit";
+        if (isInherited(breach)) hasLostMessage ||= breach.checker === "frame-limit";
         else violated(id, breach);
       };
     },
