@@ -1,5 +1,5 @@
 import { ascending, sum } from "../../base/collections.js";
-import type { Signed } from "../../base/messages.js";
+import type { Ports, Signed } from "../../base/messages.js";
 import { CHECKPOINTS_SHOWN, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../../runtime/machine.js";
 import { carriedBatch, readBatch, slotOf } from "../../runtime/replication/batch.js";
 import type { CarriedBatch } from "../../runtime/replication/protocol.js";
@@ -109,8 +109,10 @@ function claimsOf({ newView, stableSeq, prepared }: ViewChange): ViewChangeClaim
 
 export const telling = tellingOf<PbftMessage>(statementOf);
 
-export function batchesIn({ message, attachment }: Signed<PbftMessage>): readonly CarriedBatch[] {
+export function batchesIn({ message, attachment }: Signed<PbftMessage>, { hash }: Pick<Ports, "hash">): readonly CarriedBatch[] {
   if (attachment === null || (message.kind !== "pre-prepare" && message.kind !== "committed")) return [];
   const vote = message.kind === "committed" ? message.commits[0]?.message : message;
-  return vote === undefined ? [] : carriedBatch(vote.seq, readBatch(attachment, vote.digest));
+  // A liar can attach another batch to genuine commits, which must not rename the batch that they are for.
+  if (vote === undefined || (message.kind === "committed" && hash(attachment) !== vote.digest)) return [];
+  return carriedBatch(vote.seq, readBatch(attachment, vote.digest));
 }
