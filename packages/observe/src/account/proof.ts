@@ -4,6 +4,7 @@ import {
   type Act,
   correctExecutions,
   correctIn,
+  type Delivery,
   type Execution,
   type Phase,
   sendersIn,
@@ -50,10 +51,13 @@ export function hasLearned(account: Account, { replica, digest, chain, proof }: 
   if (rounds.some((round) => hasQuorumIn(round, replica))) return false;
   const shown = shownRound(account);
   if (shown === undefined || !correctIn(account).some((id) => hasQuorumIn(shown, id))) return false;
-  if (rounds.every((round) => toldIn(round, replica) !== digest)) return true;
-  // Some protocols count both votes of a liar, although the account counts only the first.
+  // Some protocols use both proposals or votes of a liar, although the account counts only the first.
+  const hasSecond = (messages: readonly Delivery[]) =>
+    messages.some(({ to, says, fate }) => to === replica && says === digest && fate === "refused");
+  const wasTold = rounds.some((round) => toldIn(round, replica) === digest) || hasSecond(shown.phases[0]?.messages ?? []);
+  if (!wasTold) return true;
   const lastVotes = shown.phases.at(-1)?.messages ?? [];
-  if (lastVotes.some(({ to, says, fate }) => to === replica && says === digest && fate === "refused")) return false;
+  if (hasSecond(lastVotes)) return false;
   // In many protocols, only a leader counts the votes.
   const countsVotes = lastVotes.some(({ to }) => to === replica);
   return countsVotes && chain === undefined && proof === undefined;
