@@ -100,8 +100,8 @@ export interface FeedEntry {
 
 /** What an entry of the feed reports, as data. */
 export type FeedFact = Readonly<
-  /** If `isFirstSight`, the replica went down before this program began to look. */
-  | { kind: "down"; replica: number; wasPrimary: boolean; isFirstSight: boolean; why: string | null }
+  /** If `isFirstSight`, it went down before this program began to look. `startedMs` is about the ended process. */
+  | { kind: "down"; replica: number; wasPrimary: boolean; isFirstSight: boolean; why: string | null; startedMs?: number }
   | { kind: "starting"; replica: number }
   | { kind: "up"; replica: number }
   /** Nobody reports these two. They happened between `afterMs` and the entry's time, if this program looked before. */
@@ -319,4 +319,9 @@ export function currentPrimary(replicas: readonly Observation[]): Observation | 
   const machines = machinesOf(replicas.filter(isHonest));
   const leader = machines.find((machine) => machine.view === view && machine.primary !== null)?.primary;
   return replicas.find(({ id }) => id === leader) ?? null;
+}
+
+/** When the replica's present process has started, if it has told. */
+export function startedMsOf({ status, heardAtMs }: Observation): number | null {
+  return status === null || heardAtMs === null ? null : heardAtMs - status.uptimeMs;
 }

@@ -14,6 +14,7 @@ import {
   type ObservedProcess,
   type Past,
   type Sample,
+  startedMsOf,
   throughput,
 } from "./model.js";
 import { withNodes } from "./nodes.js";
@@ -195,7 +196,8 @@ function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs
   if (process === "down") {
     const wasPrimary = currentPrimary(model.replicas)?.id === id;
     const fact = { kind: "down", replica: id, wasPrimary, isFirstSight: before.process === "unknown", why: whyDown } as const;
-    return note(`is down${prefixed(": ", whyDown)}`, "bad", fact);
+    const startedMs = startedMsOf(before);
+    return note(`is down${prefixed(": ", whyDown)}`, "bad", startedMs === null ? fact : { ...fact, startedMs });
   }
   if (process === "starting") return note("is starting", "plain", { kind: "starting", replica: id });
   if (before.process === "paused")

@@ -6,6 +6,7 @@
  * dates such an event by the first sign of it, which keeps each cause in front of its effects.
  */
 
+import { startedMsOf } from "@bft/cluster/model/model";
 import type { LinkFault } from "@bft/net";
 import { type Account, correctExecutions } from "@bft/observe/account";
 import type { DashboardState } from "../state.js";
@@ -164,15 +165,16 @@ function outages(state: DashboardState): readonly FaultEvent[] {
       return isLinked || (fact.kind === "starting" && fact.replica === replica) || replicas.join() === `${replica}`;
     });
     const signsMs = signs.map(({ atMs }) => atMs);
-    return [{ kind: "up", replica, atMs: beforeFirst([...signsMs, ...startOf(state, replica)], down.atMs, noticedMs) }];
+    return [{ kind: "up", replica, atMs: beforeFirst([...signsMs, ...startsOf(state, replica)], down.atMs, noticedMs) }];
   });
   return [...downs, ...ups];
 }
 
-/** When the present process of a replica has started, if it tells. */
-function startOf({ cluster }: DashboardState, replica: number): readonly number[] {
-  const { status = null, heardAtMs = null } = cluster.replicas[replica] ?? {};
-  return status === null || heardAtMs === null ? [] : [heardAtMs - status.uptimeMs];
+/** When the processes of a replica have started, as far as they have told. */
+function startsOf({ cluster }: DashboardState, replica: number): readonly number[] {
+  const ended = reportsOf(cluster, "down").flatMap((each) => (each.replica === replica ? (each.startedMs ?? []) : []));
+  const present = cluster.replicas[replica];
+  return ended.concat((present && startedMsOf(present)) ?? []);
 }
 
 /**
@@ -189,7 +191,7 @@ function earlierOutages(state: DashboardState): readonly FaultEvent[] {
     const down: FaultEvent = { kind: "down", atMs: lost.atMs, replica, wasPrimary: false, why: null };
     if (downs.some((each) => each.replica === replica && each.isFirstSight)) return [down];
     const back = links.find((each) => each.replica === replica && each.isUp && each.atMs >= lost.atMs);
-    const hasRestarted = startOf(state, replica).some((startMs) => startMs > lost.atMs - NOTICED_MS);
+    const hasRestarted = startsOf(state, replica).some((startMs) => startMs > lost.atMs - NOTICED_MS);
     return back !== undefined && hasRestarted ? [down, { kind: "up", atMs: back.atMs, replica }] : [];
   });
 }
