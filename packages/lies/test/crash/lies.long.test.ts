@@ -192,7 +192,7 @@ describe("lies in different protocols", () => {
     for (const [name, liar] of crossed(RANDOM, protocol === "raft" ? [0, 1] : [1, 0]))
       it(`\`${name}\` by replica ${liar} causes no exception (${protocol})`, () => {
         let lies = 0;
-        for (const seed of seeds(name === "flood" ? 2 : 4, 4)) {
+        for (const seed of seeds(name === "flood" ? 2 : 4, RARE.includes(name) ? 4 : 16)) {
           const broken: string[] = [];
           const plan = planOf({ protocol, situation: leaderStops, seed, core: [], liar: { replica: liar, behaviour: name } });
           const watch = (event: TraceEvent) => void (event.kind === "broke" && broken.push(event.error));
