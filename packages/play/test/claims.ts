@@ -355,12 +355,15 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     /^Replicas? ([\d, and]+) calls? for a new \w+(?: again)?\.$/,
-    (log, t, [, ids]) =>
-      numbersIn(ids).every((id) =>
-        log
-          .flying("sent", t, SOON_MS)
-          .some(({ replica, statement }) => replica === id && /^(candidate|view-change)$/.test(statement.kind)),
-      ),
+    (log, t, [, ids]) => {
+      const callsIn = (sent) => sent.filter(({ statement }) => /^(candidate|view-change)$/.test(statement.kind));
+      const flying = callsIn(log.flying("sent", t, SOON_MS));
+      // One replica's call can have arrived while another's, for the same view, is on its way.
+      const isRival = ({ statement }) =>
+        flying.some((each) => (each.statement.newView ?? each.statement.view) === (statement.newView ?? statement.view));
+      const calls = callsIn(log.until("sent", t + SOON_MS)).filter(isRival);
+      return numbersIn(ids).every((id) => calls.some(({ replica }) => replica === id));
+    },
   ],
   [
     /^Replicas? ([\d, and]+) votes? for replica (\d)\.$/,

@@ -305,8 +305,13 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     "The client has no answer: it needs .*",
-    ({ truth }) =>
-      truth.all("answered").filter(({ seq }) => seq === truth.seq).length < Math.max(1, truth.executed[0]?.requests.length ?? 0),
+    ({ truth }) => {
+      // After a fork, the other side's requests can have their answers.
+      const requests = truth.executed.flatMap((event) => event.requests);
+      const answers = truth.all("answered").filter(({ seq }) => seq === truth.seq);
+      const isOpen = ({ client, timestamp }) => !answers.some((each) => each.client === client && each.timestamp === timestamp);
+      return answers.length === 0 || requests.some(isOpen);
+    },
   ],
   [
     "IDS (?:was|were) deceived(?:, but then (?:executed|fetched) NAME(?: from the others, and executed it)?)?",

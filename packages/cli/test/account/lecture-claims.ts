@@ -96,7 +96,11 @@ function* falseProgress(lecture, truth) {
     yield `hides a full window: ${text}`;
   for (const [count] of matches(text, "(\\d+) of \\d+ votes for a")) {
     const isVote = ({ statement: { kind, view } }) => ["candidate", "promise"].includes(kind) && view === cause.view;
-    const voters = truth.all("sent").filter((each) => isVote(each) && each.at >= lecture.processes[each.replica].startedAt);
+    // A candidate has its own vote, even if it was silent when it stood.
+    const standing = truth.all("view-change-started").filter(({ view }) => view === cause.view);
+    const voters = [...truth.all("sent").filter(isVote), ...standing].filter(
+      ({ at, replica }) => at >= lecture.processes[replica].startedAt,
+    );
     const gone = without(lecture.ids, ...scene.running).length + scene.liars.length;
     if (+count > distinct(voters.map(({ replica }) => replica)).length + gone) yield `counts votes that nobody sent: ${text}`;
   }
@@ -138,12 +142,20 @@ function undone(truth) {
   ];
 }
 
+/** No client has asked for a request to join, so it is not among the `undone` ones. */
+function isOpenJoin(lecture, seq) {
+  const truth = new Truth(lecture, seq, [...lecture.events]);
+  const isProposed = truth.messages(0, null, "a replica's request to join").length > 0;
+  return isProposed && truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
+}
+
 function* falsePanel(lecture, { events }) {
   const { account } = lecture.shown.replay;
   if (account === null || protocolNamed(lecture.protocol).hasLinks) return;
   const truth = new Truth(lecture, account.seq, events);
   const steps = knownSteps(account);
-  if (steps.at(-1).mood === "waits" && undone(truth).length === 0) yield `nothing waits: the panel of ${account.seq}`;
+  if (steps.at(-1).mood === "waits" && undone(truth).length === 0 && !isOpenJoin(lecture, account.seq))
+    yield `nothing waits: the panel of ${account.seq}`;
   const { client, stations, rows } = requestTable(account, steps.at(-1), true);
   const isAnswer = (answer) => answer.client === account.request?.client && answer.timestamp === account.request.timestamp;
   if (/needed replies|has no answer/.test(client.wordings[0]) && truth.all("answered").some(isAnswer))
@@ -218,7 +230,8 @@ function* falseHistory(lecture, truth) {
   for (const row of rows.filter((each) => / waits\b/.test(each))) {
     const [[operation] = []] = matches(row, "  (set \\w \\d+) waits");
     const isTrue = operation === undefined ? undone(truth).length > 0 : undone(truth).includes(operation);
-    if (!isTrue) yield `nothing waits: ${row}`;
+    const [[join] = []] = matches(row, "^SEQ (\\d+)  a replica's request to join waits");
+    if (!(join === undefined ? isTrue : isOpenJoin(lecture, Number(join)))) yield `nothing waits: ${row}`;
   }
   const deed = lecture.deeds.at(-1);
   const isTold = ([who]) => who === undefined || idsIn(who).includes(deed.replica);

@@ -45,6 +45,9 @@ describe("the screens, after each step of a random lecture", () => {
     ["a repair of links follows another fault at once", "hotstuff", 1, 1626126],
     ["one side of a fork skips a request", "pbft", 1, 1626152],
     ["the oldest waiting request is a liar's request to join", "pbft", 2, 271027],
+    ["restarted replicas go down again", "hotstuff", 1, 3543395],
+    ["a replica decides with a liar's second proposal", "tendermint", 1, 3543393],
+    ["a liar attaches another batch to genuine commits", "pbft", 1, 3543379],
   ])
     it(`stay true if ${what}`, () => {
       expect(firstUntruths(...lecture)).to.deep.equal([]);

@@ -77,6 +77,11 @@ class Experiment {
     return null;
   }
 
+  /** Whether a request waits at some replica. After a lost disk, that can be a request to join. */
+  get hasBacklog(): boolean {
+    return this.#cluster.world.replicas.some((_, id) => this.#cluster.status(id)?.queued > 0);
+  }
+
   wait(ms: number): void {
     this.#cluster.runTo(this.#cluster.now + ms);
   }
@@ -155,8 +160,11 @@ describe("the verdict on a cluster, compared with what a client experiences", ()
         const what = `${texts.join("; ")}: ${headline}`;
         if (serves === true) expect(experiment.latency("get x", "1"), what).to.be.a("number");
         if (kind === "stalled") expect(experiment.latency("get x", "1"), what).to.equal(null);
-        // Without liars and single faulty links, everything can be known.
-        if (!/byzantine|link|one-way/.test(what)) expect(serves, what).to.be.a("boolean");
+        // Without liars and single faulty links, everything can be known, except what a new leader does with a backlog.
+        const isHandingOver = kind === "waits" && experiment.hasBacklog;
+        if (!/byzantine|link|one-way/.test(what) && !isHandingOver) expect(serves, what).to.be.a("boolean");
+        if (!/byzantine|link|one-way/.test(what) && isHandingOver)
+          expect(experiment.latency("get x", "1"), what).to.be.a("number");
       }
       expect([...kinds]).to.include.members(["serves", "stalled"]);
     });
