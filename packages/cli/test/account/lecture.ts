@@ -240,6 +240,9 @@ export class Lecture {
     this.events.push(isRival ? { ...event, rivals: range(this.rivals.length, CLIENTS.firstRival) } : event);
     const own = this.processes[event.replica];
     const report = reportOf(event);
+    // A liar's unreadable message never gets on its way, so only its trace tells the batch.
+    for (const { digest, operations, count } of event.batches ?? [])
+      if (count === operations.length && !this.contents.has(digest)) this.contents.set(digest, operations);
     // The blocks of a DAG have no `batchesIn`.
     if (event.kind === "executed" && event.requests.length > 0 && !this.contents.has(event.digest))
       this.contents.set(
