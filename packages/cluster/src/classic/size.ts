@@ -26,29 +26,29 @@ const OUTLOOKS: Readonly<Record<Purpose, string>> = {
 class TooLarge extends Error {}
 
 /** Null if nothing suggests that the size is too large. */
-export function sizeWarning(classic: Classic, size: ClassicSize, purpose: Purpose): string | null {
+export function sizeWarning(classic: Classic, size: ClassicSize, purpose: Purpose, trialMs = TRIAL_MS): string | null {
   const { replicas, faults } = size;
-  const why = replicas < REPLICAS_MIN ? null : whyTooLarge(classic, size, TOLD_MAX[purpose]);
+  const why = replicas < REPLICAS_MIN ? null : whyTooLarge(classic, size, TOLD_MAX[purpose], trialMs);
   return (
     why &&
     `warning: with ${replicas} replicas and f = ${faults}, ${why}, so ${OUTLOOKS[purpose]}; use a lower f, or fewer replicas`
   );
 }
 
-function whyTooLarge(classic: Classic, { replicas, faults }: ClassicSize, toldMax: number): string | null {
+function whyTooLarge(classic: Classic, { replicas, faults }: ClassicSize, toldMax: number, trialMs: number): string | null {
   const inputs = range(replicas).map((id) => (hasInput(classic.problem, id) ? (classic.values[id % 2] ?? null) : null));
   const attack = { replicas, faults, inputs, liars: [], script: [], missed: [], coins: [], lastRound: null };
   const trial = () => play(limited(classic, toldMax), attack);
   const before = process.cpuUsage();
   try {
-    runInNewContext("trial()", { trial }, { timeout: TRIAL_MS });
+    runInNewContext("trial()", { trial }, { timeout: trialMs });
     return null;
   } catch (error) {
     if (error instanceof TooLarge) return error.message;
     // The command itself reports mistakes in the rules. A busy computer says nothing about the size.
-    const hasComputed = process.cpuUsage(before).user / 1000 > TRIAL_MS / 2;
+    const hasComputed = process.cpuUsage(before).user / 1000 > trialMs / 2;
     const isSlow = systemCode(error) === "ERR_SCRIPT_EXECUTION_TIMEOUT" && hasComputed;
-    return isSlow ? `a trial without liars took more than ${TRIAL_MS / 1000} s` : null;
+    return isSlow ? `a trial without liars took more than ${trialMs / 1000} s` : null;
   }
 }
 
