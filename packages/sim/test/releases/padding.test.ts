@@ -4,9 +4,9 @@ import { metersWithoutPadding } from "./padding.js";
 
 const MEGABYTE = 1 << 20;
 
-function record({ kind = "valid", round = 0, voteBytes = MEGABYTE, batchBytes = 100 }): Uint8Array {
+function record({ kind = "valid", round = 0, voteBytes = MEGABYTE, batchBytes = 100, copies = 1 }): Uint8Array {
   const body = JSON.stringify({ memory: {}, told: [{ message: { kind, round } }] });
-  const certificates = [{ name: "polka", payloads: [new Uint8Array(voteBytes)], votes: [] }];
+  const certificates = new Array(copies).fill({ name: "polka", payloads: [new Uint8Array(voteBytes)], votes: [] });
   return recordCodec.encode({ kind: "step", epoch: 0, body, batches: [new Uint8Array(batchBytes)], certificates });
 }
 
@@ -28,6 +28,10 @@ describe("the bytes that count in the log of a replica with inherited padding", 
     const { bytesOf } = replica();
     bytesOf(record({}));
     expect(bytesOf(record({ round: 1 }))).to.be.above(MEGABYTE);
+  });
+
+  it("include a second copy in the same record", () => {
+    expect(replica().bytesOf(record({ copies: 2 }))).to.be.above(MEGABYTE);
   });
 
   it("include a large batch", () => {

@@ -4,10 +4,11 @@ import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages
 /** No vote of a correct replica is longer. */
 const VOTE_BYTES_MAX = 1_024;
 
-/** The bytes by which the votes in these certificates are too long. */
+/** The bytes by which the votes in these certificates are too long. A second copy of a vote adds nothing. */
 export function paddingOf(certificates: readonly PackedCertificate[]): number {
-  const votes = certificates.flatMap(({ payloads }) => payloads);
-  return votes.reduce((sum, { length }) => sum + Math.max(0, length - VOTE_BYTES_MAX), 0);
+  const padded = certificates.flatMap(({ payloads }) => payloads).filter(({ length }) => length > VOTE_BYTES_MAX);
+  const votes = padded.filter((vote, index) => padded.findIndex((other) => Buffer.compare(vote, other) === 0) === index);
+  return votes.reduce((sum, { length }) => sum + length - VOTE_BYTES_MAX, 0);
 }
 
 /** The padding in a record, and the fields and kinds of messages that the record stores. */
