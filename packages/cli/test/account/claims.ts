@@ -8,6 +8,8 @@ export interface Place {
   readonly view: number | null;
   /** 0 for a proposal, and 1 or 2 for a vote. */
   readonly place: number;
+  /** The request that the screen follows. After a fork, the other side has another one. */
+  readonly request: { readonly client: string; readonly timestamp: number } | null;
   readonly quorum: number;
   readonly answers: number;
 }
@@ -305,12 +307,10 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     "The client has no answer: it needs .*",
-    ({ truth }) => {
-      // After a fork, the other side's requests can have their answers.
-      const requests = truth.executed.flatMap((event) => event.requests);
+    ({ truth, request }) => {
       const answers = truth.all("answered").filter(({ seq }) => seq === truth.seq);
       const isOpen = ({ client, timestamp }) => !answers.some((each) => each.client === client && each.timestamp === timestamp);
-      return answers.length === 0 || requests.some(isOpen);
+      return isOpen(request) && (answers.length === 0 || truth.executed.some(({ requests }) => requests.some(isOpen)));
     },
   ],
   [

@@ -168,7 +168,7 @@ function* falsePanel(lecture, { events }) {
   for (const { act: index, name, text, reached } of steps) {
     const act = account.acts[index];
     const view = name === "outcome" ? null : (act?.view ?? null);
-    const where = { ...account.rules, truth, view, place: act?.kind === "round" ? reached - 1 : -1 };
+    const where = { ...account.rules, request: account.request, truth, view, place: act?.kind === "round" ? reached - 1 : -1 };
     yield* falseSentences(withViewNumbers(text), where).map((sentence) => `is false in the panel: ${account.seq}: ${sentence}`);
   }
 }

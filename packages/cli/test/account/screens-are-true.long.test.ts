@@ -231,7 +231,8 @@ function droppedAsForged(truth: Truth, events: readonly TraceEvent[]): readonly 
 function falseSummary(account: Account, truth: Truth): readonly string[] {
   const sentences = outcomeOf(account).kind === "open" ? [] : summaryOf(account);
   const viewOf = (kind: string) => (kind === "plain" ? (shownRound(account)?.view ?? null) : null);
-  return sentences.flatMap(({ kind, text }) => falseSentences(text, { ...account.rules, truth, view: viewOf(kind), place: 1 }));
+  const where = { ...account.rules, request: account.request, truth, place: 1 };
+  return sentences.flatMap(({ kind, text }) => falseSentences(text, { ...where, view: viewOf(kind) }));
 }
 
 function problemsIn(run: RandomRun): readonly string[] {
@@ -244,10 +245,11 @@ function problemsIn(run: RandomRun): readonly string[] {
       const truth = new Truth(run, account.seq, events);
       const found = [...falseRow(account, truth), ...falseNames(account, truth)];
       const steps = stepsOf(account);
+      const where = { ...rules, request: account.request, truth };
       for (const [index, step] of steps.entries()) {
         const act = account.acts[step.act];
         const view = step.name === "outcome" ? null : (act?.view ?? null);
-        found.push(...falseSentences(step.text, { ...rules, truth, view, place: act?.kind === "round" ? step.reached - 1 : -1 }));
+        found.push(...falseSentences(step.text, { ...where, view, place: act?.kind === "round" ? step.reached - 1 : -1 }));
         if (step.act !== steps[index + 1]?.act)
           found.push(...falseLights(account, step, truth), ...falseCells(account, step, truth));
       }
@@ -261,7 +263,7 @@ function problemsIn(run: RandomRun): readonly string[] {
       found.push(...without(lasting, ...counted, ...refused).map((vote) => `${vote} has disappeared`));
       shown.set(account.seq, counted);
       if (events === run.events && (account.liars.size > 0 || truth.all("link-fault").length > 0))
-        found.push(...falseChart(run, truth, { ...rules, truth, view: null, place: 1 }));
+        found.push(...falseChart(run, truth, { ...where, view: null, place: 1 }));
       problems.push(...found.map((problem) => `number ${account.seq} after ${events.length} events: ${problem}`));
     }
   };
