@@ -30,4 +30,21 @@ describe("the size of a classic", () => {
       "more than 100,000 messages, so an instance might not finish",
     );
   });
+
+  it("gets a warning if the rules loop", () => {
+    const looping = {
+      ...oral,
+      start() {
+        for (;;);
+      },
+    };
+    // The trial has the processor for all of its time, however busy the computer is.
+    const { cpuUsage } = process;
+    process.cpuUsage = () => ({ user: 100_000, system: 0 });
+    try {
+      expect(sizeWarning(looping, { replicas: 7, faults: 2 }, "run", 100)).to.contain("took more than 0.1 s");
+    } finally {
+      process.cpuUsage = cpuUsage;
+    }
+  });
 });
