@@ -69,7 +69,7 @@ function* falseVotes({ seq, replicas }, truth) {
 
 function* falseWords(text, lecture, truth) {
   const sentBy = (id) => truth.all("sent").filter(({ replica }) => replica === +id);
-  for (const [ids, state] of [...matches(text, "(\\d+) is (down|paused)"), ...matches(text, "IDS are (down|paused)")])
+  for (const [ids, state] of matches(text, "IDS (?:is|are) (down|paused)"))
     if (!idsIn(ids).every((id) => lecture.processes[id].state === state)) yield `is not ${state}`;
   for (const [id, kind] of matches(text, "replica (\\d+) (?:has not sent a|sent no) ([\\w-]+)"))
     if (sentBy(id).some(({ statement }) => statement.kind === kind && statement.view === lecture.cluster.status(+id)?.view))

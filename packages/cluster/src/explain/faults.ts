@@ -2,7 +2,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
 import { heldBy, stakeNote } from "../folder/stakes.js";
-import { absences, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
+import { absences, clausesText, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { formerLiarsText } from "../model/dag.js";
 import { endsTexts } from "../model/fault-list.js";
 import { faultWords, isCut, isUnreached, linkOf } from "../model/links.js";
@@ -145,7 +145,7 @@ function changeOfView(s: Situation): Judgement | null {
   });
   if (asking.length < quorum) {
     const others = replicas.filter(({ id }) => !asking.includes(id));
-    const missing = absences(others, (replica) => whyAbsent(replica) ?? notYet, listed).join(", ");
+    const missing = clausesText(absences(others, (replica) => whyAbsent(replica) ?? notYet, listed));
     return blocked(`, but ${quorum} are needed; ${missing}`);
   }
   const absence = replicas[leader] && whyAbsent(replicas[leader]);

@@ -2,7 +2,7 @@ import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } fro
 import { amountText, distinct, groupBy, listed, range, type Said, type SlotStatus, stakeOf, without } from "@bft/core";
 import { awaitedChange, decidedByText, divergenceText, outcomeOf } from "@bft/observe/account";
 import { heldBy } from "../folder/stakes.js";
-import { absences, being, both, whyAbsent, whyNotVoting } from "../model/absence.js";
+import { absences, being, both, clausesText, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { executedBatches, stateConflict } from "../model/fork.js";
 import { isCut } from "../model/links.js";
 import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../model/model.js";
@@ -215,11 +215,6 @@ function waitsForVotes(s: Situation, holder: Holder): Judgement {
   const decided = `${replicasNamed(before)} had executed it, so it is ${slotWords.decided} and cannot change`;
   const causes = [blockerOf(s), before.length === 0 ? null : { text: decided, section: sections.execution }];
   return { kind, text: `waits for ${more}: ${clausesText([voted, ...lacking])}`, section, causes };
-}
-
-/** With a comma, "cut off from replica 0, 2 is down" would read as if both replicas were down. */
-function clausesText(clauses: readonly string[]): string {
-  return clauses.join(clauses.slice(0, -1).some((clause) => /\d$/.test(clause)) ? "; " : ", ");
 }
 
 const having = (words: string): Said => ({ one: `has ${words}`, many: `have ${words}` });

@@ -37,6 +37,11 @@ export function absences(
   return groups.map((group) => `${name(idsOf(group))} ${group.length === 1 ? group[0].one : group[0].many}`);
 }
 
+/** With a comma, "cut off from replica 0, 2 is down" would read as if both replicas were down. */
+export function clausesText(clauses: readonly string[]): string {
+  return clauses.join(clauses.slice(0, -1).some((clause) => /\d$/.test(clause)) ? "; " : ", ");
+}
+
 export function absenceDetail({ id, process, replay, whyDown, whyUnknown }: Observation, replicas: readonly Observation[]) {
   if (replay !== null) return replayText(id, replay);
   if (whyDown !== null) return `replica ${id} is down: ${whyDown}`;

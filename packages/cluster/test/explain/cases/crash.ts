@@ -42,7 +42,7 @@ export const CRASH: readonly Case[] = [
     ],
     kind: "view-change",
     verdict:
-      "index 12 is the next one, but 1 request is still waiting: the election of term 4 is in progress: replica 0 votes for replica 0, but 2 are needed; 1 has not voted for replica 0, 2 is down",
+      "index 12 is the next one, but 1 request is still waiting: the election of term 4 is in progress: replica 0 votes for replica 0, but 2 are needed; 1 has not voted for replica 0; 2 is down",
     section: "§5.2",
   },
   {
