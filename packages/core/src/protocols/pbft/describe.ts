@@ -112,7 +112,7 @@ export const telling = tellingOf<PbftMessage>(statementOf);
 export function batchesIn({ message, attachment }: Signed<PbftMessage>, { hash }: Pick<Ports, "hash">): readonly CarriedBatch[] {
   if (attachment === null || (message.kind !== "pre-prepare" && message.kind !== "committed")) return [];
   const vote = message.kind === "committed" ? message.commits[0]?.message : message;
-  // A liar can attach another batch to genuine commits, which must not rename the batch that they are for.
-  if (vote === undefined || (message.kind === "committed" && hash(attachment) !== vote.digest)) return [];
+  // A liar can attach another batch to a genuine digest, which must not rename the batch that it stands for.
+  if (vote === undefined || hash(attachment) !== vote.digest) return [];
   return carriedBatch(vote.seq, readBatch(attachment, vote.digest));
 }
