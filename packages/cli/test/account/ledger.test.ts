@@ -18,6 +18,21 @@ describe("the account of a sequence number", () => {
     expect(account && stepsOf(account).at(-1)?.text).to.match(/replica \d skipped (another )?"get x" as a repeat/);
   });
 
+  it("prefers a proven name of a batch to an unproven one, whichever comes first", () => {
+    const events = eventsAfter(["set x 1"], "pbft", 1, 2500);
+    const { digest } = events.find((event) => event.kind === "executed");
+    const unproven = { digest, operations: ["set x 2"], count: 1, isUnproven: true };
+    // A busy primary leaves its batches unnamed.
+    const unnamed = events.map((event) => ({ ...event, batches: undefined }));
+    for (const trace of [events, unnamed]) {
+      const ledger = new Ledger(rulesOf("pbft", 4, 1));
+      ledger.name(unproven);
+      for (const event of trace) ledger.observe(event);
+      ledger.name(unproven);
+      expect(batchName(ledger.accountOf(1), digest)).to.equal("set x 1");
+    }
+  });
+
   it("does not let the client accept replies if its history has no answer", () => {
     const ledger = new Ledger(rulesOf("pbft", 4, 1));
     for (const event of eventsAfter(["set x 1"], "pbft", 1, 2500)) if (event.kind !== "answered") ledger.observe(event);

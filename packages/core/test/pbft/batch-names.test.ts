@@ -12,7 +12,9 @@ describe("the batch that a trace names for a pre-prepare", () => {
     expect(batchesIn(proposal, ports).map(({ digest }) => digest)).to.deep.equal([genuine.digest]);
   });
 
-  it("is none if the attachment has another digest", () => {
-    expect(batchesIn({ ...proposal, attachment: other.bytes }, ports)).to.deep.equal([]);
+  it("is unproven if the attachment has another digest", () => {
+    const proofs = (signed) => batchesIn(signed, ports).map(({ isUnproven }) => isUnproven);
+    expect(proofs(proposal)).to.deep.equal([undefined]);
+    expect(proofs({ ...proposal, attachment: other.bytes })).to.deep.equal([true]);
   });
 });

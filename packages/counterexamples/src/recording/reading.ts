@@ -69,7 +69,8 @@ export class MessageReader {
     const { telling, words } = this.#protocol;
     const statement = telling.statementOf(signed.message, { to, replicas: this.#replicas });
     if (signed.kind === "own") return this.#readOwn(signed.message as ProtocolMessage, statement);
-    for (const { digest, operations } of this.#protocol.batchesIn?.(signed, { hash }) ?? []) this.batches.set(digest, operations);
+    for (const { digest, operations, isUnproven } of this.#protocol.batchesIn?.(signed, { hash }) ?? [])
+      if (!isUnproven || !this.batches.has(digest)) this.batches.set(digest, operations);
     const said = this.#readStatement(statement, seq);
     const kind = words.messages[statement.kind] ?? statement.kind;
     return said && { kind, phase: placeInRound(statement.kind), view: null, seq: null, digest: null, details: {}, ...said };

@@ -119,7 +119,12 @@ export class Ledger {
   }
 
   name(batch: BatchName): void {
-    this.#names.set(batch.digest, batch);
+    if (!batch.isUnproven || !this.#names.has(batch.digest)) this.#names.set(batch.digest, batch);
+  }
+
+  #isNamed(digest: string): boolean {
+    const name = this.#names.get(digest);
+    return name !== undefined && !name.isUnproven;
   }
 
   /** For an event whose neighbours are missing. It still shows who is down, who lies, and which numbers are in use. */
@@ -274,10 +279,10 @@ export class Ledger {
       for (const skip of skips) if (skip.fate.kind !== "waiting") this.#waiting.delete(requestText(skip));
     }
     // The event omits requests that were executed before, so the proposal names the batch better.
-    if (requests.length > 0 && !this.#names.has(digest))
+    if (requests.length > 0 && !this.#isNamed(digest))
       this.name(batchNameOf({ digest, operations: requests.flatMap(({ operations }) => operations) }));
     const [lost] = skips.filter(({ fate }) => fate.kind === "skipped");
-    if (lost !== undefined && !this.#names.has(digest)) this.name({ digest, operations: [lost.operation], count: lost.count });
+    if (lost !== undefined && !this.#isNamed(digest)) this.name({ digest, operations: [lost.operation], count: lost.count });
     // After a power failure, a replica can execute a number again.
     if (entry === null || entry.executions.some((each) => each.replica === replica && each.digest === digest)) return;
     entry.digests.set(digest, true);

@@ -265,7 +265,8 @@ export class Simulation {
 
   #saidIn({ from, to, signed, sentAt }: Flight): Said | null {
     const batches = this.#protocol.batchesIn?.(signed, HASHING) ?? [];
-    for (const { digest, operations } of batches) this.#define(digest, operations, sentAt);
+    // A digest keeps its first name here, so that name must be certain.
+    for (const { digest, operations, isUnproven } of batches) if (!isUnproven) this.#define(digest, operations, sentAt);
     if (signed.kind === "request") {
       // A replica's request to join is no passenger's wish, and nobody passes it on.
       if (signed.signer.role === "replica") return null;

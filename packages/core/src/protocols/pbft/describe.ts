@@ -112,7 +112,9 @@ export const telling = tellingOf<PbftMessage>(statementOf);
 export function batchesIn({ message, attachment }: Signed<PbftMessage>, { hash }: Pick<Ports, "hash">): readonly CarriedBatch[] {
   if (attachment === null || (message.kind !== "pre-prepare" && message.kind !== "committed")) return [];
   const vote = message.kind === "committed" ? message.commits[0]?.message : message;
-  // A liar can attach another batch to a genuine digest, which must not rename the batch that it stands for.
-  if (vote === undefined || hash(attachment) !== vote.digest) return [];
-  return carriedBatch(vote.seq, readBatch(attachment, vote.digest));
+  if (vote === undefined) return [];
+  const batches = carriedBatch(vote.seq, readBatch(attachment, vote.digest));
+  if (hash(attachment) === vote.digest) return batches;
+  // A liar has falsified either the digest or the batch. Commits leave no doubt that it was the batch.
+  return message.kind === "committed" ? [] : batches.map((batch) => ({ ...batch, isUnproven: true }));
 }

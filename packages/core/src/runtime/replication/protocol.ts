@@ -42,7 +42,8 @@ export function quorumsIn(
   return protocol.quorums(replicas, faults, stakes);
 }
 
-export type CarriedBatch = Readonly<{ seq: number; digest: string; operations: readonly string[] }>;
+/** `isUnproven`: the operations have another digest. They may name `digest` only while nothing else does. */
+export type CarriedBatch = Readonly<{ seq: number; digest: string; operations: readonly string[]; isUnproven?: boolean }>;
 
 export interface Protocol<M extends MessageBase = MessageBase> {
   readonly name: ProtocolName;

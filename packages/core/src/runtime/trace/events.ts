@@ -42,8 +42,8 @@ const request = {
 };
 export interface ExecutedRequest extends Struct<typeof request> {}
 
-const batchName = { digest: text, operations: list(text), count: natural };
-/** A batch as people know it: its first operations, and how many it has in all. */
+const batchName = { digest: text, operations: list(text), count: natural, isUnproven: optional(boolean) };
+/** A batch as people know it: its first operations, and how many it has in all. `CarriedBatch` explains the flag. */
 export interface BatchName extends Struct<typeof batchName> {}
 
 /**

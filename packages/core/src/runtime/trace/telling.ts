@@ -89,8 +89,9 @@ const OPERATION_LENGTH_MAX = 80;
 
 type WholeBatch = Omit<BatchName, "count">;
 
-export function batchNameOf({ digest, operations }: WholeBatch): BatchName {
-  return { digest, operations: operations.slice(0, OPERATIONS_NAMED).map(operationName), count: operations.length };
+export function batchNameOf({ digest, operations, isUnproven }: WholeBatch): BatchName {
+  const name = { digest, operations: operations.slice(0, OPERATIONS_NAMED).map(operationName), count: operations.length };
+  return isUnproven ? { ...name, isUnproven } : name;
 }
 
 export function operationName(text: string): string {

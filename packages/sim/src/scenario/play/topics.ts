@@ -120,7 +120,8 @@ function joinSends(events: readonly TraceEvent[]): readonly TraceEvent[] {
 function batchNamesIn(events: readonly TraceEvent[]): NameBatch {
   const names = new Map<string, string>([[EMPTY_DIGEST, "the null request"]]);
   const batches = events.flatMap((event) => (event.kind === "sent" ? (event.batches ?? []) : []));
-  for (const batch of batches) if (batch.count > 0) names.set(batch.digest, batchText(batch));
+  for (const batch of batches)
+    if (batch.count > 0 && !(batch.isUnproven && names.has(batch.digest))) names.set(batch.digest, batchText(batch));
   return (digest) => names.get(digest) ?? `batch ${shortDigest(digest)}`;
 }
 
