@@ -1,5 +1,15 @@
 import { execFileSync, spawn } from "node:child_process";
-import { chownSync, copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/basics/errors";
@@ -53,6 +63,8 @@ describe("a cluster's processes and its folder", () => {
     const child = lab.spawn("up");
     const ended = finished(child);
     await until("it serves", async () => (await lab.run("status")).stdout.includes("4 of 4 up"));
+    // The replicas serve a moment before the command notices it and gives up its lock.
+    await until("the start is over", () => !existsSync(new ClusterPaths(lab.cluster).start));
     return { child, ended };
   }
 
