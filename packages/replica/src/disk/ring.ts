@@ -50,7 +50,8 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
   // The log has its own folder, except that earlier releases put the first log into the replica's folder.
   const replicaFolder = /^(log|data)-/.test(basename(dataFolder)) ? dirname(dataFolder) : dataFolder;
-  const closed = ["trace", "recording"].flatMap((name) => ringSegments(join(replicaFolder, name)).slice(0, -1));
+  // The numbers say which segment of a ring is the oldest. The wall clock only chooses between the two rings.
+  const closed = ["trace", "recording"].flatMap((name) => ringSegments(join(replicaFolder, name)).slice(0, -1)[0] ?? []);
   const dated = closed.map(({ path }) => ({ path, at: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
   const [oldest] = dated.sort((a, b) => a.at - b.at);
   if (oldest !== undefined) rmSync(oldest.path, { force: true });

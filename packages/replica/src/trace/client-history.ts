@@ -8,7 +8,7 @@ import { isHistory } from "../cluster/own-names.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.js";
-import { beginningOf, bytesIn, packParts } from "./packing.js";
+import { beginningOf, bytesIn, dateAsLatest, packParts } from "./packing.js";
 
 /** Limits all histories of a cluster together. */
 const HISTORY_BYTES_MAX = 64 << 20;
@@ -159,6 +159,7 @@ export class ClientHistory {
     this.#fd = openSync(this.#path, "a", 0o600);
     closeSync(full);
     appendFileSync(this.#fd, lineOf(this.#header));
+    dateAsLatest(kept, this.#path);
     this.#isPacking = true;
     void packParts(this.#folder, this.#bytesMax).finally(() => {
       this.#isPacking = false;

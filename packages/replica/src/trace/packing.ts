@@ -1,9 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { createWriteStream, existsSync, lstatSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
+import { createWriteStream, existsSync, lstatSync, readdirSync, readSync, rmSync, statSync, utimesSync } from "node:fs";
 import { open, readdir, rename, rm, stat, utimes } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
+import { ignoring, systemCode } from "@bft/basics/errors";
 import { openFile, readIfThere } from "@bft/basics/files";
 import { sum } from "@bft/core";
 import { isHistory } from "../cluster/own-names.js";
@@ -78,16 +79,16 @@ function without(omitted: RegExp, lines: Buffer): Buffer {
   return lines.subarray(0, kept);
 }
 
-const UNFINISHED_MS = 60_000;
-const UNFINISHED_NAME = /^(?:state-\d+|.*\.jsonl\.[0-9a-f-]{36})\.new$/;
+const UNFINISHED_NAME = /^(.*\.jsonl)\.[0-9a-f-]{36}\.new$/;
 
-/** Deletes the files that killed processes were still packing. */
+/**
+ * Deletes the files that killed processes were still packing.
+ * Once the original is packed or deleted, nobody needs such a file, even if its process is still at work.
+ */
 export async function removeUnfinished(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
-    if (!UNFINISHED_NAME.test(name)) continue;
-    const path = join(folder, name);
-    const { mtimeMs } = await stat(path);
-    if (Date.now() - mtimeMs > UNFINISHED_MS) await rm(path, { force: true });
+    const original = UNFINISHED_NAME.exec(name)?.[1];
+    if (original !== undefined && !existsSync(join(folder, original))) await rm(join(folder, name), { force: true });
   }
 }
 
@@ -134,26 +135,64 @@ export function packParts(folder: string, bytesMax: number): Promise<void> {
 }
 
 /** A user's file can have such a name too, so ask `isHistory` before changing a file. */
+const PART_NAME = /^client-\d+\.\d+\.jsonl(\.gz)?$/;
+
 function partsIn(folder: string): readonly string[] {
-  const names = readdirSync(folder).filter((name) => /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name));
+  const names = readdirSync(folder).filter((name) => PART_NAME.test(name));
   return names.map((name) => join(folder, name));
+}
+
+/**
+ * The oldest parts are deleted first, and the times of their files say which those are. If the wall clock has been set
+ * back, a new part would seem older than the others. It then gets a time just after theirs.
+ * @param present a file that has just been written
+ */
+export function dateAsLatest(part: string, present: string): void {
+  const timeOf = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const latestMs = partsIn(dirname(part)).reduce((latest, path) => Math.max(latest, timeOf(path)), 0);
+  if (latestMs <= timeOf(present)) return;
+  const seconds = (latestMs + 1) / 1000;
+  // Another process might have packed the part already.
+  ignoring(["ENOENT"], () => utimesSync(part, seconds, seconds));
 }
 
 async function packNow(folder: string, bytesMax: number): Promise<void> {
   try {
-    await removeUnfinished(folder);
     const isFree = (path: string) => !existsSync(path) || isHistory(path);
-    for (const path of partsIn(folder)) if (!isPacked(path) && isHistory(path) && isFree(path + PACKED)) await pack(path);
-    if (bytesIn(folder) <= bytesMax) return;
-    const parts = partsIn(folder)
-      .map((path) => ({ path, stats: lstatSync(path) }))
-      .sort((a, b) => a.stats.mtimeMs - b.stats.mtimeMs);
-    for (const [index, { path }] of parts.entries()) {
-      if (sum(parts.slice(index), ({ stats }) => stats.size) <= PARTS_SHARE_MIN * bytesMax) return;
-      if (isHistory(path)) rmSync(path, { force: true });
-      if (bytesIn(folder) <= bytesMax) return;
-    }
+    const listed = partsIn(folder);
+    for (const path of listed)
+      if (!isPacked(path) && isHistory(path) && isFree(path + PACKED)) await pack(path).catch(unlessPackedByOthers);
+    await removeUnfinished(folder);
+    deleteOldest(folder, bytesMax, new Set(listed));
   } catch {
-    // The disk might be full, or another client has just packed the same file.
+    // The disk might be full.
+  }
+}
+
+function unlessPackedByOthers(error: unknown): void {
+  if (systemCode(error) !== "ENOENT") throw error;
+}
+
+/**
+ * Parts that clients have begun since the folder was `listed` don't count, because they might shrink to almost nothing.
+ * Their own clients pack them, and then come here.
+ */
+function deleteOldest(folder: string, bytesMax: number, listed: ReadonlySet<string>): void {
+  const files = readdirSync(folder).flatMap((name) => {
+    const path = join(folder, name);
+    const isShrinking = UNFINISHED_NAME.test(name) || (PART_NAME.test(name) && !isPacked(path) && !listed.has(path));
+    const stats = isShrinking ? undefined : lstatSync(path, { throwIfNoEntry: false });
+    return stats === undefined ? [] : { path, isPart: PART_NAME.test(name), bytes: stats.size, atMs: stats.mtimeMs };
+  });
+  const parts = files.filter(({ isPart }) => isPart).sort((a, b) => a.atMs - b.atMs);
+  let allBytes = sum(files, ({ bytes }) => bytes);
+  let partBytes = sum(parts, ({ bytes }) => bytes);
+  for (const { path, bytes } of parts) {
+    if (allBytes <= bytesMax || partBytes <= PARTS_SHARE_MIN * bytesMax) return;
+    partBytes -= bytes;
+    // Another process might have deleted this part a moment ago.
+    if (existsSync(path) && !isHistory(path)) continue;
+    rmSync(path, { force: true });
+    allBytes -= bytes;
   }
 }

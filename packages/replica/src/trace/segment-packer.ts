@@ -22,6 +22,7 @@ export type KeptState = Readonly<{ seq: number; root: Snapshot }>;
 export async function packSegments(folder: string, signal?: AbortSignal, unpackedBytesMax = UNPACKED_BYTES_MAX): Promise<void> {
   try {
     await removeUnfinished(folder);
+    removeUnfinishedStates(folder);
     const unpacked = ringSegments(folder).filter(({ path }) => !isPacked(path));
     let bytes = sum(unpacked, ({ path }) => statSync(path).size);
     for (const { path } of unpacked) {
@@ -47,15 +48,25 @@ export function keepState(folder: string, path: string): void {
   const saved = statSync(path, { throwIfNoEntry: false });
   if (saved === undefined || saved.size > STATES_BYTES_MAX / 4) return;
   const before = statesIn(folder).map((state) => ({ ...state, ...statSync(state.path) }));
-  if (saved.mtimeMs < (before.at(-1)?.mtimeMs ?? 0) + BETWEEN_STATES_MS) return;
+  // The files outlast a boot, so only the wall clock can compare them. If it has been set back, keep a state, too.
+  if (Math.abs(saved.mtimeMs - (before.at(-1)?.mtimeMs ?? 0)) < BETWEEN_STATES_MS) return;
   const bytes = saved.size + sum(before, ({ size }) => size);
   if (bytes > STATES_BYTES_MAX) for (const [i, state] of before.entries()) if (i % 2 === 1) rmSync(state.path);
   linkSync(path, nextState(folder));
 }
 
+/** The folders in which this process is writing a state. Only the replica writes states into its folder. */
+const writing = new Set<string>();
+
+function removeUnfinishedStates(folder: string): void {
+  if (writing.has(folder)) return;
+  for (const name of namesIn(folder)) if (/^state-\d+\.new$/.test(name)) rmSync(join(folder, name), { force: true });
+}
+
 export async function keepBeginning(folder: string, state: KeptState): Promise<void> {
   if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(folder, state.seq)?.seq === state.seq) return;
-  await writeState(nextState(folder), state);
+  writing.add(folder);
+  await writeState(nextState(folder), state).finally(() => writing.delete(folder));
 }
 
 function nextState(folder: string): string {
