@@ -1,30 +1,32 @@
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { Lab, until } from "../support/lab.js";
+import type { Readable } from "node:stream";
+import { expect } from "chai";
+import { SettableClocks } from "../support/clocks.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
-const HOURS = 8;
+const HOUR = 3_600_000;
 
-describe("a cluster on a laptop that has slept", () => {
+describe("a cluster on a host whose clocks jump", () => {
   let lab: Lab;
-  before(async () => {
+  beforeEach(async () => {
     lab = await Lab.open();
+    lab.reusesProcesses = false;
   });
-  after(() => lab.close());
+  afterEach(() => lab.close());
 
-  it("has the right time again", async () => {
-    // Once the file `slept` exists, the wall clock of each process is ahead. Its other clocks stay as they are.
-    const [clock, slept] = [join(lab.dir, "clock.cjs"), join(lab.dir, "slept")];
-    const ahead = `require("node:fs").existsSync(${JSON.stringify(slept)}) ? ${HOURS * 3_600_000} : 0`;
-    writeFileSync(clock, `const now = Date.now; Date.now = () => now() + (${ahead});`);
-    lab.runtime = join(lab.dir, "node");
-    const script = `#!/bin/sh\nNODE_OPTIONS='--require "${clock}"' exec '${process.execPath}' "$@"\n`;
-    writeFileSync(lab.runtime, script, { mode: 0o755 });
-    await lab.ok("up", "--detach", "--protocol", "raft");
+  async function upWithClocks(system: "linux" | "macos", ...flags: readonly string[]): Promise<SettableClocks> {
+    const clocks = new SettableClocks(lab.dir, system);
+    lab.env["NODE_OPTIONS"] = clocks.nodeOptions;
+    await lab.ok("up", "--detach", ...flags);
+    return clocks;
+  }
+
+  it("has the right time again after a sleep that only the wall clock shows", async () => {
+    const clocks = await upWithClocks("linux", "--protocol", "raft");
     const gateway = lab.spawn("gateway", "--redis", "0", "--json");
-    const [line] = await once(createInterface({ input: gateway.stdout as NodeJS.ReadableStream }), "line");
+    const [line] = await once(createInterface({ input: gateway.stdout as Readable }), "line");
     const socket = connect(JSON.parse(line).redis, "127.0.0.1");
     const ask = async (command: string) => {
       socket.write(`${command}\r\n`);
@@ -32,10 +34,34 @@ describe("a cluster on a laptop that has slept", () => {
     };
     try {
       await until("a key has a deadline", async () => (await ask("SET session a EX 3600")) === "+OK");
-      writeFileSync(slept, "");
+      clocks.step(8 * HOUR);
       await until("the key has ended", async () => (await ask("GET session")) === "$-1");
     } finally {
       socket.destroy();
     }
+  });
+
+  it("keeps the order of events, and labels each with what the wall clock showed", async () => {
+    const clocks = await upWithClocks("macos", "--view-timeout", "60s");
+    const feed: { event: string; atMs: number; text?: string }[] = [];
+    const dashboard = lab.spawn("dashboard", "--json");
+    createInterface({ input: dashboard.stdout as Readable }).on("line", (line) => feed.push(JSON.parse(line)));
+    const jumps = [() => clocks.step(-HOUR), () => clocks.step(3 * HOUR), () => clocks.sleep(5 * HOUR)];
+    for (const [index, jump] of jumps.entries()) {
+      jump();
+      const beforeMs = clocks.wallMs;
+      await lab.ok("submit", `set x ${index}`);
+      const told = () => feed.find(({ text }) => text?.includes(`set x ${index}`));
+      await until(`the dashboard tells of operation ${index}`, () => told() !== undefined);
+      expect(told()?.atMs).to.be.within(beforeMs - 100, clocks.wallMs + 100);
+    }
+    // The latest event now has an earlier label than all the others.
+    await lab.ok("link", "2", "3", "--delay", "1ms");
+    clocks.step(-20 * HOUR);
+    const beforeMs = clocks.wallMs;
+    await lab.ok("kill", "2,3");
+    const { verdict } = JSON.parse((await lab.run("status", "--json")).stdout);
+    expect(verdict.kind).to.equal("stalled");
+    expect(verdict.sinceMs).to.be.within(beforeMs - 100, beforeMs + PATIENCE_MS);
   });
 });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { estimatedTime } from "@bft/core";
-import { watchForSleep } from "@bft/net";
+import { wallNow, watchForSleep } from "@bft/net";
 import { type ClusterClient, quorumsOf } from "@bft/replica";
 
 const ASK_EVERY_MS = 1000;
@@ -18,14 +18,14 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
   /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
   let aheadMs = null as number | null;
   // Right after a sleep, the time is hours behind, and a new lock would end as soon as that is corrected.
-  const isWaking = watchForSleep({ wallMs: () => Date.now(), steadyMs: () => performance.now() });
+  const isWaking = watchForSleep({ wallMs: wallNow, steadyMs: () => performance.now() });
 
   async function ask(): Promise<void> {
     isWaking();
     const answers = await client.timesAhead(ANSWER_MS);
     const said = answers.filter((each) => each !== null);
     // Replicas of an older version of bft report no time. Use this host's clock for them.
-    const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
+    const times = said.map((each) => (each === "earlier-release" ? wallNow() - performance.now() : each));
     const stakes = client.config.stakes?.filter((_, id) => answers[id] !== null);
     const agreed = estimatedTime(times, quorumsOf(client.config), stakes);
     if (agreed !== null && Math.abs(agreed - (aheadMs ?? Number.POSITIVE_INFINITY)) > EXACT_MS) aheadMs = agreed;

@@ -1,4 +1,5 @@
 // @peculiar/x509 needs this.
+import { wallNow } from "./clock.js";
 import "reflect-metadata";
 import { X509CertificateGenerator } from "@peculiar/x509";
 
@@ -8,7 +9,7 @@ const VALID_MS = 20 * 365 * 86_400_000;
 export async function newCertificate(): Promise<{ readonly key: string; readonly cert: string }> {
   const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
   const keys = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
-  const now = Date.now();
+  const now = wallNow();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: "CN=bft",
     // The certificate is valid in the past too, because the peer's clock can be behind.

@@ -1,7 +1,7 @@
 import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
 import { setRealTimer } from "./real-time.js";
-import { TimeOfDay } from "./time-of-day.js";
+import { countingSleep, TimeOfDay } from "./time-of-day.js";
 
 export interface Clock {
   /** Milliseconds since a fixed moment. Never goes backwards. */
@@ -10,8 +10,24 @@ export interface Clock {
   setTimer(fn: () => void, ms: number): () => void;
 }
 
-/** The time of this process, corrected towards that of the other replicas. */
-export const timeOfDay = new TimeOfDay({ wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 });
+/**
+ * The wall clock, in milliseconds since 1970. People and NTP set it in both directions, so it only labels events.
+ * Take durations and order from `performance.now()`, or between processes from `traceNow` (docs/adr/0210).
+ */
+export function wallNow(): number {
+  return Date.now();
+}
+
+const steadyMs = () => performance.now();
+
+/**
+ * The time of this process, corrected towards that of the other replicas.
+ * On macOS, the steady clock counts a sleep by itself, and the uptime has only whole seconds.
+ */
+export const timeOfDay = new TimeOfDay({
+  wallMs: wallNow,
+  steadyMs: process.platform === "linux" ? countingSleep(steadyMs, () => uptime() * 1000) : steadyMs,
+});
 
 export const systemClock: Clock = { now: () => performance.now(), setTimer: setRealTimer };
 

@@ -216,8 +216,11 @@ export class FramedSocket {
       const cancel = clock.setTimer(() => resolve(null), withinMs);
       this.#onTime = (timeMs) => {
         cancel();
+        const answeredAt = clock.now();
+        // After a suspension or a sleep, the answer can be read before the overdue timer fires. It says nothing then.
+        const isLate = answeredAt - askedAt > withinMs;
         // Assume that the peer read its clock halfway through the round trip.
-        resolve(timeMs - (askedAt + clock.now()) / 2);
+        resolve(isLate ? null : timeMs - (askedAt + answeredAt) / 2);
       };
       this.writeNow(Uint8Array.of(PING));
     });

@@ -1,5 +1,5 @@
 export { ClientDriver } from "./client-driver.js";
-export { type Clock, systemClock } from "./clock.js";
+export { type Clock, systemClock, wallNow } from "./clock.js";
 export { DEFAULT_LIMITS as DEFAULT_NET_LIMITS, type NetLimits, tokenBucket } from "./context.js";
 export { Keyring, type Member, OPERATOR, PublicKeys, portsOf, sha256 } from "./crypto/keyring.js";
 export { generateKeyPair, KeyFileError, type PrincipalKey, parseKeyFile, readKeyFile, writeKeyFile } from "./crypto/keys.js";

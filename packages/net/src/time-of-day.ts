@@ -34,6 +34,27 @@ export interface Clocks {
   steadyMs(): number;
 }
 
+/** The uptime can have whole seconds, so a smaller lead over the steady clock proves no sleep. */
+const SLEEP_MS_MIN = 2_000;
+
+/**
+ * Returns a clock that is as fine as `steadyMs`, and also counts the time in which the host has slept.
+ * On Linux, only the uptime does that.
+ */
+export function countingSleep(steadyMs: () => number, uptimeMs: () => number): () => number {
+  // The clocks are read in such an order that a stall between two readings never looks like a sleep.
+  const beganMs = steadyMs();
+  const leadMs = uptimeMs() - beganMs;
+  let sleptMs = 0;
+  return () => {
+    const upMs = uptimeMs();
+    const nowMs = steadyMs();
+    const missedMs = upMs - leadMs - nowMs;
+    if (missedMs - sleptMs > SLEEP_MS_MIN) sleptMs = missedMs;
+    return nowMs + sleptMs;
+  };
+}
+
 /** A replica's time. It begins with the wall clock, but then only `correct` can make it jump. */
 export class TimeOfDay {
   readonly #clocks: Clocks;

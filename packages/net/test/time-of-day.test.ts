@@ -1,6 +1,6 @@
 import { agreedTime, range } from "@bft/core";
 import { expect } from "chai";
-import { TimeOfDay, timeByClocks, watchForSleep } from "../src/time-of-day.js";
+import { countingSleep, TimeOfDay, timeByClocks, watchForSleep } from "../src/time-of-day.js";
 
 const HOUR = 3_600_000;
 
@@ -40,6 +40,20 @@ describe("the time of the replicas", () => {
   it("returns with clocks that were set ahead by mistake, but never goes further back", () => {
     const set = cluster([HOUR, HOUR, HOUR]);
     expect([9, 0, 1].map((hours) => set(...Array(3).fill(hours * HOUR))[0])).to.deep.equal([9, 1, 1]);
+  });
+
+  it("runs evenly if the uptime has whole seconds, and counts a sleep that only the uptime shows", () => {
+    let [sleptMs, steadyMs] = [0, 0];
+    const now = countingSleep(
+      () => steadyMs,
+      () => 1000 * Math.floor((5_900 + steadyMs + sleptMs) / 1000),
+    );
+    const seen = [0, 0, 0, HOUR, 0].map((ms) => {
+      sleptMs += ms;
+      steadyMs += 250;
+      return now();
+    });
+    expect(seen).to.deep.equal([250, 500, 750, HOUR + 1000, HOUR + 1250]);
   });
 
   it("is unknown to a gateway for a moment after a sleep", () => {

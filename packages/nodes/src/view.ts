@@ -43,7 +43,10 @@ export interface NodeView {
 /** Something that has happened to the cluster, for people. Events are numbered in their order. */
 export type NodeEvent = Readonly<{
   number: number;
+  /** What the wall clock showed. */
   atMs: number;
+  /** The time of `traceNow`. Missing in earlier releases. */
+  steadyMs?: number;
   text: string;
   tone: "plain" | "warn" | "bad" | "lying";
   /** Set if the event is about the process of a replica. */

@@ -85,7 +85,7 @@ export { collect, type MissingPart, type Wanted } from "./collection/collect.js"
 export { dropLifeline, holdLifeline, type Lifeline, openLifeline } from "./control/lifeline.js";
 export * from "./control/start-and-stop.js";
 export { usableCores } from "./cores.js";
-export { traceNow } from "./disk/host-clock.js";
+export { traceNow, wallNow } from "./disk/host-clock.js";
 export { markAsRebooted } from "./disk/segmented-log.js";
 export { readSuperblock } from "./disk/superblock.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./earlier-clusters/earlier-clusters.js";

@@ -1,4 +1,5 @@
 import { clockTime } from "@bft/basics/format";
+import { wallTimeOf } from "@bft/cluster/model/clock";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { type Line, lineText, span } from "../terminal/line.js";
 import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.js";
@@ -34,7 +35,7 @@ export const ChartPage = section<Height>((state, { rows }) => {
   const seq = chartedSlot(state);
   if (seq === null) return <Texts of={[span(" nothing has been executed yet; press s to submit an operation", "dim")]} />;
   const which = cursor === null ? "the newest" : `sequence number ${seq}`;
-  const drawnAt = chart === null ? "" : `${which} at ${clockTime(chart.atMs)}`;
+  const drawnAt = chart === null ? "" : `${which} at ${clockTime(wallTimeOf(state.cluster, chart.atMs))}`;
   const when = isDrawing ? `drawing ${which} ...` : drawnAt;
   const none = [span(` sequence number ${chart?.seq ?? seq}`, "strong")];
   const result = chart?.result ?? { ok: true, lines: [] };

@@ -8,6 +8,7 @@ import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
+import { modelNow } from "@bft/cluster/model/clock";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import type { FeedFact } from "@bft/cluster/model/model";
@@ -43,7 +44,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
   const client = running(cluster);
   const closing = new AbortController();
   const note = (text: string, tone: Tone, fact?: FeedFact) =>
-    onAction({ kind: "note", atMs: Date.now(), text, tone, ...(fact && { fact }) });
+    onAction({ kind: "note", atMs: modelNow(), text, tone, ...(fact && { fact }) });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
     onAction({ kind: "busy", replica, doing: DOING[fault.kind] });
@@ -165,7 +166,7 @@ export function chartDrawer({ dir }: AnyCluster) {
   }
 
   async function draw({ seq, newest, columns }: ChartCommand): Promise<DrawnChart> {
-    const beganMs = Date.now();
+    const beganMs = modelNow();
     clearTimeout(idle);
     thread ??= new Worker(bundled("chart-worker.js"), { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
     const result = await answerOf<ChartAnswer>(thread, { dir, seq, newest, columns } satisfies ChartRequest).catch((error) => {
@@ -173,7 +174,7 @@ export function chartDrawer({ dir }: AnyCluster) {
       return { ok: false, why: `the chart cannot be drawn: ${reasonOf(error)}` } as const;
     });
     idle = setTimeout(() => void close(), IDLE_MS);
-    return { seq, columns, atMs: Date.now(), tookMs: Date.now() - beganMs, result };
+    return { seq, columns, atMs: modelNow(), tookMs: modelNow() - beganMs, result };
   }
 
   return { draw, close };

@@ -1,5 +1,6 @@
 import { glyphs, printable } from "@bft/basics/format";
 import { TICK_MS } from "@bft/cluster/look/watcher";
+import { modelNow } from "@bft/cluster/model/clock";
 import { viewName } from "@bft/core";
 import { accountFor, type Counterexample } from "@bft/counterexamples";
 import { type Account, type AccountStep, stepsOf } from "@bft/observe/account";
@@ -147,7 +148,7 @@ function Player({ first }: { readonly first: FindingState }) {
   const { exit } = useApp();
   const { redraw, stop } = useJobControl();
   useEffect(() => {
-    const timer = setInterval(() => setState((now) => afterTick(now, Date.now())), TICK_MS);
+    const timer = setInterval(() => setState((now) => afterTick(now, modelNow())), TICK_MS);
     return () => clearInterval(timer);
   }, []);
   useInput((input, key) => {
@@ -155,7 +156,7 @@ function Player({ first }: { readonly first: FindingState }) {
       if (press.input === (press.ctrl ? "c" : "q")) return exit();
       if (press.ctrl && press.input === "z") return stop();
       if (press.ctrl && press.input === "l") return redraw();
-      setState((now) => afterPress(now, press, Date.now()));
+      setState((now) => afterPress(now, press, modelNow()));
     }
   });
   return <FindingScreen state={state} size={useWindowSize()} />;
@@ -163,7 +164,7 @@ function Player({ first }: { readonly first: FindingState }) {
 
 export async function playFinding(plan: Plan, story: Counterexample, until: Promise<unknown>): Promise<void> {
   const state = findingState(plan, story, 0);
-  const ink = renderScreen(<Player first={{ ...state, replay: { ...state.replay, sinceMs: Date.now() } }} />);
+  const ink = renderScreen(<Player first={{ ...state, replay: { ...state.replay, sinceMs: modelNow() } }} />);
   try {
     await whileTerminalLasts(Promise.race([until, ink.waitUntilExit()]));
   } finally {

@@ -2,6 +2,7 @@ import { followHistories, roundTripsAfter } from "@bft/cluster/account/histories
 import { LiveAccounts } from "@bft/cluster/account/live-accounts";
 import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
+import { modelNow } from "@bft/cluster/model/clock";
 import { lastExecutedBy } from "@bft/cluster/model/model";
 import { distinct } from "@bft/core";
 import type { Account } from "@bft/observe/account";
@@ -43,7 +44,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
     if ("instances" in live) return report({ kind: "instances", instances: live.instances() });
     const ofClients = await live.histories();
     const tookMs = live.roundTrips(ofClients);
-    if (tookMs.length > 0) report({ kind: "round-trips", atMs: Date.now(), tookMs });
+    if (tookMs.length > 0) report({ kind: "round-trips", atMs: modelNow(), tookMs });
     if (cluster.config.trace !== "full") return;
     live.askForValues(state);
     live.accounts.hear(ofClients);
@@ -55,7 +56,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
     const news = live.accounts.look(state.cluster.replicas.flatMap(({ id, process }) => (process === "down" ? id : [])));
     const { user, system } = process.cpuUsage(began);
     if (news.accounts.length + news.gone.length > 0 || news.reasons || news.races)
-      report({ kind: "accounts", news, atMs: Date.now() });
+      report({ kind: "accounts", news, atMs: modelNow() });
     const costMs = (user + system) / 1000;
     if (costMs < COSTLY_MS || news.accounts.length < 8) return;
     restsUntilMs = performance.now() + Math.min(REST_MS_MAX, REST_FACTOR * costMs);

@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { styledCharsFromTokens, tokenize } from "@alcalzone/ansi-tokenize";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { TICK_MS } from "@bft/cluster/look/watcher";
+import { modelNow } from "@bft/cluster/model/clock";
 import { newModel } from "@bft/cluster/model/observe";
 import { renderToString } from "ink";
 import type { ReactNode } from "react";
@@ -42,9 +43,9 @@ const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charac
 export async function pictureOf(cluster: AnyCluster, { size, watchMs, isMoving, view }: PictureOptions, until: Promise<unknown>) {
   const initial = initialState({ cluster: newModel(running(cluster).facts), size, owned: false, behaviours: [], ...view });
   const store = dashboardStore(initial, () => {});
-  const beganMs = Date.now();
+  const beganMs = modelNow();
   const frames: Frame[] = [];
-  if (isMoving) store.subscribe(() => frames.push({ atMs: Date.now() - beganMs, lines: frameOf(store.state) }));
+  if (isMoving) store.subscribe(() => frames.push({ atMs: modelNow() - beganMs, lines: frameOf(store.state) }));
   let reading = Promise.resolve();
   const watcher = running(cluster).watch((action) => {
     store.dispatch(action);
@@ -55,9 +56,9 @@ export async function pictureOf(cluster: AnyCluster, { size, watchMs, isMoving, 
   watcher.stop();
   await reading;
   const name = `bft dashboard ${cluster.dir}`;
-  if (frames.length > 0) return svgFilm(name, size.columns, frames, Date.now() - beganMs + TICK_MS);
+  if (frames.length > 0) return svgFilm(name, size.columns, frames, modelNow() - beganMs + TICK_MS);
   await readAccounts(store.state);
-  store.dispatch({ kind: "tick", atMs: Date.now() });
+  store.dispatch({ kind: "tick", atMs: modelNow() });
   const seq = chartedSlot(store.state);
   if (initial.page === "chart" && seq !== null) {
     const charts = chartDrawer(cluster);

@@ -1,6 +1,7 @@
 import { clockTime, prefixed } from "@bft/basics/format";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
-import { emptyFeed, entryText } from "@bft/cluster/model/feed";
+import { labelOf, wallNowOf } from "@bft/cluster/model/clock";
+import { entryText } from "@bft/cluster/model/feed";
 import { hasNotReported } from "@bft/cluster/model/model";
 import { newModel, observe } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
@@ -24,13 +25,14 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
   let printed = "";
   const print = () => {
     for (const entry of model.feed.entries) {
-      const { atMs, replicas } = entry;
+      const { replicas } = entry;
+      const atMs = labelOf(entry);
       const text = entryText(entry);
       output.lines([[span(`${clockTime(atMs)} `, "dim"), span(text)]]);
       output.object({ event: "feed", atMs, replicas, text });
     }
     const verdict = verdictOf(model);
-    model = { ...model, feed: { ...emptyFeed, executedTo: model.feed.executedTo } };
+    model = { ...model, feed: { ...model.feed, entries: [] } };
     if (model.nodes === undefined && model.replicas.some(hasNotReported)) return;
     const { kind, headline, why } = verdict;
     // The headline keeps changing while requests wait, so print only the first headline of each wait.
@@ -38,7 +40,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
     if (news === printed) return;
     printed = news;
     output.lines([[span(headline, verdictTone(verdict)), span(prefixed(": ", why))]]);
-    output.object({ event: "verdict", atMs: model.nowMs, ...verdict });
+    output.object({ event: "verdict", atMs: wallNowOf(model), ...verdict });
   };
   const timer = setInterval(print, GATHER_MS);
   const watcher = running(cluster).watch((action) => {

@@ -1,6 +1,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { asciiOf, charactersOf, widthOf } from "@bft/basics/format";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
+import { modelNow } from "@bft/cluster/model/clock";
 import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste, useStdout } from "ink";
@@ -109,7 +110,7 @@ export function Dashboard({ store }: { readonly store: DashboardStore }) {
     for (const press of pressesOf(input, key)) {
       if (press.ctrl && press.input === "z") return stop();
       if (press.ctrl && press.input === "l") return redraw();
-      store.dispatch({ kind: "key", press, atMs: Date.now() });
+      store.dispatch({ kind: "key", press, atMs: modelNow() });
     }
     store.flush();
   });

@@ -90,7 +90,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
       ...unproven,
     ];
   const accused = distinct(proofs.map((proof) => proof.accused));
-  const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
+  const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || (a.seq ?? 0) - (b.seq ?? 0) || a.foundAtMs - b.foundAtMs);
   return [
     [span(`convicted: ${replicasNamed(accused)}`, "lying"), span(`, with ${counted(proofs.length, "proof")} in ${looked}`)],
     // Further proofs for the same liar and rule only show the same lie in other slots.

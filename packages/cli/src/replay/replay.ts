@@ -4,6 +4,7 @@ import { clockTime, counted, printable, timeSpan } from "@bft/basics/format";
 import { isHere } from "@bft/cluster/folder/cluster";
 import { type Effect, type Input, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { wallNow } from "@bft/net";
 import { type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 
@@ -13,7 +14,7 @@ export function replayAll(request: ReplayWish, onLife: (life: number) => void): 
   const running = isHere({ dir, config: cluster }, replica) ? replicaProcess(dir, replica)?.state === "running" : null;
   const report = replayReplica(request, onLife);
   if (report.lives.length === 0 && report.unreadable === 0) throw nothingRecorded(request);
-  return { ...report, ...identityOf(request), nowMs: Date.now(), running, dirFlag: dirFlag(dir) };
+  return { ...report, ...identityOf(request), nowMs: wallNow(), running, dirFlag: dirFlag(dir) };
 }
 
 /** What `bft replay` reports about one replica. */

@@ -2,6 +2,7 @@ import { clockTime } from "@bft/basics/format";
 import { boundText } from "@bft/cluster/folder/stakes";
 import { emptyFeed, entryText, withEvent } from "@bft/cluster/model/feed";
 import { titleOf } from "@bft/core/protocols";
+import { wallNow } from "@bft/net";
 import { addressText, type ClusterConfig, quorumsOf, type ReplicaEvent, resultsDependOn, whyUnreachable } from "@bft/replica";
 import type { ReplicaProcess } from "@bft/replica/process";
 import type { Output } from "../command-line/output.js";
@@ -24,7 +25,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
     // `look` describes the links in more detail.
     const isAboutLink = event.kind === "link" || (event.kind === "refused" && /^told-|^handshake-timeout$/.test(event.reason));
     if (FREQUENT.includes(event.kind) || isAboutLink) return;
-    const [entry] = withEvent(emptyFeed, id, { atMs: Date.now(), event }, config.protocol).entries;
+    const [entry] = withEvent(emptyFeed, id, { atMs: wallNow(), event }, config.protocol).entries;
     if (entry !== undefined) say(entryText(entry), entry.tone);
   }
 
@@ -77,7 +78,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
   }
 
   function say(text: string, tone: Tone = "plain"): void {
-    const atMs = Date.now();
+    const atMs = wallNow();
     output.lines([[span(`${clockTime(atMs)} `, "dim"), span(text, tone)]]);
     output.object({ event: "feed", atMs, replicas: [id], text });
   }

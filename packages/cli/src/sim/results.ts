@@ -3,13 +3,14 @@ import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
 import { ensureFolder, linkAt, unfinishedFor } from "@bft/basics/files";
 import { isPresent } from "@bft/basics/own-files";
+import { wallNow } from "@bft/net";
 import { saveFile } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
 export class ResultsFolder {
   readonly path: string;
 
-  constructor(out: string, now = new Date()) {
+  constructor(out: string, now = new Date(wallNow())) {
     this.path = writingTo(out, "--out", () => {
       ensureFolder(out);
       const folder = newFolder(out, stamp(now));

@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
-import { isAlive, until } from "../../../../test/support/lab.js";
+import { SettableClocks } from "../../../../test/support/clocks.js";
+import { isAlive, Lab, until } from "../../../../test/support/lab.js";
 import { inProject } from "../../../../test/support/project.js";
 import { prepareCluster } from "../support/prepare.js";
 
@@ -53,6 +54,23 @@ function openShell(LC_ALL = "C.UTF-8") {
 }
 
 describe("the dashboard in a shell", () => {
+  it("draws the news after the wall clock was set back", async function () {
+    if (process.platform !== "linux") return this.skip();
+    const lab = await Lab.open();
+    const shell = openShell();
+    try {
+      await lab.up();
+      const clocks = new SettableClocks(lab.dir);
+      const bft = `NODE_OPTIONS='${clocks.nodeOptions}' '${process.execPath}' '${inProject("packages", "cli", "bin", "bft.js")}'`;
+      await shell.type(`${bft} dashboard --dir '${lab.cluster}'\r`, "AGREES");
+      clocks.step(-3_600_000);
+      expect(await shell.after(() => Promise.all([lab.kill(2), lab.kill(3)]), "STALLED")).to.include("STALLED");
+    } finally {
+      shell.close();
+      await lab.close();
+    }
+  });
+
   it("erases the screen and draws all of it again after each resize, on each page", async function () {
     if (process.platform !== "linux") return this.skip();
     const dir = await mkdtemp(path.join(tmpdir(), "bft-shell-"));

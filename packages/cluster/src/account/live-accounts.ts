@@ -3,6 +3,7 @@ import { type Account, Ledger, type Race, type Rules, rulesOf } from "@bft/obser
 import { ClusterPaths, measuredClock, TraceFollower, traceNow } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 import { rememberForkIn } from "../look/fork-memory.js";
+import { CLOCK_BEGAN_MS } from "../model/clock.js";
 
 /** A replica writes its events this much later. Younger events wait, so that those of all replicas come in order. */
 const SETTLED_MS = 150;
@@ -33,7 +34,7 @@ export interface AccountNews {
   readonly reasons?: readonly ViewReason[];
   /** The latest races. Set if one of them has changed. */
   readonly races?: readonly Race[];
-  /** The time of day at which the clock of the traces began. */
+  /** The model's time at which the clock of the traces began. */
   readonly clockBeganMs?: number;
 }
 
@@ -75,7 +76,6 @@ export class LiveAccounts {
   /** `down` lists the replicas whose processes have ended. */
   look(down: readonly number[]): AccountNews {
     const now = traceNow();
-    const clockBeganMs = Date.now() - now;
     const settled = now - SETTLED_MS;
     const news = this.#followers.map((follower, id) => {
       const clock = measuredClock(this.#paths, id);
@@ -103,7 +103,12 @@ export class LiveAccounts {
     for (const event of merged) if (event.at <= settled) this.#ledger.observe(event);
     this.#young = merged.filter(({ at }) => at > settled);
     const { races } = this.#ledger;
-    return { ...this.#news(), clockBeganMs, ...(reasons.length > 0 && { reasons }), ...(races !== racesBefore && { races }) };
+    return {
+      ...this.#news(),
+      clockBeganMs: CLOCK_BEGAN_MS,
+      ...(reasons.length > 0 && { reasons }),
+      ...(races !== racesBefore && { races }),
+    };
   }
 
   accountOf(seq: number): Account | null {

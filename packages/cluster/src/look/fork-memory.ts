@@ -1,13 +1,14 @@
 import { reasonOf, whyUnwritable } from "@bft/basics/cli-error";
 import { classicNamed } from "@bft/core/protocols";
 import type { Account } from "@bft/observe/account";
-import { adoptLiar, ClusterPaths, type Fork, isSpread, keepFork, keptFork, keptLiars, showsLie } from "@bft/replica";
+import { adoptLiar, ClusterPaths, type Fork, isSpread, keepFork, keptFork, keptLiars, showsLie, wallNow } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
+import { modelNow } from "../model/clock.js";
 import { forkInAccount, saysMore, wasCorrectAt } from "../model/fork.js";
 import type { WatchAction } from "../model/observe.js";
 
 export function recallLiars(cluster: Cluster): WatchAction<"liars"> {
-  return { kind: "liars", atMs: Date.now(), liars: keptLiars(cluster) };
+  return { kind: "liars", atMs: modelNow(), liars: keptLiars(cluster) };
 }
 
 /**
@@ -16,7 +17,7 @@ export function recallLiars(cluster: Cluster): WatchAction<"liars"> {
  */
 export function rememberFork(cluster: Cluster, seen: Fork | null): WatchAction<"fork"> {
   const known = (fork: Fork | null, problem: string | null = null) =>
-    ({ kind: "fork", atMs: Date.now(), fork, problem }) as const;
+    ({ kind: "fork", atMs: modelNow(), fork, problem }) as const;
   // Each instance of a classic has a verdict of its own.
   if (classicNamed(cluster.config.protocol) !== null) return known(null);
   let kept: Fork | null;
@@ -50,7 +51,7 @@ function withUnrecordedLies(cluster: Cluster, fork: Fork): Fork {
 export function rememberForkIn(cluster: Cluster, accounts: readonly Account[]): void {
   if (accounts.length === 0 || isSpread(cluster.config)) return;
   const liars = keptLiars(cluster);
-  const forks = accounts.flatMap((account) => forkInAccount(account, liars, Date.now()) ?? []);
+  const forks = accounts.flatMap((account) => forkInAccount(account, liars, wallNow()) ?? []);
   const best = forks.reduce<Fork | null>((known, fork) => (saysMore(fork, known) ? fork : known), null);
   if (best !== null) rememberFork(cluster, best);
 }

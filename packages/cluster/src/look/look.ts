@@ -3,6 +3,7 @@ import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { askNodes, type NodeCluster, whyNodesStopped } from "@bft/nodes";
 import { AdminClient, accessTo, otherUserText, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
+import { eventDater, hasStepped, modelNow, wallAheadNow } from "../model/clock.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { type ClusterModel, factsOf } from "../model/model.js";
 import { stoppedView } from "../model/nodes.js";
@@ -36,7 +37,7 @@ export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
 async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   // A replica records its lie first, so a record that is read after the statuses covers all lies that they show.
-  const model = [recallLiars(cluster), ...seen.flat()].reduce(observe, before ?? newModel(factsOf(cluster)));
+  const model = [lookAtWallClock(), recallLiars(cluster), ...seen.flat()].reduce(observe, before ?? newModel(factsOf(cluster)));
   return observe(model, rememberFork(cluster, model.fork));
 }
 
@@ -46,7 +47,7 @@ export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: numbe
       return stoppedView(config.replicas.length, whyNodesStopped(dir));
     throw error;
   });
-  return { kind: "nodes", atMs: Date.now(), view };
+  return { kind: "nodes", atMs: modelNow(), view };
 }
 
 async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: number): Promise<readonly WatchAction[]> {
@@ -54,7 +55,7 @@ async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: n
   if (access === "none") return [unreached(id, ONLY_OPERATOR, false)];
   const ask = async (timeoutMs?: number): Promise<WatchAction> => {
     const answer = await AdminClient.use(dir, id, (admin) => admin.status(), timeoutMs);
-    return { kind: "status", id, atMs: Date.now(), ...answer };
+    return { kind: "status", id, atMs: modelNow(), status: answer.status, events: eventDater(access !== "network")(answer) };
   };
   if (access === "network") return [await ask().catch((error) => unreached(id, whyUnreached(error), false))];
   const seen = lookAtProcess(dir, id);
@@ -66,8 +67,25 @@ async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: n
   return stateIn(after) === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
 }
 
+function lookAtWallClock(): WatchAction<"wall-clock"> {
+  return { kind: "wall-clock", atMs: modelNow(), aheadMs: wallAheadNow() };
+}
+
+/** Returns a `report` that first tells if the wall clock has been set. */
+export function withWallClock(report: (action: WatchAction) => void): (action: WatchAction) => void {
+  let aheadMs = 0;
+  return (action) => {
+    const seen = lookAtWallClock();
+    if (hasStepped(aheadMs, seen.aheadMs)) {
+      aheadMs = seen.aheadMs;
+      report(seen);
+    }
+    report(action);
+  };
+}
+
 export function unreached(id: number, why: string, isNews: boolean): WatchAction<"unreached"> {
-  return { kind: "unreached", id, atMs: Date.now(), why, isNews };
+  return { kind: "unreached", id, atMs: modelNow(), why, isNews };
 }
 
 export function whyUnreached(error: unknown): string {
@@ -82,7 +100,7 @@ export function lookAtProcess(dir: string, id: number): WatchAction<"process" | 
   const found = replicaProcess(dir, id);
   if (found !== null && found.otherUser !== null)
     return unreached(id, `it ${otherUserText(dir, { pid: found.pid, uid: found.otherUser })}`, false);
-  const seen = { kind: "process", id, atMs: Date.now() } as const;
+  const seen = { kind: "process", id, atMs: modelNow() } as const;
   if (found === null) return { ...seen, process: "down", pid: null, replay: null, whyDown: whyStopped(dir, id) };
   return { ...seen, process: found.state, pid: found.pid, replay: found.replay, whyDown: null };
 }

@@ -3,16 +3,18 @@ import { reasonOf } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
 import { type NodeCluster, type NodesView, nodesIn } from "@bft/nodes";
 import { ClusterPaths } from "@bft/replica";
+import { modelNow } from "../model/clock.js";
 import { factsOfNodes } from "../model/model.js";
 import { stoppedView, unansweredView } from "../model/nodes.js";
 import type { WatchAction } from "../model/observe.js";
-import { lookAtNodes } from "./look.js";
+import { lookAtNodes, withWallClock } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
 const SILENT_MS = 5_000;
 
 export function watchNodes(given: NodeCluster, report: (action: WatchAction) => void): Watcher {
   const cluster = { ...given };
+  const onAction = withWallClock(report);
   let isStopped = false;
   let isLooking = false;
   const stopped = () => stoppedView(cluster.config.replicas.length);
@@ -30,18 +32,18 @@ export function watchNodes(given: NodeCluster, report: (action: WatchAction) => 
 
   async function look(): Promise<readonly WatchAction[]> {
     const { config } = orNull(() => nodesIn(cluster.dir)) ?? cluster;
-    if (config.clusterId === cluster.config.clusterId) return [{ kind: "nodes", view: await viewNow(), atMs: Date.now() }];
+    if (config.clusterId === cluster.config.clusterId) return [{ kind: "nodes", view: await viewNow(), atMs: modelNow() }];
     cluster.config = config;
     latest = stopped();
-    return [{ kind: "replaced", atMs: Date.now(), facts: factsOfNodes(cluster) }, ...(await look())];
+    return [{ kind: "replaced", atMs: modelNow(), facts: factsOfNodes(cluster) }, ...(await look())];
   }
 
   async function check(): Promise<void> {
     if (isLooking) return;
     isLooking = true;
-    const actions: readonly WatchAction[] = [...(await look()), { kind: "tick", atMs: Date.now() }];
+    const actions: readonly WatchAction[] = [...(await look()), { kind: "tick", atMs: modelNow() }];
     isLooking = false;
-    if (!isStopped) actions.forEach(report);
+    if (!isStopped) actions.forEach(onAction);
   }
 
   const timer = setInterval(check, TICK_MS);

@@ -1,11 +1,12 @@
 import { AdminClient, accessTo, type Fork } from "@bft/replica";
 import { type Cluster, newMembers } from "../folder/cluster.js";
 import { followedCluster } from "../folder/followed-cluster.js";
+import { eventDater, modelNow } from "../model/clock.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
 import { recallLiars, rememberFork } from "./fork-memory.js";
-import { lookAtProcess, stateIn, unreached, whyUnreached } from "./look.js";
+import { lookAtProcess, stateIn, unreached, whyUnreached, withWallClock } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
@@ -24,14 +25,14 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
   let seen = newModel(factsOf(cluster));
   let problem: string | null = null;
 
-  function onAction(action: WatchAction): void {
+  const onAction = withWallClock((action) => {
     if (stopped) return;
     const before = seen.fork;
     seen = observe(seen, action.kind === "status" ? { ...action, events: [] } : action);
     report(action);
     // A fork is saved only when it appears, because `bft up --fresh` deletes the file while this program runs.
     if (action.kind === "status" && seen.fork !== before) exchangeFork(seen.fork);
-  }
+  });
 
   /** Saves a new fork, and learns of one that another command has saved. */
   function exchangeFork(found: Fork | null): void {
@@ -56,14 +57,14 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
       if (access[id] === "network") {
         if (!admins.has(id)) void connect(id);
         // A machine that loses its power never closes its connections.
-        else if (Date.now() - (heardAtMs.get(id) ?? Number.POSITIVE_INFINITY) > SILENT_AFTER_MS) admins.get(id)?.close();
+        else if (modelNow() - (heardAtMs.get(id) ?? Number.POSITIVE_INFINITY) > SILENT_AFTER_MS) admins.get(id)?.close();
         continue;
       }
       if (access[id] === "none") {
         onAction(unreached(id, ONLY_OPERATOR, false));
         continue;
       }
-      if (!all && running.has(id) && Date.now() - (heardAtMs.get(id) ?? 0) < 2 * TICK_MS) continue;
+      if (!all && running.has(id) && modelNow() - (heardAtMs.get(id) ?? 0) < 2 * TICK_MS) continue;
       const looked = lookAtProcess(dir, id);
       if (stateIn(looked) === "running") running.add(id);
       else running.delete(id);
@@ -78,13 +79,13 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     const before = await cluster.refresh();
     if (before === null) {
       const facts = factsOf(cluster);
-      if (facts.viewTimeoutMs !== seen.facts.viewTimeoutMs) onAction({ kind: "settings", atMs: Date.now(), facts });
+      if (facts.viewTimeoutMs !== seen.facts.viewTimeoutMs) onAction({ kind: "settings", atMs: modelNow(), facts });
       return;
     }
     const { config } = cluster;
     access = accessToAll();
     if (!config.earlier.includes(before.clusterId)) {
-      onAction({ kind: "replaced", atMs: Date.now(), facts: factsOf(cluster) });
+      onAction({ kind: "replaced", atMs: modelNow(), facts: factsOf(cluster) });
       running.clear();
       // On a new connection, each replica tells its past events again.
       for (const admin of admins.values()) admin?.close();
@@ -92,7 +93,7 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     }
     const [added, removed] = [newMembers(before, config), newMembers(config, before)];
     for (const id of removed) admins.get(id)?.close();
-    onAction({ kind: "members", atMs: Date.now(), facts: factsOf(cluster), seq: config.start?.seq ?? 0, added });
+    onAction({ kind: "members", atMs: modelNow(), facts: factsOf(cluster), seq: config.start?.seq ?? 0, added });
     check();
   }
 
@@ -106,32 +107,33 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     if (admin === null) return void admins.delete(id);
     if (stopped) return admin.close();
     admins.set(id, admin);
+    const eventsOf = eventDater(access[id] !== "network");
     admin.stream(
       "watch",
       { intervalMs: TICK_MS },
-      ({ status, events }) => {
-        heardAtMs.set(id, Date.now());
-        onAction({ kind: "status", id, atMs: Date.now(), status, events });
+      (answer) => {
+        heardAtMs.set(id, modelNow());
+        onAction({ kind: "status", id, atMs: modelNow(), status: answer.status, events: eventsOf(answer) });
       },
       () => {
         admins.delete(id);
         heardAtMs.delete(id);
-        onAction({ kind: "lost", id, atMs: Date.now() });
+        onAction({ kind: "lost", id, atMs: modelNow() });
         check();
       },
     );
   }
 
-  let tickedAtMs = Date.now();
+  let tickedAtMs = modelNow();
   // One timer does all periodic work. For an idle process, each wake-up costs as much processor time as this work does.
   const timer = setInterval(() => {
-    const sinceMs = Date.now() - tickedAtMs;
+    const sinceMs = modelNow() - tickedAtMs;
     tickedAtMs += sinceMs;
     // A long gap means that this program was suspended and has unread statuses.
     // Skip this tick, or the replicas would seem silent.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
-    onAction({ kind: "tick", atMs: Date.now() });
+    onAction({ kind: "tick", atMs: modelNow() });
   }, TICK_MS);
   for (const { id } of cluster.config.replicas)
     if (access[id] === "network") onAction(unreached(id, "it has not answered yet", false));

@@ -3,9 +3,10 @@ import { ascending, operationText, untimedEventText, viewName, without, withoutI
 import { wordsOf } from "@bft/core/protocols";
 import { EMPTY_NAME, internalName } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
+import { labelOf } from "./clock.js";
 import { isDag } from "./dag.js";
 import { faultWords } from "./links.js";
-import { type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";
+import { type Dated, type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";
 import type { Tone } from "./tone.js";
 
 const ENTRIES_MAX = 200;
@@ -19,18 +20,25 @@ export function entryText({ replicas, text }: FeedEntry): string {
 }
 
 /** An entry shows one time, so it must not stand for events of another second. */
-function isSameSecond(entry: FeedEntry, atMs: number): boolean {
-  return Math.floor(entry.atMs / 1000) === Math.floor(atMs / 1000);
+function isSameSecond(feed: Feed, entry: FeedEntry, when: Dated): boolean {
+  const secondOf = (dated: Dated) => Math.floor(labelOf(dated) / 1000);
+  const isRepeated = entry.atMs === when.atMs;
+  // A wall clock that was set back shows some seconds twice.
+  return isRepeated || (secondOf(entry) === secondOf(labelled(feed, when)) && Math.abs(entry.atMs - when.atMs) < 1000);
+}
+
+function labelled<When extends Dated>({ wallAheadMs }: Feed, when: When): When {
+  return wallAheadMs === undefined ? when : { wallAheadMs, ...when };
 }
 
 export function withNote(
   feed: Feed,
-  atMs: number,
+  when: number | Dated,
   text: string,
   tone: Tone = "plain",
   fact: FeedFact = { kind: "remark" },
 ): Feed {
-  return append(feed, { atMs, tone, key: "note", replicas: [], text, fact });
+  return append(feed, { ...(typeof when === "number" ? { atMs: when } : when), tone, key: "note", replicas: [], text, fact });
 }
 
 /**
@@ -47,8 +55,12 @@ export function withMembers(feed: Feed, atMs: number, text: string): Feed {
 
 const MEMBERS = "members";
 
-export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaEvent, protocol: string): Feed {
-  if (event.kind === "executed") return withExecuted(feed, atMs, event, protocol);
+/** An event of a replica, at a time of the model. */
+export type DatedEvent = Dated & Pick<ReplicaEvent, "event">;
+
+export function withEvent(feed: Feed, replica: number, { event, ...when }: DatedEvent, protocol: string): Feed {
+  const { atMs } = when;
+  if (event.kind === "executed") return withExecuted(feed, when, event, protocol);
   // All links come up when a cluster starts. Report a link as up only after an outage.
   if (event.kind === "link" && event.up && !feed.entries.some(({ key }) => key === `link ${event.replica} down`)) return feed;
   const described = describeEvent(replica, event, protocol);
@@ -58,32 +70,33 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   // If a link goes down, up and down again, the feed must show two outages.
   // So merge only with the latest entry about that link.
   const same = feed.entries.findLast((entry) => (entry.topic ?? entry.key) === topic);
-  if (same?.key !== key || !isSameSecond(same, atMs))
-    return append(feed, { atMs, ...described, fact: factIn(event), replicas: [replica] });
+  if (same?.key !== key || !isSameSecond(feed, same, when))
+    return append(feed, { ...when, ...described, fact: factIn(event), replicas: [replica] });
   const merged = { ...same, replicas: ascending(new Set([...same.replicas, replica])), text };
   if (atMs >= same.atMs) return replace(feed, same, merged);
   // An entry has the time at which it first became true, whichever replica has reported first.
-  return append({ ...feed, entries: without(feed.entries, same) }, { ...merged, atMs });
+  return append({ ...feed, entries: without(feed.entries, same) }, { ...merged, ...when });
 }
 
 type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
 
-function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }: Executed, protocol: string): Feed {
+function withExecuted(feed: Feed, when: Dated, { seq, view, operations, first }: Executed, protocol: string): Feed {
   if (seq <= feed.executedTo) return feed;
   const operation = internalName([first]) ?? operationText(first);
   const next = { ...feed, executedTo: seq };
   const last = feed.entries.at(-1);
   const range = last?.fact.kind === "executed" ? last.fact : null;
   // In a DAG, almost each number has another round.
-  const continues = last && range && (range.view === view || isDag(protocol)) && range.to === seq - 1 && isSameSecond(last, atMs);
+  const continues =
+    last && range && (range.view === view || isDag(protocol)) && range.to === seq - 1 && isSameSecond(feed, last, when);
   const executed = continues
     ? { ...range, to: seq, operations: range.operations + operations }
     : { from: seq, to: seq, view, operations };
   const word = wordsOf(protocol).seq;
   const text = `${executed.from === executed.to ? word : plural(word)} ${executedText(executed, operation)}`;
   const fact: FeedFact = { ...executed, kind: "executed", last: operation };
-  const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, fact };
-  return continues ? replace(next, last, { ...entry, atMs: last.atMs }) : append(next, entry);
+  const told = { tone: "plain", key: `executed ${executed.from}`, replicas: [], text, fact } as const;
+  return continues ? replace(next, last, { ...last, ...told }) : append(next, { ...when, ...told });
 }
 
 function executedText({ from, to, operations }: ExecutedRange, first: string): string {
@@ -92,7 +105,7 @@ function executedText({ from, to, operations }: ExecutedRange, first: string): s
   return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
 }
 
-type Described = Omit<FeedEntry, "atMs" | "replicas" | "fact">;
+type Described = Omit<FeedEntry, keyof Dated | "replicas" | "fact">;
 
 function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string): Described {
   const words = wordsOf(protocol);
@@ -180,7 +193,7 @@ function factIn(event: Exclude<ReplicaEvent["event"], Executed>): FeedFact {
 function append(feed: Feed, entry: FeedEntry): Feed {
   // Entries can arrive out of order, because a replica sends its past events whenever this program connects to it.
   const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
-  return { ...feed, entries: trimmed(feed.entries.toSpliced(place, 0, entry)) };
+  return { ...feed, entries: trimmed(feed.entries.toSpliced(place, 0, labelled(feed, entry))) };
 }
 
 /** Drops the oldest entry that can be spared. The entries about the latest view stay, because they say why it began. */

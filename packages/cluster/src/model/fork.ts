@@ -15,6 +15,7 @@ import { trustsLeader } from "@bft/core/protocols";
 import { type Account, correctExecutions } from "@bft/observe/account";
 import type { Fork, Liar } from "@bft/replica";
 import { heldBy } from "../folder/stakes.js";
+import { wallNowOf, wallTimeOf } from "./clock.js";
 import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.js";
 
 /** What one replica says about one sequence number: the digest of the batch, or of the state after it. */
@@ -37,7 +38,9 @@ export function withSeenFork(model: ClusterModel): ClusterModel {
 /** A lying host can forge its trace, so on several hosts, only `bft check` judges traces. */
 export function withForksIn(model: ClusterModel, accounts: readonly Account[], atMs: number): ClusterModel {
   if (model.facts.isSpread) return model;
-  return accounts.flatMap((account) => forkInAccount(account, liarsIn(model), atMs) ?? []).reduce(withFork, model);
+  return accounts
+    .flatMap((account) => forkInAccount(account, liarsIn(model), wallTimeOf(model, atMs)) ?? [])
+    .reduce(withFork, model);
 }
 
 function withFork(model: ClusterModel, fork: Fork): ClusterModel {
@@ -66,13 +69,13 @@ export function withForkInLogs(model: ClusterModel, executed: readonly Testimony
   if (model.facts.isSpread) return model;
   const honest = idsOf(model.replicas.filter(isHonest));
   const ofHonest = executed.filter(({ id }) => honest.includes(id));
-  const fork = bestFork((counts) => batchConflict(ofHonest.filter(counts)), liarsIn(model), model.nowMs);
+  const fork = bestFork((counts) => batchConflict(ofHonest.filter(counts)), liarsIn(model), wallNowOf(model));
   return fork === null ? model : withFork(model, fork);
 }
 
 function forkInStatuses(model: ClusterModel): Fork | null {
   const honest = model.replicas.filter(isHonest).filter(({ status }) => !status.asks);
-  return bestFork((counts) => conflictAmong(honest, counts), liarsIn(model), model.nowMs);
+  return bestFork((counts) => conflictAmong(honest, counts), liarsIn(model), wallNowOf(model));
 }
 
 /** Names a former liar only if the others agree. `find` looks for a conflict among the testimonies that count. */

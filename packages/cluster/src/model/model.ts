@@ -35,7 +35,7 @@ export interface ObservedProcess {
   readonly whyDown: string | null;
 }
 
-/** What this program has seen of one replica. All times are from this host's clock. */
+/** What this program has seen of one replica. All times are from `modelNow`. */
 export interface Observation extends ObservedProcess {
   readonly id: number;
   readonly whyUnknown: string | null;
@@ -74,7 +74,7 @@ export interface Past {
 }
 
 interface Moment {
-  /** Unix time. */
+  /** The model's time, in seconds. */
   readonly second: number;
   /** Operations per second, measured at the end of this second. */
   readonly operations: number | null;
@@ -82,9 +82,15 @@ interface Moment {
   readonly roundTripMs: number | null;
 }
 
-export interface FeedEntry {
-  /** An entry combines only events of the same second. */
+/** A time of the model, and what turns it into a label for people (clock.ts). */
+export interface Dated {
   readonly atMs: number;
+  /** How far the wall clock was ahead of `atMs`. */
+  readonly wallAheadMs?: number;
+}
+
+/** An entry combines only events of the same second. */
+export interface FeedEntry extends Dated {
   readonly tone: Tone;
   /** Entries with equal keys report the same event. */
   readonly key: string;
@@ -142,6 +148,8 @@ export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations
 export interface Feed {
   readonly entries: readonly FeedEntry[];
   readonly executedTo: number;
+  /** How far the wall clock is ahead of the model's time now. New entries get this value, unless they bring one. */
+  readonly wallAheadMs?: number;
 }
 
 export interface ClusterModel {

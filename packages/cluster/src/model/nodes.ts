@@ -3,9 +3,10 @@ import { counted, idsOf, replicasThat } from "@bft/basics/format";
 import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
 import { mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
 import type { CauseOfNodes } from "./cause.js";
+import { datedHere } from "./clock.js";
 import { withNote } from "./feed.js";
 import { isIsolated } from "./links.js";
-import type { ClusterFacts, ClusterModel, FeedFact } from "./model.js";
+import type { ClusterFacts, ClusterModel, Feed, FeedFact } from "./model.js";
 
 // The model of a cluster of nodes. It has only what their supervisor has read from them.
 
@@ -50,7 +51,7 @@ export function unansweredView(latest: NodesView, why: string): NodesView {
 export function withNodes(model: ClusterModel, view: NodesView, atMs: number): ClusterModel {
   const told = model.nodes?.events.at(-1)?.number ?? 0;
   const news = view.events.filter(({ number }) => number > told);
-  const feed = news.reduce((before, event) => withNote(before, event.atMs, event.text, event.tone, factOf(event)), model.feed);
+  const feed = news.reduce(withNodeEvent, model.feed);
   const replicas = model.replicas.map((replica) => {
     const { process = "down", pid = null, height = null } = view.nodes[replica.id] ?? {};
     return { ...replica, process, pid, answers: height !== null, busy: height === null, heardAtMs: atMs };
@@ -59,7 +60,14 @@ export function withNodes(model: ClusterModel, view: NodesView, atMs: number): C
   return { ...model, facts: factsNow(model.facts, view), nodes: view, feed, replicas, nowMs: atMs, executedTo };
 }
 
-function factOf({ atMs, change }: NodesView["events"][number]): FeedFact {
+type NodeEvent = NodesView["events"][number];
+
+function withNodeEvent(feed: Feed, event: NodeEvent): Feed {
+  const when = datedHere(event);
+  return withNote(feed, when, event.text, event.tone, factOf(event, when.atMs));
+}
+
+function factOf({ change }: NodeEvent, atMs: number): FeedFact {
   if (change === undefined) return { kind: "news" };
   const { kind, replica } = change;
   return kind === "down"

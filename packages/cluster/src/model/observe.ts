@@ -2,8 +2,9 @@ import { counted, prefixed, replicasNamed } from "@bft/basics/format";
 import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { NodesView } from "@bft/nodes";
-import type { Fork, Liar, ReplicaStatus, StatusAnswer } from "@bft/replica";
-import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
+import type { Fork, Liar, ReplicaStatus } from "@bft/replica";
+import { modelNow } from "./clock.js";
+import { type DatedEvent, emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
 import { saysMore, withSeenFork } from "./fork.js";
 import {
   type ClusterModel,
@@ -23,7 +24,7 @@ import type { Tone } from "./tone.js";
 import { viewChangeOf, wantedAfter } from "./view-change.js";
 
 type Observed =
-  | ({ kind: "status"; id: number } & StatusAnswer)
+  | { kind: "status"; id: number; status: ReplicaStatus; events: readonly DatedEvent[] }
   | ({ kind: "process"; id: number } & ObservedProcess)
   | { kind: "round-trips"; tookMs: readonly number[] }
   /** The replica did not report its status, or its connection ended. */
@@ -41,6 +42,8 @@ type Observed =
   | { kind: "liars"; liars: readonly Liar[] }
   | { kind: "nodes"; view: NodesView }
   | { kind: "note"; text: string; tone: Tone; fact?: FeedFact }
+  /** The wall clock was set, or the host has slept. */
+  | { kind: "wall-clock"; aheadMs: number }
   | { kind: "tick" };
 
 export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { kind: Kind }> & { atMs: number }>;
@@ -68,7 +71,7 @@ function unseen(id: number): Observation {
   return { id, hasLied: false, liedAfterSeq: null, wanted, lookedAtMs: null, hasChanged: false, ...process, ...UNHEARD };
 }
 
-export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): ClusterModel {
+export function newModel(facts: ClusterModel["facts"], nowMs = modelNow()): ClusterModel {
   return {
     facts,
     replicas: facts.addresses.map((_, id) => unseen(id)),
@@ -89,10 +92,10 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "fork") return onFork(model, action);
   if (action.kind === "liars") return action.liars.reduce(withLiar, model);
   if (action.kind === "tick") return onTick(model, action.atMs);
+  if (action.kind === "wall-clock") return { ...model, feed: { ...model.feed, wallAheadMs: action.aheadMs } };
   if (action.kind === "settings") return { ...model, facts: action.facts };
   if (action.kind === "members") return onMembers(model, action);
-  if (action.kind === "replaced")
-    return noted(newModel(action.facts, action.atMs), action.atMs, "a new cluster has replaced the earlier one", "warn");
+  if (action.kind === "replaced") return onReplaced(model, action);
   if (action.kind === "round-trips") return { ...model, past: withRoundTrips(model.past, action.tookMs) };
   const before = model.replicas[action.id];
   if (before === undefined) return model;
@@ -100,6 +103,11 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "process") return onProcess(model, before, action);
   if (action.kind === "unreached") return onUnreached(model, before, action);
   return withReplica(model, unanswered(before));
+}
+
+function onReplaced({ feed }: ClusterModel, { facts, atMs }: WatchAction<"replaced">): ClusterModel {
+  const model = { ...newModel(facts, atMs), feed: { ...feed, ...emptyFeed } };
+  return noted(model, atMs, "a new cluster has replaced the earlier one", "warn");
 }
 
 /** Of two forks that say as much, the saved one was seen first. */

@@ -5,6 +5,7 @@ import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { remedyFor } from "./absence.js";
 import { type Backlog, PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
 import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
+import { labelOf, wallNowOf } from "./clock.js";
 import { isDag } from "./dag.js";
 import { faultList } from "./fault-list.js";
 import { forkOf } from "./fork.js";
@@ -14,6 +15,7 @@ import {
   type ClusterModel,
   currentPrimary,
   currentView,
+  type FeedEntry,
   type FeedFact,
   isLying,
   isUnheard,
@@ -38,7 +40,7 @@ export interface Verdict extends Prospect {
   readonly cause: VerdictCause;
   /** All faults that are in effect, with the kinds and directions of those on links. */
   readonly faults: readonly string[];
-  /** When the cause became true. Null if nothing tells. */
+  /** When the cause became true, by the wall clock. Null if nothing tells. */
   readonly sinceMs: number | null;
   /** The cause in the words of `bft status`. */
   readonly headline: string;
@@ -86,16 +88,23 @@ const TURNING_POINTS: readonly FeedFact["kind"][] = [
   "enters-view",
 ];
 
-function sinceOf(cause: VerdictCause, { feed, nowMs }: ClusterModel): number | null {
+function sinceOf(cause: VerdictCause, model: ClusterModel): number | null {
   if (cause.kind === "fork") return cause.seenAtMs;
-  if ("waitedMs" in cause && cause.kind !== "in-doubt") return nowMs - cause.waitedMs;
+  if ("waitedMs" in cause && cause.kind !== "in-doubt") return wallNowOf(model) - cause.waitedMs;
+  const entry = turningPointOf(cause, model);
+  if (entry === null) return null;
+  // If the wall clock has been set back, the entry's own label can lie in the future.
+  return Math.min(labelOf(entry), entry.atMs + (model.feed.wallAheadMs ?? 0));
+}
+
+function turningPointOf(cause: VerdictCause, { feed }: ClusterModel): FeedEntry | null {
   if (cause.kind === "view-change")
-    return feed.entries.find(({ fact }) => fact.kind === "asks-for-view" && fact.view === cause.view)?.atMs ?? null;
+    return feed.entries.find(({ fact }) => fact.kind === "asks-for-view" && fact.view === cause.view) ?? null;
   // The other replicas tell when one went down before this program looked. Nobody tells when one was paused.
   const points = feed.entries.filter(({ fact }) => TURNING_POINTS.includes(fact.kind));
   const latest = points.findLast(({ fact }) => fact.kind !== "down" || !fact.isFirstSight);
   const isUndated = latest?.fact.kind === "paused" && latest.fact.afterMs === null;
-  return latest === undefined || isUndated ? null : latest.atMs;
+  return latest === undefined || isUndated ? null : latest;
 }
 
 function causeOf(model: ClusterModel): VerdictCause {

@@ -1,3 +1,4 @@
+import { wallNow } from "@bft/net";
 import { tokenCheck } from "@bft/replica";
 import { clientCommands, clientNameOf } from "./client-commands.js";
 import { acting, answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.js";
@@ -21,7 +22,7 @@ export function connectionCommands(session: Session): Commands {
     auth: acting(-2, (args) => authenticate(session, args)),
     hello: answering(-1, (args) => hello(session, args)),
     time: answering(1, () => {
-      const now = session.gateway.requests.now() ?? Date.now();
+      const now = session.gateway.requests.now() ?? wallNow();
       return [String(Math.floor(now / 1000)), String((now % 1000) * 1000)];
     }),
     client: clientCommands(session),

@@ -5,7 +5,8 @@ import { readJson } from "@bft/basics/decode";
 import { ClusterError } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
 import { type QuorumSystem, range, stakeIn } from "@bft/core";
-import { ClusterPaths } from "@bft/replica";
+import { wallNow } from "@bft/net";
+import { ClusterPaths, traceNow } from "@bft/replica";
 import { type NodeCluster, quorumsOfNodes } from "../config.js";
 import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";
 import type { Cluster, NodeSystem } from "../interface.js";
@@ -239,10 +240,11 @@ export class Supervisor implements Owner {
   }
 
   tell(text: string, tone: NodeEvent["tone"] = "plain", change?: NodeEvent["change"]): void {
-    const atMs = Date.now();
-    // Numbers follow the clock, so that they keep growing when the supervisor restarts.
-    const number = Math.max(atMs, (this.#events.at(-1)?.number ?? 0) + 1);
-    this.#events = [...this.#events, { number, atMs, text, tone, ...(change && { change }) }].slice(-EVENTS_MAX);
+    const steadyMs = traceNow();
+    // Numbers follow the steady clock, so that they keep growing when the supervisor restarts.
+    const number = Math.max(Math.floor(steadyMs), (this.#events.at(-1)?.number ?? 0) + 1);
+    const event = { number, atMs: wallNow(), steadyMs, text, tone, ...(change && { change }) };
+    this.#events = [...this.#events, event].slice(-EVENTS_MAX);
   }
 
   /** A failure or an end during the start counts only if the cluster comes up. */

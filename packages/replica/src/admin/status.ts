@@ -154,9 +154,12 @@ function kind<const Name extends string, Entries extends v.ObjectEntries>(name: 
   return v.object({ kind: v.literal(name), ...entries });
 }
 
-/** Events are only for people. `atMs` comes from the replica's wall clock. */
+/** Events are only for people. */
 const event = v.object({
+  /** What the replica's wall clock showed. */
   atMs: number,
+  /** The replica's `traceNow`. Missing in earlier releases. */
+  steadyMs: v.exactOptional(number),
   event: v.variant("kind", [
     kind("executed", { ...numbers("seq", "view", "operations"), first: v.string() }),
     kind("output", { instance: number, value: classicValueSchema }),
@@ -180,6 +183,8 @@ export type ExecutedBatch = Readonly<{ seq: number; requests: readonly ExecutedR
 
 export const reportSchema = v.object({
   status,
+  /** The replica's `traceNow` when it made this report. Missing in earlier releases. */
+  steadyMs: v.exactOptional(number),
   /** Skips unknown events, because later releases can have more kinds. */
   events: v.pipe(
     v.array(v.unknown()),

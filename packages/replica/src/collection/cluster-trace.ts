@@ -1,5 +1,5 @@
 import { groupBy, itemAtStake, NO_OPERATION, requestText, rootDigest, type TraceEvent } from "@bft/core";
-import { sha256 } from "@bft/net";
+import { sha256, wallNow } from "@bft/net";
 import { clientsElsewhere } from "../client/home.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { keptLiars } from "../cluster/liars.js";
@@ -101,7 +101,7 @@ export class ClusterTrace {
     const first = itemAtStake(this.#cluster, cut, this.#cluster.faults, ({ replica }) => replica);
     const since = Math.max(first?.since ?? Number.NEGATIVE_INFINITY, this.histories.since ?? Number.NEGATIVE_INFINITY);
     if (since === Number.NEGATIVE_INFINITY) return null;
-    const at = this.#isOfThisBoot ? Date.now() - (traceNow() - since) : null;
+    const at = this.#isOfThisBoot ? wallNow() - (traceNow() - since) : null;
     return { seq: (first ?? cut[0])?.firstSeq ?? 1, at };
   }
 

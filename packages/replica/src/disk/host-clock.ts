@@ -3,6 +3,8 @@ import { readFileSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
 import { realHrtime } from "@bft/net";
 
+export { wallNow } from "@bft/net";
+
 let boot: string | null = null;
 
 /** Changes whenever the machine starts, and is null if unknown. Only times from the same boot can be compared. */
@@ -15,7 +17,10 @@ export function bootId(): string | null {
   return boot;
 }
 
-/** Milliseconds on CLOCK_MONOTONIC, which all processes on the machine share. */
+/**
+ * Milliseconds on the steady clock, which all processes of a host share, and nobody can set.
+ * While the host sleeps, this clock stands still on Linux, and runs on macOS.
+ */
 export function traceNow(): number {
   return Math.round(Number(realHrtime()) / 1000) / 1000;
 }

@@ -13,7 +13,7 @@ import {
   type Service,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Keyring, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
+import { type Keyring, portsOf, SIGNATURE_BYTES, sha256, wallNow } from "@bft/net";
 import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.js";
 import { keyFileOf } from "../cluster/keys.js";
 import { accessTo, ClusterPaths, hasEnded } from "../cluster/paths.js";
@@ -250,7 +250,7 @@ function endOf({ dir, replica }: ReplayWish, lives: readonly ReplayedLife[]): nu
   if (at === null) return null;
   const measured = measuredClock(new ClusterPaths(dir), replica);
   if (measured !== null) return measured.boot === boot ? at - measured.aheadMs : null;
-  return boot === null || boot !== bootId() ? null : Date.now() - (traceNow() - at);
+  return boot === null || boot !== bootId() ? null : wallNow() - (traceNow() - at);
 }
 
 function keyringOf({ dir, cluster, replica }: ReplayWish): Keyring {

@@ -1,5 +1,7 @@
 import { type Effect, executedCalls, type Principal, principalName, sum } from "@bft/core";
+import { wallNow } from "@bft/net";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
+import { traceNow } from "../disk/host-clock.js";
 
 /** A program that watches the replica misses events if it falls behind by more than this. */
 const EVENTS_KEPT = 400;
@@ -9,7 +11,7 @@ export class EventFeed {
   count = 0;
 
   add(event: ReplicaEvent["event"]): void {
-    this.#events.push({ atMs: Date.now(), event });
+    this.#events.push({ atMs: wallNow(), steadyMs: traceNow(), event });
     this.count += 1;
     if (this.#events.length > 2 * EVENTS_KEPT) this.#events = this.#events.slice(-EVENTS_KEPT);
   }

@@ -29,6 +29,7 @@ import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../clust
 import { writeLie } from "../cluster/custom-module.js";
 import { serviceOf } from "../cluster/service.js";
 import { crowdingOf } from "../cluster/timeouts.js";
+import { traceNow } from "../disk/host-clock.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
 import { answersOf, beginningAfter } from "../earlier-clusters/earlier-clusters.js";
 import type { MetricsServer } from "../metrics/server.js";
@@ -189,13 +190,13 @@ export class ReplicaProcess {
       this.#report({ kind: "behaviour", behaviour: name });
     };
     this.#handlers = {
-      status: () => ({ status: this.#status(), events: this.#events.since(0) }),
+      status: () => ({ status: this.#status(), steadyMs: traceNow(), events: this.#events.since(0) }),
       watch: ({ intervalMs }, { socket, send }) => {
         let reported = 0;
         const report = () => {
           const events = this.#events.since(reported);
           reported = this.#events.count;
-          return { status: this.#status(), events };
+          return { status: this.#status(), steadyMs: traceNow(), events };
         };
         const timer = setInterval(() => send(report()), intervalMs);
         socket.on("close", () => clearInterval(timer));

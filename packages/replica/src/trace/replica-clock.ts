@@ -2,6 +2,7 @@ import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readJson } from "@bft/basics/decode";
 import { textIfThere } from "@bft/basics/files";
+import { wallNow } from "@bft/net";
 import * as v from "valibot";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
@@ -16,10 +17,10 @@ const measuredSchema = v.object({
 });
 export type MeasuredClock = v.InferOutput<typeof measuredSchema>;
 
-/** More precise than `Date.now`, unless the computer has slept or its clock was set since this process started. */
+/** More precise than `wallNow`, unless the computer has slept or its clock was set since this process started. */
 export function wallClockMs(): number {
   const precise = performance.timeOrigin + performance.now();
-  return Math.abs(precise - Date.now()) < 1000 ? precise : Date.now();
+  return Math.abs(precise - wallNow()) < 1000 ? precise : wallNow();
 }
 
 /** Call this whenever files come from a replica on another host. */

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { bundleWith } from "@bft/modules";
+import { wallNow } from "@bft/replica";
 import { seedFor } from "@bft/search";
 import { type Shard, shardOf } from "../base/shard.js";
 import { codeOf } from "../folder/code-hash.js";
@@ -91,7 +92,7 @@ export async function runMutants(order: MutantsOrder): Promise<MutationReport> {
     isSelection: chosen.length < recipes.length,
     shard,
     seed,
-    endedAt: Date.now(),
+    endedAt: wallNow(),
     isInterrupted: stopped(),
     baseline: {
       searched: passes.baseline.fate.searched,

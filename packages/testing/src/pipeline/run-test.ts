@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { whyUnreadable } from "@bft/basics/cli-error";
 import { withinBudget } from "@bft/modules/supervised";
+import { wallNow } from "@bft/replica";
 import { seedFor } from "@bft/search";
 import { cpuTimeMs } from "../base/cpu-time.js";
 import type { Shard } from "../base/shard.js";
@@ -169,7 +170,7 @@ function reportOf<F extends TestFinding>(
   const coverage = { ...NO_COVERAGE, ...subject.coverage(findings, isInterrupted) };
   return {
     ...head,
-    endedAt: Date.now(),
+    endedAt: wallNow(),
     cpuMs: Math.round(cpuTimeMs()),
     isInterrupted,
     replays,

@@ -7,6 +7,7 @@
  */
 
 import { clockTime } from "@bft/basics/format";
+import { wallTimeOf } from "@bft/cluster/model/clock";
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import { type Line, lineText, lineWidth, span } from "../../terminal/line.js";
 import { worthTelling } from "../figure/replay.js";
@@ -88,7 +89,7 @@ export function historyPanel(state: DashboardState, columns: number, rows: numbe
   const indent = columns >= TIMES_FROM ? TIME_WIDTH : 0;
   const items = historyItems(state, rows, columns - indent);
   if (items.length === 0) return { title, lines: firstSteps(state) };
-  const linesOf = layoutOf(items, columns - indent, indent);
+  const linesOf = layoutOf(state, items, columns - indent, indent);
   const chosen = new Set<HistoryItem>();
   // Two short items can share a row, so no more than this can fit.
   for (const item of byImportance(items, rows, state.replay.account?.seq).slice(0, 2 * rows)) {
@@ -109,7 +110,7 @@ export function historyPanel(state: DashboardState, columns: number, rows: numbe
  * Returns the function that turns a choice of `items` into rows. If `isTight`, older items are brief, and short events
  * share a row.
  */
-function layoutOf(items: readonly HistoryItem[], columns: number, indent: number) {
+function layoutOf({ cluster }: DashboardState, items: readonly HistoryItem[], columns: number, indent: number) {
   const newest = items.findLast(({ weight }) => weight !== "minor");
   const known = new Map<string, readonly Line[]>();
   const rowsOf = (place: number, isBrief: boolean, hasEnding: boolean, isAlone: boolean) =>
@@ -134,7 +135,7 @@ function layoutOf(items: readonly HistoryItem[], columns: number, indent: number
       const [first = []] = own;
       const isShort = isTight && indent === 0 && item.seq === undefined && own.length === 1 && lineText(first).endsWith(".");
       const shared = canShare && isShort ? [...(lines.at(-1) ?? []), span(" "), ...first] : null;
-      const time = indent > 0 && item.atMs !== null ? clockTime(item.atMs) : "";
+      const time = indent > 0 && item.atMs !== null ? clockTime(wallTimeOf(cluster, item.atMs)) : "";
       if (shared !== null && lineWidth(shared) <= columns) lines[lines.length - 1] = shared;
       else lines.push(...own.map((line, row) => [span((row === 0 ? time : "").padEnd(indent), "dim"), ...line]));
       canShare = isShort;

@@ -1,4 +1,5 @@
 import { clockTime, withoutFiller } from "@bft/basics/format";
+import { labelOf } from "@bft/cluster/model/clock";
 import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
 import { type Line, span } from "../../terminal/line.js";
@@ -7,7 +8,7 @@ import type { DashboardState } from "../state.js";
 import { Rows, Scrolled, section } from "./parts.js";
 
 function entryLines(entry: FeedEntry, columns: number): readonly Line[] {
-  const time = `${clockTime(entry.atMs)}  `;
+  const time = `${clockTime(labelOf(entry))}  `;
   const rows = flowed([span(withoutFiller(entryText(entry)), entry.tone)], columns - time.length);
   return rows.map((row, index) => [span(index === 0 ? time : " ".repeat(time.length), "dim"), ...row]);
 }
