@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
@@ -53,8 +54,24 @@ describe("bft submit", () => {
     const tooLong = `set long ${"x".repeat(70_000)}`;
     const { code, stderr } = await lab.feed(["set m 1", "set m 2", tooLong, "set m 3"].join("\n"), "submit", "-", "--quiet");
     expect(code).to.equal(1);
-    expect(stderr).to.match(/^the first 2 operations were executed, and nothing after that was submitted\nerror: /);
+    expect(stderr).to.match(/^the first 2 operations were executed, and nothing after that was submitted\nerror: line 3: /);
     expect(await lab.value("get m")).to.equal("2");
+  });
+
+  it("says how to convert an argument that is not UTF-8", async () => {
+    const { code, stderr } = await lab.run("submit", "set x Z\ufffdrich");
+    expect([code, stderr.includes("iconv -f latin1 -t utf-8")]).to.deep.equal([2, true]);
+  });
+
+  it("after Ctrl-C, says how many input lines were executed", async () => {
+    const child = lab.spawnWithInput("submit", "-", "--quiet");
+    const results = createInterface({ input: child.stdout as Readable })[Symbol.asyncIterator]();
+    child.stdin?.write("# two lines\nset i 1\nset i 2\n");
+    for (const _ of [1, 2]) await results.next();
+    child.kill("SIGINT");
+    expect(await text(child.stderr as Readable)).to.match(
+      /^stopped waiting; the first 2 operations \(up to line 3\) were executed, and /,
+    );
   });
 
   it("says that nothing was submitted if the first input line is not text", async () => {

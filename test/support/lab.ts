@@ -92,6 +92,11 @@ export class Lab {
     return this.#spawn(args, "ignore");
   }
 
+  /** Like `spawn`, but the test can write to the standard input. */
+  spawnWithInput(...args: readonly string[]): ChildProcess {
+    return this.#spawn(args, "pipe");
+  }
+
   #environment(): NodeJS.ProcessEnv {
     return { ...plainEnvironment(), NO_COLOR: "1", BFT_DIR: this.cluster, ...this.env };
   }

@@ -12,7 +12,7 @@ import { inManual } from "../../../test/support/project.js";
 import { verifyEvidence } from "../src/evidence/evidence.js";
 import { loadScenario } from "../src/scenario/load.js";
 import { subjectOf } from "../src/sim/subject.js";
-import { requestsOf } from "../src/submit/submit.js";
+import { InputLines } from "../src/submit/input.js";
 
 /** Returns all examples in a language on a page of the documentation. They use the key ü instead of x. */
 function examples(page: PageName, language: string): readonly string[] {
@@ -69,7 +69,7 @@ const REFUSED: Readonly<Record<string, (text: string) => Buffer | string>> = {
 async function readOperations(saved: Buffer | string): Promise<unknown> {
   const requests: (readonly string[])[] = [];
   const input = Readable.from([Buffer.from(saved as string)]);
-  for await (const request of requestsOf(input, new AbortController().signal)) requests.push(request);
+  for await (const request of new InputLines(input).requestsUntil(new AbortController().signal)) requests.push(request);
   return requests;
 }
 

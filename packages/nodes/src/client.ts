@@ -1,4 +1,4 @@
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, reasonOf } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
@@ -37,7 +37,12 @@ export async function askNodes<Name extends keyof Requests>(
   if (socket === null) throw stopped;
   const reply = await new Promise<Reply>((resolve, reject) => {
     const silent = `the supervisor of the nodes does not answer; stop it with: bft down${at}`;
-    socket.setTimeout(silentMs, () => reject(new ClusterError("no-answer", silent)));
+    socket.setTimeout(silentMs).on("timeout", async () => {
+      // After this process was suspended, the timer fires before the socket is read.
+      const { bytesRead } = socket;
+      await setImmediate();
+      if (socket.bytesRead === bytesRead) reject(new ClusterError("no-answer", silent));
+    });
     for (const end of ["error", "close"]) socket.on(end, () => reject(stopped));
     readJsonLines(socket, (line) => "ok" in Object(line) && resolve(line as Reply));
     writeJsonLine(socket, { command, asked });

@@ -14,7 +14,7 @@ export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/
 export { followExecuted } from "./client/executed.js";
 export * from "./client/folder-client.js";
 export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.js";
-export { NoQuorumError } from "./client/request-failures.js";
+export { NoQuorumError, whyDownNote } from "./client/request-failures.js";
 export { changeServiceCode } from "./client/service-upgrade.js";
 export {
   CLIENTS_MAX,
@@ -68,7 +68,7 @@ export {
   sourcesInUse,
 } from "./cluster/service.js";
 export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.js";
-export { ANSWER_TIMEOUT_MS, answerTimeoutOf, crowdingOf } from "./cluster/timeouts.js";
+export { ANSWER_TIMEOUT_MS, answerTimeoutOf, answerTimeoutWith, crowdingOf } from "./cluster/timeouts.js";
 export {
   type Fork,
   type KeptVerdict,

@@ -56,6 +56,7 @@ export default folderCommand({
     const report = await cluster.check(flags.within ?? cluster.answerTimeoutMs, {
       onStep: output.progress,
       searchMs: flags.budget,
+      onFailover: flags.within === undefined ? (why) => output.hint(why) : undefined,
     });
     if (isOfClassic(cluster)) {
       // A liar of one instance is judged in the others.

@@ -12,14 +12,16 @@ import { warnOfFork } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { submitToClassic } from "../submit/classic.js";
-import { explainFailure } from "../submit/failure.js";
+import { explainFailure, onInterrupt } from "../submit/failure.js";
+import { InputLines } from "../submit/input.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { hintAbout, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
 import { race, refuseUnfitRace, reportRace } from "../submit/race.js";
-import { findingLines, outcomeLines, requestsOf, submittedText, tooFewWarning, waitingText } from "../submit/submit.js";
+import { findingLines, outcomeLines, tooFewWarning, waitingText } from "../submit/submit.js";
 
 const WAITING_AFTER_MS = 700;
+const CONVERT = "iconv -f latin1 -t utf-8 operations.txt | bft submit -";
 
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
@@ -44,7 +46,7 @@ export default folderCommand({
   args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {
     timeout: durationFlag(
-      "how long to wait for an answer (default: 10s; longer with a long --view-timeout, or if many replicas share a core)",
+      "how long to wait for an answer (default: 10s; longer with a long --view-timeout, if many replicas share a core, or while view changes advance past faulty leaders)",
     ),
     read: switchFlag(
       "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
@@ -63,13 +65,17 @@ export default folderCommand({
     }
     // Node.js replaces bytes that are not UTF-8 by this character.
     if (operations.some((operation) => operation.includes("\ufffd")))
-      throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
+      throw misuse(
+        `the operation is not UTF-8 where it shows \ufffd; set the terminal to UTF-8, or convert the text: ${CONVERT}`,
+      );
     const cluster = await openAny();
     if (flags.race) refuseUnfitRace(cluster, operations);
     const timeoutMs = flags.timeout ?? running(cluster).answerTimeoutMs;
-    const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
-    const stream = { requestsUntil, timeoutMs, readOnly: flags.read };
-    if (isNodes(cluster)) return submitToNodes(running(cluster), stream, flags.quiet, output);
+    const onFailover = flags.timeout === undefined ? (why: string) => output.hint(why) : undefined;
+    const input = fromInput ? new InputLines(process.stdin) : null;
+    const requestsUntil = (stop: AbortSignal) => input?.requestsUntil(stop) ?? [operations];
+    const stream = { requestsUntil, timeoutMs, onFailover, readOnly: flags.read };
+    if (isNodes(cluster)) return submitToNodes(running(cluster), stream, input, flags.quiet, output);
     const classic = classicNamed(cluster.config.protocol);
     if (classic !== null) return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
     if (!fromInput) refuseSlips(cluster, operations, flags.race ? " --race" : "");
@@ -80,24 +86,24 @@ export default folderCommand({
     let answered = 0;
     let standing = ALL_WELL;
     let { fork } = rememberFork(cluster, null);
-    const interrupt = () => {
-      output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
-      // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.
-      process.kill(process.pid, "SIGINT");
-    };
-    process.once("SIGINT", interrupt);
+    const stopListening = onInterrupt(() =>
+      output.warn(
+        `stopped waiting; ${input?.progressText() ?? "what was already sent might still be executed"}; see: bft explain`,
+      ),
+    );
     let isWaiting = process.stderr.isTTY && warning === null && !fromInput;
     const sayWhy = (text: string) => isWaiting && output.hint(text);
     setTimeout(() => isWaiting && void waitingText(cluster).then(sayWhy, () => {}), WAITING_AFTER_MS).unref();
     if (flags.race) {
-      const rivals = await race(cluster.dir, operations, timeoutMs).catch((error) => explainFailure(error, cluster, output));
+      const rivals = await race(cluster, operations, stream).catch((error) => explainFailure(error, cluster, output));
       isWaiting = false;
-      process.off("SIGINT", interrupt);
+      stopListening();
       return rivals ? reportRace(cluster, rivals, flags.quiet, output) : 1;
     }
-    const { accepted, failure, ...counts } = await running(cluster).submitAll(stream, async (outcome) => {
+    const { accepted, failure, unanswered } = await running(cluster).submitAll(stream, async (outcome) => {
       isWaiting = false;
       const isFirst = answered++ === 0;
+      output.warn(input?.answered(outcome.results) ?? null);
       // With standard input, asking the replicas after each line would take longer than the lines do.
       if (isFirst) standing = await standingOf(cluster);
       fork = standing.fork ?? fork;
@@ -112,12 +118,12 @@ export default folderCommand({
       if (hint !== null) output.hint(hint);
     });
     isWaiting = false;
-    process.off("SIGINT", interrupt);
+    stopListening();
     if (answered > 1) standing = await standingOf(cluster);
     warnOfFork(cluster, output, standing.fork);
     if (failure === null) return accepted ? 0 : 1;
-    if (fromInput) output.warn(submittedText(counts));
-    await explainFailure(failure, cluster, output);
+    output.warn(input?.progressText(unanswered) ?? null);
+    await explainFailure(input?.named(failure) ?? failure, cluster, output);
     return 1;
   },
 });

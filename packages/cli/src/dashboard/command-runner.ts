@@ -80,7 +80,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
       const classic = classicNamed(cluster.config.protocol);
       if (classic !== null) return submitAndRemember(cluster, classic, operation, closing.signal);
     }
-    return client.submit([operation], { timeoutMs: client.answerTimeoutMs });
+    return client.submit([operation], { timeoutMs: client.answerTimeoutMs, onFailover: (why) => note(why, "warn") });
   }
 
   const late = new Map<NodeJS.Timeout, string>();

@@ -92,6 +92,7 @@ function causeSentences(cause: VerdictCause, cluster: ClusterModel): VerdictSent
     case "no-leader":
       return told(label, why, faultsText(cluster), marginText(cluster));
     // These causes name the faults themselves.
+    case "failover":
     case "leader-absent":
     case "nodes-sign-twice":
     case "nodes-quiet":

@@ -91,7 +91,7 @@ export async function startLiveServer(given: Cluster, port: number) {
 
   /** After the timeout, the client goes on resending the request, so a cluster that recovers still executes it. */
   async function submit(operation: string): Promise<string> {
-    const { results } = await client.submit([operation], { timeoutMs: client.answerTimeoutMs });
+    const { results } = await client.submit([operation], { timeoutMs: client.answerTimeoutMs, onFailover: () => {} });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
   }
 }

@@ -20,3 +20,14 @@ export async function explainFailure(error: unknown, cluster: Cluster, output: O
     if (faults.some((fault) => !message.includes(fault))) output.note(`  ${faultsText(faults)}`);
   }
 }
+
+/** Lets Ctrl-C say some last words. The returned function undoes that. */
+export function onInterrupt(lastWords: () => void): () => void {
+  const interrupt = () => {
+    lastWords();
+    // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.
+    process.kill(process.pid, "SIGINT");
+  };
+  process.once("SIGINT", interrupt);
+  return () => void process.off("SIGINT", interrupt);
+}

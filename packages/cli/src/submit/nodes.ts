@@ -5,6 +5,8 @@ import type { NodeOutcome, RequestStream, RunningCluster } from "@bft/cluster/ru
 import type { Output } from "../command-line/output.js";
 import { faultsNow, warnOfExcess } from "../faults/warning.js";
 import { span } from "../terminal/line.js";
+import { onInterrupt } from "./failure.js";
+import type { InputLines } from "./input.js";
 
 const SHOWN_MAX = 300;
 
@@ -15,15 +17,25 @@ export function receiptText({ operations, results: [{ ok, value }], seq, isRead,
 }
 
 /** What `bft submit` prints for nodes. Returns the exit code. */
-export async function submitToNodes(nodes: RunningCluster<NodeOutcome>, stream: RequestStream, isQuiet: boolean, output: Output) {
-  const { accepted, failure } = await nodes.submitAll(stream, (outcome) => {
+export async function submitToNodes(
+  nodes: RunningCluster<NodeOutcome>,
+  stream: RequestStream,
+  input: InputLines | null,
+  isQuiet: boolean,
+  output: Output,
+) {
+  const stopListening = onInterrupt(() => output.warn(input && `stopped waiting; ${input.progressText()}`));
+  const { accepted, failure, unanswered } = await nodes.submitAll(stream, (outcome) => {
     const [{ ok, value }] = outcome.results;
+    output.warn(input?.answered(outcome.results) ?? null);
     output.object(outcome);
     if (isQuiet) output.values([value ?? ""]);
     else output.lines([[span(receiptText(outcome), ok ? "plain" : "warn")]]);
   });
+  stopListening();
+  if (failure !== null) output.warn(input?.progressText(unanswered) ?? null);
   if (failure instanceof ClusterError && failure.code !== "not-running") output.warn(faultsText(await faultsNow(nodes)));
   if (!isQuiet) await warnOfExcess(nodes, output);
-  if (failure !== null) throw failure;
+  if (failure !== null) throw input?.named(failure) ?? failure;
   return accepted ? 0 : 1;
 }

@@ -2,6 +2,8 @@ import { misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
 import { printable } from "@bft/basics/format";
 import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { waitForFailover } from "@bft/cluster/look/failover-wait";
+import type { Wait } from "@bft/cluster/running/interface";
 import { classicNamed } from "@bft/core/protocols";
 import { AdminClient, ClusterClient, NoQuorumError, RIVALS_MAX, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
 import { explainError } from "../command-line/explain-error.js";
@@ -26,7 +28,13 @@ export function refuseUnfitRace(cluster: AnyCluster, operations: readonly string
 }
 
 /** Gives each operation its own client. No request leaves before all clients, and the liars, are ready. */
-export async function race(dir: string, operations: readonly string[], timeoutMs: number): Promise<readonly Rival[]> {
+export async function race(
+  cluster: Cluster,
+  operations: readonly string[],
+  { timeoutMs, onFailover }: Wait,
+): Promise<readonly Rival[]> {
+  const { dir } = cluster;
+  const waitsOn = waitForFailover(cluster, onFailover);
   const entrants: Readonly<{ operation: string; client: ClusterClient }>[] = [];
   try {
     for (const operation of operations) entrants.push({ operation, client: await ClusterClient.open(dir) });
@@ -37,7 +45,9 @@ export async function race(dir: string, operations: readonly string[], timeoutMs
     if (unready !== undefined) throw unready.noQuorum(timeoutMs, null);
     await tellLiars(dir, clients);
     const rivals = clients.map(({ id }) => id);
-    return await Promise.all(entrants.map(({ operation, client }) => submitRival(client, operation, { timeoutMs, rivals })));
+    return await Promise.all(
+      entrants.map(({ operation, client }) => submitRival(client, operation, { timeoutMs, waitsOn, rivals })),
+    );
   } finally {
     await Promise.all(entrants.map(({ client }) => client.close()));
   }

@@ -1,6 +1,3 @@
-import { addAbortSignal, type Readable } from "node:stream";
-import { CliError } from "@bft/basics/cli-error";
-import { LineDecoder, TextError } from "@bft/basics/decode";
 import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { type Cluster, refuseIfStopped, runningReplicas } from "@bft/cluster/folder/cluster";
 import { stakeNote } from "@bft/cluster/folder/stakes";
@@ -10,7 +7,6 @@ import { amountText, type OperationResult, requestText, sameResults, stakeOf, tr
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { Finding } from "@bft/observe/account";
 import { quorumOf, rulesForClients, type SubmitOutcome } from "@bft/replica";
-import { refuseOddSpace } from "../command-line/pasted.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES } from "../terminal/votes.js";
 import { ALL_WELL, type Standing } from "./lies.js";
@@ -36,37 +32,6 @@ export async function waitingText(cluster: Cluster): Promise<string> {
       : `the ${wordsOf(cluster.config.protocol).primary}'s reply`;
   const state = kind === "agrees" ? "" : `; ${headline.toLowerCase()}${prefixed(": ", why)}`;
   return `waiting for ${needed}${state} ...`;
-}
-
-export function submittedText({ answered, unanswered }: Record<"answered" | "unanswered", number>): string {
-  if (answered + unanswered === 0) return "nothing was submitted";
-  const were = answered === 1 ? "was" : "were";
-  const executed = answered === 0 ? "no operation was answered" : `the first ${counted(answered, "operation")} ${were} executed`;
-  const sent = unanswered === 0 ? "" : `, the next ${unanswered} might still be executed`;
-  return `${executed}${sent}, and nothing after that was submitted`;
-}
-
-/** @param stop ends the requests, even if the user has not typed the next line yet */
-export async function* requestsOf(input: Readable, stop: AbortSignal): AsyncGenerator<readonly string[]> {
-  let any = false;
-  for await (const line of linesOf(addAbortSignal(stop, input))) {
-    const operation = line.trim();
-    if (operation === "" || operation.startsWith("#")) continue;
-    any = true;
-    refuseOddSpace(operation, operation.split(" ", 1)[0] ?? "");
-    yield [operation];
-  }
-  if (!any) throw new CliError("nothing-to-submit", "standard input contains no operation; write one per line, such as: set x 1");
-}
-
-async function* linesOf(input: AsyncIterable<Buffer | string>): AsyncGenerator<string> {
-  const decoder = new LineDecoder();
-  try {
-    for await (const piece of input) yield* decoder.add(Buffer.from(piece as string));
-    yield* decoder.end();
-  } catch (error) {
-    throw error instanceof TextError ? new CliError("not-text", `standard input cannot be read: ${error.message}`) : error;
-  }
 }
 
 function resultText({ ok, value }: OperationResult): string {

@@ -6,6 +6,7 @@ import { sha256 } from "@bft/net";
 import { ClusterTrace, hasEnded, keptVerdicts, proofOfEnd, publicKeysOf, traceNow } from "@bft/replica";
 import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.js";
 import { collectParts } from "../folder/collect.js";
+import { failoverLimit } from "../look/failover-wait.js";
 import { lookAt } from "../look/look.js";
 import { type ClusterModel, factsOf } from "../model/model.js";
 import { newModel } from "../model/observe.js";
@@ -24,21 +25,34 @@ const POLL_MS = 100;
 const JOINING_MS = 10_000;
 
 /** @param withinMs time limit for a request, a view change or an election @throws CliError or ClusterError */
-export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs = SEARCH_MS) {
+export async function checkCluster(
+  cluster: Cluster,
+  withinMs: number,
+  onStep: (doing: string) => void,
+  searchMs = SEARCH_MS,
+  onFailover?: (why: string) => void,
+) {
+  const limitIn: LimitIn = onFailover === undefined ? () => 0 : failoverLimit(withinMs, onFailover);
   const deadline = performance.now() + Math.min(withinMs, JOINING_MS);
   for (;;) {
-    const { report, isJoining } = await checkOnce(cluster, withinMs, onStep, searchMs);
+    const { report, isJoining } = await checkOnce(cluster, withinMs, onStep, searchMs, limitIn);
     if (report.verdict !== "unknown" || !isJoining || performance.now() > deadline) return report;
   }
 }
 
-async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs: number) {
+async function checkOnce(
+  cluster: Cluster,
+  withinMs: number,
+  onStep: (doing: string) => void,
+  searchMs: number,
+  limitIn: LimitIn,
+) {
   onStep("asking the replicas");
   const saved = keptVerdicts(cluster);
   const first = await lookAt(cluster);
   const until = traceNow();
   const isOver = hasEnded(cluster.dir);
-  const live = isOver ? null : await watchLiveness(cluster, first, withinMs, searchMs);
+  const live = isOver ? null : await watchLiveness(cluster, first, withinMs, searchMs, limitIn);
   const missing = await collectParts(cluster, { wanted: ["trace", "log"], onStep });
   onStep("reading the traces");
   const trace = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
@@ -101,10 +115,19 @@ function nothingJudged(history: readonly TraceEvent[], executedTo: number): stri
   return executedTo <= 0 ? "; there has been no request yet" : "";
 }
 
+/** How long a failover that this look shows can prolong the wait for liveness. */
+type LimitIn = ReturnType<typeof failoverLimit>;
+
 /** The verdict on liveness, and the state of the cluster on which it rests. */
 type Liveness = Readonly<{ model: ClusterModel; line: CheckLine }>;
 
-async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number, searchMs: number): Promise<Liveness> {
+async function watchLiveness(
+  cluster: Cluster,
+  first: ClusterModel,
+  withinMs: number,
+  searchMs: number,
+  limitIn: LimitIn,
+): Promise<Liveness> {
   let began = performance.now();
   const busyUntil = began + withinMs;
   const waited = () => performance.now() - began;
@@ -115,7 +138,7 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
     const isBusy = [...first.replicas, ...model.replicas].some(({ busy }) => busy);
     // A busy replica might complete the quorum, so begin again.
     if (isBusy && line.verdict !== "holds" && performance.now() < busyUntil) [first, began] = [model, performance.now()];
-    else if (line.verdict !== "violated" || waited() > withinMs)
+    else if (line.verdict !== "violated" || (waited() > withinMs && waited() > limitIn(model)))
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now), searchMs) };
   }
 }

@@ -5,7 +5,7 @@ import { dirFlag } from "@bft/basics/errors";
 import { idsOf } from "@bft/basics/format";
 import { ascending, distinct } from "@bft/core";
 import type { NodeCluster } from "@bft/nodes";
-import { accessTo, type ClusterConfig, ClusterPaths, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
+import { accessTo, type ClusterConfig, ClusterPaths, hasEnded, loadCluster, replicaProcess, whyDownNote } from "@bft/replica";
 
 export interface Cluster {
   /** The folder, exactly as the user typed it. */
@@ -47,11 +47,13 @@ export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] 
 }
 
 export function refuseIfStopped(cluster: Cluster): void {
-  if (runningReplicas(cluster).length === 0) throw stoppedError(cluster.dir);
+  if (runningReplicas(cluster).length > 0) return;
+  const ids = cluster.config.replicas.map(({ id }) => id);
+  throw stoppedError(cluster.dir, whyDownNote(cluster.dir, ids));
 }
 
-export function stoppedError(dir: string): CliError {
-  return new CliError("not-running", `the cluster in ${dir} is not running; start it with: bft up${dirFlag(dir)}`);
+export function stoppedError(dir: string, note = ""): CliError {
+  return new CliError("not-running", `the cluster in ${dir} is not running${note}; start it with: bft up${dirFlag(dir)}`);
 }
 
 export function parseReplicaId(text: string, config: Members): number {

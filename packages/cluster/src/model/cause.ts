@@ -44,6 +44,8 @@ type CauseOfLog =
   | ({ kind: "requests-wait" | "requests-stuck" } & Backlog)
   /** Too many replicas have reached their high water mark `seq`, because `checkpoint` is not stable (§4.3). */
   | ({ kind: "window-full" | "window-stuck"; seq: number; checkpoint: number } & Backlog)
+  /** The `voters` are on their way past leaders that are not among them. At `limitMs`, the wait counts as a stall. */
+  | ({ kind: "failover"; view: number; voters: Ids; limitMs: number } & Backlog)
   | { kind: "view-change"; view: number; votes: number }
   | { kind: "no-leader"; view: number }
   | { kind: "leader-absent"; leader: number; absence: Absence | "cut off"; hasRequests: boolean };
@@ -96,6 +98,7 @@ export const PROSPECTS: Readonly<Record<VerdictCause["kind"], Prospect>> = {
   "stuck-in-doubt": STALLED,
   "requests-wait": WAITS,
   "requests-stuck": STALLED,
+  failover: WAITS,
   "window-full": WAITS,
   "window-stuck": STALLED,
   "view-change": SERVES_LATER,

@@ -1,5 +1,5 @@
 import { dirFlag } from "@bft/basics/errors";
-import { counted, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
+import { counted, plural, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { forkText } from "@bft/nodes";
@@ -97,6 +97,8 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
         why: openText(cause.requests) + prefixed("; ", formerLiarsText(model)),
         advice: `see: bft explain${at}`,
       };
+    case "failover":
+      return { label: `WAITING for ${timeSpan(cause.waitedMs)}`, why: failoverText(cause, model) };
     case "window-full":
     case "window-stuck": {
       const { seq, checkpoint } = wordsOf(facts.protocol);
@@ -154,6 +156,13 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
     case "nodes-unreadable":
       return { label: `${shareOf(cause.voters)} up`, why: `${replicasNamed(cause.replicas)} cannot be read` };
   }
+}
+
+/** Such as `replicas 0 to 4 down; the others advance past faulty primaries, now at view 4`. */
+export function failoverText({ view, voters }: Pick<Of<"failover">, "view" | "voters">, model: ClusterModel): string {
+  const words = wordsOf(model.facts.protocol);
+  const passing = `the others advance past faulty ${plural(words.primary)}, now at ${words.view} ${viewName(view)}`;
+  return `${absentText(model, voters)}; ${passing}`;
 }
 
 function openText(requests: number): string {

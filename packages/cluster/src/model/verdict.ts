@@ -1,12 +1,14 @@
 import { idsOf, prefixed } from "@bft/basics/format";
 import { without } from "@bft/core";
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
+import { answerTimeoutWith } from "@bft/replica";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { remedyFor } from "./absence.js";
 import { type Backlog, PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
 import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { labelOf, wallNowOf } from "./clock.js";
 import { isDag } from "./dag.js";
+import { failoverOf, overdueMsOf } from "./failover.js";
 import { faultList } from "./fault-list.js";
 import { forkOf } from "./fork.js";
 import { isCutFrom, isUnreached, ONLY_OPERATOR } from "./links.js";
@@ -26,7 +28,7 @@ import {
   votes,
 } from "./model.js";
 import { causeOfNodes } from "./nodes.js";
-import { PATIENCE_MS, type QuorumOutlook, quorumOutlook, WAITING_MS } from "./quorum.js";
+import { type QuorumOutlook, quorumOutlook, WAITING_MS } from "./quorum.js";
 import { checkpointOf } from "./slots.js";
 import { statusWords } from "./verdict-words.js";
 import { awaitedView } from "./view-change.js";
@@ -230,10 +232,8 @@ function waitedFor({ waitingSinceMs, nowMs }: ClusterModel): number {
   return waitingSinceMs === null ? 0 : nowMs - waitingSinceMs;
 }
 
-/** With a long timeout, requests are meant to wait: once for each of f faulty leaders, and longer each time. */
 function isOverdue(model: ClusterModel): boolean {
-  const { viewTimeoutMs = 0, faults } = model.facts;
-  return waitedFor(model) >= Math.max(PATIENCE_MS, 2 ** Math.min(faults, 2) * viewTimeoutMs);
+  return waitedFor(model) >= overdueMsOf(model.facts);
 }
 
 /** The replicas at which requests wait. One that is behind can hold requests that the others have executed. */
@@ -257,8 +257,18 @@ function delayOf(model: ClusterModel, connected: readonly Reporter[]): VerdictCa
   const wait = backlogIn(model, serving);
   // A faulty client might have sent its request to a few backups only.
   const isDue = heldBy(facts, holders) > facts.faults || holders.some(({ isPrimary }) => isPrimary);
-  if (isDue && isOverdue(model)) return { kind: "requests-stuck", ...wait };
-  return change ?? (wait.waitedMs < WAITING_MS ? null : { kind: "requests-wait", ...wait });
+  if (isDue && isOverdue(model)) return failoverCause(model, wait) ?? { kind: "requests-stuck", ...wait };
+  if (change !== null || wait.waitedMs < WAITING_MS) return change;
+  // A DAG has no view change that would explain the wait.
+  return (isDag(facts.protocol) ? failoverCause(model, wait) : null) ?? { kind: "requests-wait", ...wait };
+}
+
+function failoverCause(model: ClusterModel, wait: Backlog): VerdictCause | null {
+  const failover = failoverOf(model);
+  if (failover === null) return null;
+  const { view, voters, longestMs } = failover;
+  const limitMs = answerTimeoutWith(model.facts.viewTimeoutMs ?? 0) + longestMs;
+  return wait.waitedMs < limitMs ? { kind: "failover", view, voters, limitMs, ...wait } : null;
 }
 
 function changeOfLeader({ replicas, facts }: ClusterModel, connected: readonly Reporter[]): VerdictCause | null {

@@ -35,6 +35,10 @@ export interface ViewChange {
 /** The timers with which the built-in protocols and the templates give up on a leader. */
 const TIMERS: readonly string[] = ["view-change", "election", "silence", "view", "absent", "propose", "leader", "request"];
 
+export function hasViewTimer({ timers }: ReplicaStatus): boolean {
+  return timers.some(({ timer }) => TIMERS.includes(timer));
+}
+
 /**
  * Returns the highest view that a replica of `group` is changing to.
  * Returns null if a quorum of them stays in its view.

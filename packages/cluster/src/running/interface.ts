@@ -107,9 +107,15 @@ export type Killed = Readonly<{ replica: number; moment: string | null; discarde
 /** A replica that has started. `recovers` says why it takes no part yet. A node that waits for peers has no `pid`. */
 export type Restarted = Readonly<{ replica: number; pid: number | null; wasRunning: boolean; recovers: string | null }>;
 
-/** Who submits a request, and how long it waits. */
-export interface RequestOptions {
+/** How long a request waits for its answer. */
+export interface Wait {
   readonly timeoutMs: number;
+  /** If set, the request waits on while our replicas advance past faulty leaders, and this function gets the reason. */
+  readonly onFailover?: ((why: string) => void) | undefined;
+}
+
+/** Who submits a request, and how long it waits. */
+export interface RequestOptions extends Wait {
   /** Requests with the same name, even null, come from the same client. */
   readonly client?: string | null;
   /** Makes a request to nodes wait even while all of them are down. */
@@ -136,13 +142,13 @@ export type OutcomeOf<Kind extends AnyCluster> = Kind extends Cluster ? SubmitOu
 export type Requests = Iterable<readonly string[]> | AsyncIterable<readonly string[]>;
 
 /** Requests whose source must end at `stop`. Nodes get each operation as a request, and refuse `readOnly`. */
-export type RequestStream = Readonly<{ requestsUntil: (stop: AbortSignal) => Requests; timeoutMs: number; readOnly: boolean }>;
+export type RequestStream = Readonly<{ requestsUntil: (stop: AbortSignal) => Requests; readOnly: boolean }> & Wait;
 
 /** How far a stream got. The `unanswered` requests follow the `answered` ones, and might still be executed. */
 export type StreamEnd = Readonly<{ answered: number; unanswered: number; accepted: boolean; failure: unknown }>;
 
 /** How long a check can search, and whom it tells what it is doing. */
-export interface CheckOptions {
+export interface CheckOptions extends Pick<Wait, "onFailover"> {
   readonly searchMs?: number;
   readonly onStep?: (doing: string) => void;
 }

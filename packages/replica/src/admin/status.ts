@@ -127,6 +127,8 @@ const status = v.object({
   machine,
   /** How long the oldest request has waited while no other one was executed. */
   waitedMs: v.exactOptional(number),
+  /** The leaders that the replica has given up on during `waitedMs`. Missing in earlier releases. */
+  formerLeaders: v.exactOptional(listOf(v.object(numbers("leader", "agoMs")))),
   /** The time since the latest drop for the reason `POOL_FULL`. Missing before the first, and in earlier releases. */
   poolFullAgoMs: v.exactOptional(number),
   links: listOf(link),

@@ -32,7 +32,7 @@ import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
 import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { replyComparison } from "../evidence/proofs.js";
 import { ClientHistory } from "../trace/client-history.js";
-import { Conditions } from "./conditions.js";
+import { Conditions, type Extension } from "./conditions.js";
 import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
 import { liarsAmong } from "./liars.js";
 import { NoQuorumError, noQuorum, StoppedError, whyTooLarge } from "./request-failures.js";
@@ -262,13 +262,15 @@ export class ClusterClient {
     const pending = this.#submit(operations, options);
     try {
       const isResending = () => this.#machine.isResending(pending.timestamp);
-      await this.#conditions.until(() => !isResending() || this.#hasStopped, timeoutMs);
+      const { waitsOn } = options;
+      const extension: Extension | undefined = waitsOn && (async (waitedMs) => (this.#reachesEnough ? waitsOn(waitedMs) : 0));
+      const waitedMs = await this.#conditions.until(() => !isResending() || this.#hasStopped, timeoutMs, extension);
       if (pending.accepted === null) {
         if (this.#fatal !== null) throw this.#stopped(pending.timestamp);
         const request = { client: this.id, timestamp: pending.timestamp };
         if (this.#isClosed) throw new NoQuorumError(CLOSED, "the request might still take effect", request);
         if (!isResending()) throw new NoQuorumError(SESSION_ENDED, "the request might have been executed", request);
-        throw this.noQuorum(timeoutMs, request);
+        throw this.noQuorum(waitedMs, request);
       }
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
       const outcome = (linger ? this.#machine.outcome(pending.timestamp) : null) ?? pending.accepted.outcome;
@@ -324,6 +326,11 @@ export class ClusterClient {
   /** True if at least one correct replica says that another program has the same identity. */
   get #isRefused(): boolean {
     return this.#refusing.size > this.#rules.liars;
+  }
+
+  get #reachesEnough(): boolean {
+    const system = quorumsOf(this.config);
+    return this.reachable >= totalStake(system) - mostMissing(system);
   }
 
   get #hasStopped(): boolean {
@@ -441,6 +448,8 @@ export interface LyingClient {
 export interface SubmitOptions {
   /** The default leaves time for view changes (`answerTimeoutOf`). */
   readonly timeoutMs?: number;
+  /** Can prolong the wait after `timeoutMs`, while the client reaches enough replicas. */
+  readonly waitsOn?: Extension | undefined;
   /** The operations change nothing, so clusters with fast reads don't order them. */
   readonly readOnly?: boolean;
   /**

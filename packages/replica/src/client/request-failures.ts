@@ -2,7 +2,7 @@ import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { amountText, firstWith, listed, mostMissing, requestText, stakeOf, sum, totalStake, utf8Length } from "@bft/core";
 import { type ClusterConfig, quorumsOf, rulesForClients } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
-import { replicaProcess } from "../processes/process-file.js";
+import { replicaProcess, whyStopped } from "../processes/process-file.js";
 
 /** A request must fit into one batch. */
 export function whyTooLarge(operations: readonly string[], limits: ClusterConfig["limits"]): string | null {
@@ -90,10 +90,20 @@ function statesOf(dir: string | null, unreachable: readonly number[]): string {
   const clauses: string[] = [];
   for (const [state, words] of Object.entries(WORDS)) {
     const ids = unreachable.filter((id) => stateOf(dir, id) === state);
-    if (ids.length === 1) clauses.push(`replica ${ids[0]} is ${words}`);
-    if (ids.length > 1) clauses.push(`replicas ${listed(ids)} are ${words}`);
+    const why = dir !== null && state === "down" ? whyDownNote(dir, ids) : "";
+    if (ids.length === 1) clauses.push(`replica ${ids[0]} is ${words}${why}`);
+    if (ids.length > 1) clauses.push(`replicas ${listed(ids)} are ${words}${why}`);
   }
   return clauses.join(", ");
+}
+
+/** Such as ` (replica 1: its disk is full; …)`. Empty unless one of these replicas has stopped by itself. */
+export function whyDownNote(dir: string, down: readonly number[]): string {
+  for (const id of down) {
+    const why = whyStopped(dir, id);
+    if (why !== null) return down.length === 1 ? ` (${why})` : ` (replica ${id}: ${why})`;
+  }
+  return "";
 }
 
 function stateOf(dir: string | null, id: number): State {

@@ -36,7 +36,11 @@ const VIEW_TIMEOUTS_PER_ANSWER = 6;
 /** How long a command waits for the answer to a request, unless the user says otherwise. */
 export function answerTimeoutOf(config: ClusterConfig): number {
   const crowding = isSpread(config) ? 1 : crowdingOf(config.replicas.length);
-  return Math.max(crowding * ANSWER_TIMEOUT_MS, VIEW_TIMEOUTS_PER_ANSWER * config.timeouts.viewChangeMs);
+  return answerTimeoutWith(config.timeouts.viewChangeMs, crowding);
+}
+
+export function answerTimeoutWith(viewTimeoutMs: number, crowding = 1): number {
+  return Math.max(crowding * ANSWER_TIMEOUT_MS, VIEW_TIMEOUTS_PER_ANSWER * viewTimeoutMs);
 }
 
 const CHANGE_TIMEOUT_MS = 60_000;

@@ -446,6 +446,7 @@ export class ReplicaProcess {
       signatures: cluster.auth === "none" ? { made: 0, checked: 0 } : { ...keyring.signatures },
       machine: this.#machine.inspect(),
       waitedMs: this.#waiting.ms,
+      formerLeaders: this.#waiting.formerLeaders,
       ...(this.#poolFullAtMs !== null && { poolFullAgoMs: Math.round(performance.now() - this.#poolFullAtMs) }),
       links: this.#linkControl.describe(this.links()),
       convicted: this.#auditTrail.convicted(),

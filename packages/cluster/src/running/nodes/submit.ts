@@ -1,12 +1,18 @@
-import { misuse } from "@bft/basics/cli-error";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { askNodes, type NodeCluster } from "@bft/nodes";
 import type { NodeOutcome, RequestOptions, RequestStream } from "../interface.js";
 
 const OPERATION_BYTES_MAX = 1 << 20;
 
+export class TooLargeForNodes extends CliError {
+  constructor() {
+    super("misuse", "an operation for nodes can have at most 1 MB", 2);
+  }
+}
+
 export async function submitToNode({ dir }: NodeCluster, operation: string, options: RequestOptions): Promise<NodeOutcome> {
   const { timeoutMs: withinMs, awaitsReplica = false, replica: to } = options;
-  if (Buffer.byteLength(operation) > OPERATION_BYTES_MAX) throw misuse("an operation for nodes can have at most 1 MB");
+  if (Buffer.byteLength(operation) > OPERATION_BYTES_MAX) throw new TooLargeForNodes();
   const beganMs = performance.now();
   const { ok, result, valueRead, height, replica } = await askNodes(dir, "submit", { operation, withinMs, awaitsReplica, to });
   const where = { seq: height, replica, latencyMs: performance.now() - beganMs };
@@ -28,6 +34,6 @@ export async function streamToNodes(cluster: NodeCluster, stream: RequestStream,
       }
     return end;
   } catch (failure) {
-    return { ...end, failure };
+    return { ...end, ...(failure instanceof TooLargeForNodes && { unanswered: 0 }), failure };
   }
 }

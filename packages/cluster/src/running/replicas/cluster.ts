@@ -6,6 +6,7 @@ import { writePoints } from "@bft/nodes/faults";
 import { answerTimeoutOf, ClusterPaths, quorumsOf, type SubmitOutcome, sparedIn } from "@bft/replica";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
 import { loadOperation, trafficOperation } from "../../folder/examples.js";
+import { waitForFailover } from "../../look/failover-wait.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";
 import { watchReplicas } from "../../look/watch-replicas.js";
 import { currentPrimary, factsOf } from "../../model/model.js";
@@ -73,18 +74,19 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
     logOf: async (replica) => new ClusterPaths(dir).textLog(replica),
 
     connect: async (client) => void (await clientNamed(client)),
-    submit: async (operations, { timeoutMs, client = null }) => (await clientNamed(client)).submit(operations, { timeoutMs }),
-    submitAll: (stream, onOutcome) => streamToReplicas(dir, stream, onOutcome),
+    submit: async (operations, { timeoutMs, onFailover, client = null }) =>
+      (await clientNamed(client)).submit(operations, { timeoutMs, waitsOn: waitForFailover(cluster, onFailover) }),
+    submitAll: (stream, onOutcome) => streamToReplicas(cluster, stream, onOutcome),
     operation: async (_, turn) => loadOperation(cluster, turn),
     query: async () => false,
     sample: async (count) => trafficOperation(cluster, count),
 
-    async check(withinMs, { searchMs, onStep = () => {} } = {}) {
+    async check(withinMs, { searchMs, onFailover, onStep = () => {} } = {}) {
       const classic = classicNamed(cluster.config.protocol);
       // Most commands never need the checkers.
       if (classic !== null) return (await import("../../check/classic.js")).checkInstances(cluster, classic, withinMs);
       const { checkCluster } = await import("../../check/check.js");
-      return withSpared(sparedIn(cluster), await checkCluster(cluster, withinMs, onStep, searchMs));
+      return withSpared(sparedIn(cluster), await checkCluster(cluster, withinMs, onStep, searchMs, onFailover));
     },
     async close() {
       await Promise.all(Array.from(clients.values(), (client) => client.close()));

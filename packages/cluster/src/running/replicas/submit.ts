@@ -1,10 +1,13 @@
 import { Pace } from "@bft/core";
 import { ClusterClient, type SubmitOutcome } from "@bft/replica";
+import type { Cluster } from "../../folder/cluster.js";
+import { waitForFailover } from "../../look/failover-wait.js";
 import type { RequestStream } from "../interface.js";
 
 /** Keeps as many requests under way as the cluster answers in time. The stream has a client of its own. */
-export async function streamToReplicas(dir: string, stream: RequestStream, onOutcome: (outcome: SubmitOutcome) => unknown) {
-  const client = await ClusterClient.open(dir);
+export async function streamToReplicas(cluster: Cluster, stream: RequestStream, onOutcome: (outcome: SubmitOutcome) => unknown) {
+  const client = await ClusterClient.open(cluster.dir);
+  const waitsOn = waitForFailover(cluster, stream.onFailover);
   let sent = 0;
   let answered = 0;
   let accepted = true;
@@ -15,7 +18,12 @@ export async function streamToReplicas(dir: string, stream: RequestStream, onOut
   const pace = new Pace();
   const submit = async (operations: readonly string[]) => {
     const request = pace.sent(operations, performance.now());
-    const outcome = await client.submit(operations, { timeoutMs: stream.timeoutMs, readOnly: stream.readOnly, inOrder: true });
+    const outcome = await client.submit(operations, {
+      timeoutMs: stream.timeoutMs,
+      waitsOn,
+      readOnly: stream.readOnly,
+      inOrder: true,
+    });
     // The client's wait for further replies is no part of the latency.
     pace.answered(request, outcome, request.atMs + outcome.latencyMs);
     return outcome;
