@@ -105,6 +105,13 @@ describe("A protocol with its own number of replicas and votes", () => {
     expect(() => add(() => 1, { replicas: (faults) => 3.5 * faults })).to.throw("must return a whole number, not 3.5");
   });
 
+  it("is refused with its name, the field and the reason if it has too few replicas", () => {
+    expect(() => add(() => 1, { replicas: (faults) => 2 * faults + 1 })).to.throw(
+      /^\S+\.js: "replicas" gives 3 for f = 1, but to tolerate lies it must give at least 3f\+1 = 4\. .*a bound on delays/,
+    );
+    expect(() => add(() => 1, { tolerates: "crashes", replicas: (faults) => faults + 1 })).to.throw("at least 2f+1 = 3");
+  });
+
   it("is refused if a field is misspelt, but can have fields that bft does not know", () => {
     const start = () => ({});
     const fields = (own: object) => unknownFields("./mine.js", own as CustomProtocol);

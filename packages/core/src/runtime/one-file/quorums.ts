@@ -41,6 +41,8 @@ export function sizesOf(name: string, own: RuntimeProtocol, usual: Sizes & Pick<
   function quorums(heads: number, faults: number, stakes?: readonly number[]): QuorumSystem {
     const total = totalStake({ replicas: heads, stakes });
     const fewest = replicasFor(faults);
+    if (stakes === undefined && fewest < usual.replicasFor(faults) && total < usual.replicasFor(faults))
+      throw new RangeError(`${name}: ${whyTooFew(usual, faults, fewest)}`);
     // With stakes, f must follow from them, which `usual` checks.
     if (stakes === undefined && !(total >= fewest))
       throw new RangeError(`${name} needs at least ${fewest} replicas to tolerate ${faults} faulty ones, not ${total}`);
@@ -70,6 +72,16 @@ export function sizesOf(name: string, own: RuntimeProtocol, usual: Sizes & Pick<
     quorums(replicas, faults);
   }
   return { replicasFor, quorums };
+}
+
+/** The runtime has quorums of its own, such as those of checkpoints, and no message has a bound on its delay. */
+function whyTooFew(
+  { replicasFor, toleratesLies }: Sizes & Pick<Protocol, "toleratesLies">,
+  faults: number,
+  given: number,
+): string {
+  const [bound, fault] = toleratesLies ? ["3f+1", "lies"] : ["2f+1", "crashes"];
+  return `"replicas" gives ${given} for f = ${faults}, but to tolerate ${fault} it must give at least ${bound} = ${replicasFor(faults)}. In bft, a message can take any time, so a protocol that relies on a bound on delays or on trusted hardware can't be expressed`;
 }
 
 /** Whether any two groups of these sizes share a replica that does not lie. */
