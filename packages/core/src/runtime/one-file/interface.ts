@@ -73,6 +73,7 @@ export interface Replica extends EarlierCalls {
   /**
    * The number of requests that this replica keeps until they are executed.
    * If your protocol tolerates only crashes, and clients ask the leader, only the leader keeps requests.
+   * It is 0 while no further batch can be ordered, as when the replica waits for a stable checkpoint.
    */
   readonly waiting: number;
   /**
@@ -106,6 +107,7 @@ export interface Replica extends EarlierCalls {
   leader: number | null;
   /**
    * The current view, term or ballot. Your protocol sets this field, and people see it.
+   * The simulator counts a new value as an attempt to make progress, so set it if your protocol retries.
    * If your protocol tolerates lies and clients ask the leader, clients first ask replica `view % replicas`.
    */
   view: number;
@@ -123,7 +125,7 @@ export interface Replica extends EarlierCalls {
   rememberEach<T extends object>(initial: T): (seq: number) => T;
   /**
    * Sends a message to all replicas, including this one, or only to replica `to`.
-   * Telling the same message again has no effect.
+   * Telling a message has no effect while it is your latest one of its kind to the same receivers.
    * For each kind, `bft` keeps your latest message to all replicas, and your latest message to each single one.
    * It resends them to a replica that makes no progress, even after a restart. Earlier messages can be lost.
    * A replica that lost its disk sends nothing until it has joined again.
@@ -131,7 +133,9 @@ export interface Replica extends EarlierCalls {
   tell(message: Message, to?: number): void;
   /**
    * Returns the latest message with these fields from each replica.
-   * The map's size is the number of replicas that sent one.
+   * The map's size is the number of replicas that sent one. Lists and objects among the fields never match.
+   * `bft` keeps about the latest 32 messages of each kind from each sender. After a restart, it has only your own
+   * latest ones, until the others resend theirs.
    */
   heard(fields: Fields): ReadonlyMap<number, Message>;
   /** The stake that these replicas hold together, such as `heard(…).keys()`. A replica counts only once. */
@@ -142,7 +146,8 @@ export interface Replica extends EarlierCalls {
    */
   leaderAt(turn: number): number;
   /**
-   * Returns a certificate if a quorum has sent such votes, and null otherwise. `isUsable` can reject some of the votes.
+   * Returns a certificate if enough replicas have sent such votes, and null otherwise. `fields` must have all fields
+   * that the certificate lists in `same`. `isUsable` can reject some of the votes.
    */
   certificate(name: string, fields: Fields, isUsable?: (vote: Message, from: number) => boolean): Certificate | null;
   /**
@@ -158,7 +163,9 @@ export interface Replica extends EarlierCalls {
    * With `certificates`, you get the same requests again until they are executed, unless they are in the batches
    * `except`.
    * With `certificates`, `orEmpty` gives an empty batch if no requests are left.
-   * With `window`, `except` must list all batches in progress. If they fill the pipeline, `take` returns null.
+   * With `window`, `except` must list all batches in progress.
+   * Even with `orEmpty`, it returns null while this replica is behind f+1 others, while it waits for a stable
+   * checkpoint, and while `except` fills the pipeline. So always check the result.
    */
   take(options?: { readonly except?: readonly (Batch | null)[]; readonly orEmpty?: boolean }): Batch | null;
   /**
@@ -221,7 +228,7 @@ export interface EarlierCalls {
 export interface Rules {
   /**
    * Returns false if no correct replica can send this message, which `bft` then drops.
-   * Also called for each vote in a certificate.
+   * Also called for each vote in a certificate, but not for the messages that this replica tells itself.
    */
   accepts?(message: Message, from: number): boolean;
   /**
@@ -239,6 +246,8 @@ export interface Rules {
   /**
    * Called after every event, and again until it changes nothing. So a paper's rule "upon p, do q" becomes
    * `if (p) q()`. If any rule throws an error because of a message, everything that the message has changed is undone.
+   * A request that arrives while others wait counts as an event only if the last run has read `waiting` or called
+   * `take`.
    */
   advance?(): void;
   /** The leader of a view or round at the sequence number `seq`, or null if it has none. People see it. */
@@ -359,7 +368,8 @@ export interface Protocol {
    */
   readonly stakes?: boolean | StakeShares;
   /**
-   * How many replicas it takes to tolerate this many faulty ones, if not 3f+1 or 2f+1: for example, `(f) => 5 * f + 1`.
+   * How many replicas it takes to tolerate this many faulty ones, if that is more than the usual 3f+1 or 2f+1: for
+   * example, `(f) => 5 * f + 1`.
    */
   readonly replicas?: (faults: number) => number;
   /**
@@ -383,6 +393,7 @@ export interface Protocol {
    * What a quorum can prove. With `{ qc: { of: "vote", same: ["view", "id"] } }`, a `qc` proves that a quorum has sent
    * `vote` messages with the same view and id. In every message, a field `qc` then contains such a certificate or null,
    * and a field `batch` contains a batch or null: `bft` drops all other messages.
+   * A file with `messages` needs this field, even if it is `{}`.
    */
   readonly certificates?: Readonly<Record<string, CertificateRule>>;
   /**
@@ -409,6 +420,7 @@ export interface Protocol {
    * The kinds of the messages that decide a batch, in order: a proposal, and one or two kinds of votes.
    * Charts and `bft play` show them. Their field `digest` names the batch. In a vote, null means nil if
    * the file has `decides` or two kinds of votes. Otherwise, it stands for the empty batch.
+   * Without `phases`, every search still runs, but it aims less well, and no checker judges single votes.
    */
   readonly phases?: readonly string[];
   /**
