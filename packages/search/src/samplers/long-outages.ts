@@ -15,6 +15,13 @@ const INTERVALS = 10;
 /** `behind` are cut off during the outage, and `stopped` stop at its end. */
 export type Outage = Readonly<{ behind: readonly number[]; stopped: readonly number[]; timeouts: number }>;
 
+/** The first of the `phases`, or else the first kind of message with a batch. Null if the file declares neither. */
+function proposalKindOf(protocol: string): string | null {
+  const { plain } = protocolNamed(protocol);
+  const withBatch = [...(plain?.table ?? [])].find(([, { fields }]) => fields.has("batch"));
+  return plain?.module.phases?.[0] ?? withBatch?.[0] ?? null;
+}
+
 /**
  * A run in which some replicas are cut off while the others lose all proposals, and so go through one view after the
  * other. Afterwards, some of the others stop, so that the cluster needs the replicas that are behind.
@@ -22,7 +29,7 @@ export type Outage = Readonly<{ behind: readonly number[]; stopped: readonly num
 export function withOutage(plan: Plan, { behind, stopped, timeouts }: Outage): Plan {
   const all = range(plan.replicas);
   const ahead = without(all, ...behind);
-  const [proposal = ""] = protocolNamed(plan.protocol).plain?.module.phases ?? [];
+  const proposal = proposalKindOf(plan.protocol);
   const outageMs = timeouts * TIMEOUT_MS;
   const intervalMs = Math.ceil(outageMs / INTERVALS);
   const faults: readonly Action[] = at(
@@ -30,7 +37,7 @@ export function withOutage(plan: Plan, { behind, stopped, timeouts }: Outage): P
     { kind: "cut", from: behind, to: ahead },
     { kind: "cut", from: ahead, to: behind },
     range(plan.clients).map((client) => cutClient(client, ...behind)),
-    { kind: "lose", message: proposal, from: ahead, to: ahead },
+    proposal === null ? [] : [{ kind: "lose", message: proposal, from: ahead, to: ahead }],
   );
   const end = at(
     outageMs,
