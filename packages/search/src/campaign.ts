@@ -1,6 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
 import { isStallOfProgram, type Pins, type Plan, unlessCut } from "@bft/sim";
+import { unlessBroken } from "./driver/errors.js";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
 import { StallShare } from "./driver/stall-share.js";
@@ -32,7 +33,7 @@ export class Campaign {
   readonly #pins: Pins;
   readonly #options: SearchOptions;
   readonly #now: () => number;
-  readonly #nearby: NearbyPlans;
+  #nearby: NearbyPlans;
   readonly #searches = new Map<Lane, HarmSearch>();
   /** The time that each lane has used, divided by its share. */
   readonly #turns = new Map<Lane, number>([["main", 0]]);
@@ -56,6 +57,12 @@ export class Campaign {
     return merged([...[...this.#searches.values()].map(({ survey }) => survey), this.#ended]);
   }
 
+  /** True if errors have ended all searches that could still find something. */
+  get isOver(): boolean {
+    const mayVary = !this.#nearby.isOver && this.stalls.allowsWaiting;
+    return !mayVary && [...this.#searches.values()].every(({ isOver }) => isOver);
+  }
+
   get stalling(): readonly Plan[] {
     return [...this.#turns.keys()].flatMap((lane) => this.#stallingIn(lane));
   }
@@ -72,10 +79,12 @@ export class Campaign {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
     const [judging] = [...this.#searches].find(([, each]) => each.isJudging) ?? [];
     // The plans near a stale script usually wait for a recovery.
-    const mayRun = (lane: Lane) => lane !== "nearby" || this.stalls.allowsWaiting;
+    const mayRun = (lane: Lane) => (lane === "nearby" ? this.stalls.allowsWaiting : this.#searches.get(lane)?.isOver === false);
     const hasWork = (lane: Lane) => (onlyStalling ? this.#stallingIn(lane).length > 0 : mayRun(lane));
     const isReady = (lane: Lane) => (judging === undefined ? hasWork(lane) : lane === judging);
-    const [lane, turn] = [...this.#turns].filter(([each]) => isReady(each)).reduce((a, b) => (b[1] < a[1] ? b : a));
+    const ready = [...this.#turns].filter(([each]) => isReady(each));
+    if (ready.length === 0) return;
+    const [lane, turn] = ready.reduce((a, b) => (b[1] < a[1] ? b : a));
     const beganMs = this.#now();
     const search = this.#searches.get(lane);
     const report = (finding: Finding) => {
@@ -84,7 +93,7 @@ export class Campaign {
       search?.first.charge(this.#now() - foundMs);
     };
     // The lane pays for a step that is cut short, too.
-    const found = unlessCut(() => (search === undefined ? this.#nearby.next() : search.step(report, onlyStalling)));
+    const found = unlessCut(() => (search === undefined ? this.#nextNearby() : search.step(report, onlyStalling)));
     if (found !== null) report(found);
     const usedMs = this.#now() - beganMs;
     this.repeats.charge(usedMs, found !== null);
@@ -92,6 +101,12 @@ export class Campaign {
     if (found !== null) this.#confirmingMs += usedMs;
     if (found !== null && (lane === "fresh" || !this.#searches.has("fresh"))) this.#beginAfresh(turn);
     this.#turns.set(lane, turn + usedMs / TUNING.campaign.shares[lane]);
+  }
+
+  #nextNearby(): Finding | null {
+    const result = unlessBroken("the search near stale findings", this.#options.onError, () => this.#nearby.next());
+    if (result === null) this.#nearby = new NearbyPlans([], this.#options.seed);
+    return result?.value ?? null;
   }
 
   #beginAfresh(turn: number): void {

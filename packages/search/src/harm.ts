@@ -1,5 +1,6 @@
 import { Checks, harmOf, isLead, type Violation } from "@bft/observe";
 import { factsOf, invariantsOf, type Pins, type Plan, unlessCut } from "@bft/sim";
+import { unlessBroken } from "./driver/errors.js";
 import { judged } from "./driver/referee.js";
 import { merged, type Survey } from "./driver/survey.js";
 import { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
@@ -86,11 +87,11 @@ export class HarmSearch {
     return this.#second;
   }
 
-  /** If the further runs are cut short, the finding counts as it is. */
+  /** If the further runs are cut short or fail, the finding counts as it is. */
   #harmIn(found: Found): Harmful | null {
     const asItIs = isLead(found.violation.checker) ? null : { ...found, lead: null };
-    const result = unlessCut(() => ({ harmful: this.#judged(found) }));
-    return result === null ? asItIs : result.harmful;
+    const result = unlessCut(() => unlessBroken("examining a finding", this.#options.onError, () => this.#judged(found)));
+    return result === null ? asItIs : result.value;
   }
 
   /** Runs the plan past the inner rules that it breaks. Null if nothing else follows. */

@@ -2,6 +2,7 @@ export { Campaign, seedFor } from "./campaign.js";
 export { explore } from "./complete/search.js";
 export type { HasVariables } from "./complete/variables.js";
 export { currentActivity, doing, type SearchActivity } from "./driver/activity.js";
+export { type ErrorListener, unlessBroken } from "./driver/errors.js";
 export type { Finding, Route } from "./driver/finding.js";
 export { FREEDOMS, type Freedom } from "./driver/freedoms.js";
 export { planFor } from "./driver/plan.js";

@@ -5,6 +5,7 @@ import { isProgramProtocol } from "@bft/sim/program";
 import { CompleteSearch } from "./complete/part.js";
 import { explore, obstacleIn } from "./complete/search.js";
 import type { Search } from "./driver/contract.js";
+import { unlessBroken } from "./driver/errors.js";
 import type { Finding } from "./driver/finding.js";
 import type { SampleOptions } from "./driver/options.js";
 import { planFor } from "./driver/plan.js";
@@ -40,8 +41,19 @@ export type Found = Finding & {
   readonly by: "complete" | "view-by-view" | "single-steps" | "slow-links" | "random-plans" | "crash-points";
 };
 
+/** What people call each search, and what its findings say about their origin. */
+const ORIGINS = {
+  "the guided search": "view-by-view",
+  "the search in single steps": "single-steps",
+  "the search with random plans": "random-plans",
+  "the search with crash points": "crash-points",
+  "the search with slow links": "slow-links",
+  "the search with long outages": "random-plans",
+  "the exhaustive search": "complete",
+} as const satisfies Record<string, Found["by"]>;
+
 interface Part {
-  readonly by: Found["by"];
+  readonly name: keyof typeof ORIGINS;
   /** Its share of the time, once the portfolio has run for so long. */
   share(elapsedMs: number): number;
   readonly search: Search;
@@ -49,10 +61,12 @@ interface Part {
   yield?: Yield;
   /** The time that it has used, divided by its share. */
   turn: number;
+  /** Set once it has thrown an error. Its state is then unknown, so only its counts are still read. */
+  isBroken?: true;
 }
 
-function lookIn({ by, search }: Part): string {
-  return search.look ?? by;
+function lookIn({ name, search }: Part): string {
+  return search.look ?? ORIGINS[name];
 }
 
 /** Shares the time between all searches of `bft sim explore` (README.md). */
@@ -81,26 +95,30 @@ export class Portfolio {
     const from = (ms: number, share: number) => (elapsedMs: number) => (elapsedMs >= (aloneMs ?? ms) ? share : 0);
     // A number of liars suits only the f for which it was chosen.
     const mayGrow = options.mayGrow === true && options.liars === undefined;
-    const randomPlans = (more: Pins = {}) => new RandomPlans({ ...pins, ...more }, { ...options, mayGrow });
+    const randomPlans =
+      (more: Pins = {}) =>
+      () =>
+        new RandomPlans({ ...pins, ...more }, { ...options, mayGrow });
 
     const protocol = simProtocolNamed(plan.protocol);
     if (isProgramProtocol(protocol) && toleratesLies && aloneMs === undefined) {
-      this.#add("view-by-view", from(0, 1), programSearchFor(protocol, pins, { ...options, liars, mayGrow }));
+      this.#add("the guided search", from(0, 1), () => programSearchFor(protocol, pins, { ...options, liars, mayGrow }));
       // Most random plans restart replicas.
       if (options.crashes !== 0)
-        this.#add("random-plans", from(tuning.simulationsFromMs, tuning.wholeRuns.oneFile), randomPlans());
+        this.#add("the search with random plans", from(tuning.simulationsFromMs, tuning.wholeRuns.oneFile), randomPlans());
       return;
     }
 
-    if (!hasSecretViews) this.#add("view-by-view", from(0, 1), viewSearchFor(pins, { ...options, liars, mayGrow }));
-    this.#add("single-steps", from(startMs, tuning.singleSteps), new Walks(pins, liars, options.seed));
+    if (!hasSecretViews) this.#add("the guided search", from(0, 1), () => viewSearchFor(pins, { ...options, liars, mayGrow }));
+    this.#add("the search in single steps", from(startMs, tuning.singleSteps), () => new Walks(pins, liars, options.seed));
     // A bound is about a small cluster with two requests.
     if (aloneMs === undefined) {
       const mixed = wholeRuns * (hasLinks === true ? tuning.mixedPlansWithLinks : 1);
-      this.#add("random-plans", from(laterMs, wholeRuns), randomPlans());
+      this.#add("the search with random plans", from(laterMs, wholeRuns), randomPlans());
       if (canMix(plan.protocol) && pins.mode === undefined)
-        this.#add("random-plans", from(laterMs, mixed), randomPlans({ mode: "mixed" }));
-      if (!hasSecretViews) this.#add("crash-points", from(laterMs, wholeRuns), new CrashPoints(pins, options));
+        this.#add("the search with random plans", from(laterMs, mixed), randomPlans({ mode: "mixed" }));
+      if (!hasSecretViews)
+        this.#add("the search with crash points", from(laterMs, wholeRuns), () => new CrashPoints(pins, options));
     }
 
     // Beside plain nodes, these samplers only fill gaps.
@@ -109,10 +127,14 @@ export class Portfolio {
 
     if (bound === null) return;
     if (aloneMs === undefined && usesRuntime)
-      this.#add("slow-links", from(laterMs, TUNING.portfolio.singleSteps), new SlowLinks(plan, tuning.slowLinks));
+      this.#add(
+        "the search with slow links",
+        from(laterMs, TUNING.portfolio.singleSteps),
+        () => new SlowLinks(plan, tuning.slowLinks),
+      );
     // A DAG has no views, and an outage ends with replicas that stop.
     if (aloneMs === undefined && usesRuntime && hasLinks !== true && options.crashes !== 0)
-      this.#add("random-plans", from(laterMs, tuning.longOutages), new LongOutages(plan, options));
+      this.#add("the search with long outages", from(laterMs, tuning.longOutages), () => new LongOutages(plan, options));
     const quickMs = usesRuntime && options.hasHelp === true ? tuning.quickMs.withHelp : tuning.quickMs.alone;
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);
@@ -122,8 +144,9 @@ export class Portfolio {
     };
     const within = { ...bound, liars: options.liars ?? Math.min(1, liars) };
     const begin = (onStalling: (plan: Plan) => void) => explore(pins, within, { ...options, onStalling });
-    this.#complete = new CompleteSearch(begin, aloneMs !== undefined, obstacleIn(plan));
-    this.#add("complete", share, this.#complete);
+    const complete = new CompleteSearch(begin, aloneMs !== undefined, obstacleIn(plan));
+    this.#complete = complete;
+    this.#add("the exhaustive search", share, () => complete);
   }
 
   get survey(): Survey {
@@ -132,7 +155,11 @@ export class Portfolio {
 
   /** The paused runs that look like a stall. */
   get stalling(): readonly Plan[] {
-    return this.#parts.flatMap(({ search }) => search.stalling ?? []);
+    return this.#working.flatMap(({ search }) => search.stalling ?? []);
+  }
+
+  get #working(): readonly Part[] {
+    return this.#parts.filter(({ isBroken }) => isBroken !== true);
   }
 
   /** True if the next step continues a suspected stall, for which all other searches should wait. */
@@ -141,7 +168,7 @@ export class Portfolio {
   }
 
   get #urgentPart(): Part | undefined {
-    return this.#parts.find((part) => part.search.stalling && this.#urgency.isUrgent(lookIn(part)));
+    return this.#working.find((part) => part.search.stalling && this.#urgency.isUrgent(lookIn(part)));
   }
 
   /** What the complete search is doing at the moment. */
@@ -155,6 +182,7 @@ export class Portfolio {
 
   /** True if more time would change nothing. */
   get isOver(): boolean {
+    if (this.#working.every(({ search }) => search.isOver === true)) return true;
     return this.#options.aloneMs !== undefined && this.latest.views === this.#options.bound?.views;
   }
 
@@ -164,23 +192,26 @@ export class Portfolio {
    */
   step(onlyStalling = false): Found | null {
     const beganMs = this.#now();
-    // If the complete search was to run alone, and has been cut short, the others begin at once.
-    const hasEndedAlone = this.#options.aloneMs !== undefined && this.#complete?.isOver === true;
-    const elapsedMs = hasEndedAlone ? Number.POSITIVE_INFINITY : beganMs - this.#beganMs;
+    const elapsedMs = this.#elapsedAt(beganMs);
     const isReady = ({ share, search }: Part) =>
       onlyStalling ? search.stalling : share(elapsedMs) > 0 && search.isOver !== true;
     const urgent = this.#urgentPart;
-    const part = urgent ?? this.#parts.filter(isReady).reduce((a, b) => (b.turn < a.turn ? b : a));
-    const { search, by } = part;
+    const ready = urgent === undefined ? this.#working.filter(isReady) : [urgent];
+    if (ready.length === 0) return null;
+    const part = ready.reduce((a, b) => (b.turn < a.turn ? b : a));
+    const { search, name } = part;
     this.#latestPart = part;
     const suspicion = urgent && { plan: search.stalling, look: lookIn(urgent) };
     const freedomsUsed = () => part.yield && search.counts.used?.length;
     const freedomsBefore = freedomsUsed();
     try {
       const resumes = onlyStalling || urgent !== undefined;
-      const found = resumes && search.resume !== undefined ? search.resume() : search.next();
+      const work = () => (resumes && search.resume !== undefined ? search.resume() : search.next());
+      const result = unlessBroken(name, this.#options.onError, work);
+      if (result === null) part.isBroken = true;
+      const found = result?.value ?? null;
       if (found !== null) this.#urgency.noteFinding(found);
-      return found && { ...found, by };
+      return found && { ...found, by: ORIGINS[name] };
     } finally {
       // A part that has had no share yet must not catch up afterwards.
       if (urgent === undefined) for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
@@ -194,10 +225,24 @@ export class Portfolio {
 
   /** Counts the time that the caller has spent on the latest finding for the search that has made it. */
   charge(ms: number): void {
-    if (this.#latestPart !== null) this.#latestPart.turn += ms / this.#latestPart.share(this.#now() - this.#beganMs);
+    if (this.#latestPart !== null) this.#latestPart.turn += ms / this.#latestPart.share(this.#elapsedAt(this.#now()));
   }
 
-  #add(by: Part["by"], share: Part["share"], search: Search): void {
-    this.#parts.push({ by, share, search, turn: 0 });
+  /** The time on which the shares depend. If the search that was to run alone has ended, the others begin at once. */
+  #elapsedAt(nowMs: number): number {
+    const hasEndedAlone = this.#options.aloneMs !== undefined && this.#complete?.isOver === true;
+    return hasEndedAlone || this.#parts[0]?.isBroken === true ? Number.POSITIVE_INFINITY : nowMs - this.#beganMs;
+  }
+
+  /** @throws RangeError if the search refuses the options */
+  #add(name: Part["name"], share: Part["share"], begin: () => Search): void {
+    const { onError } = this.#options;
+    const unlessRefusal = (part: string, error: unknown) => {
+      if (error instanceof RangeError || onError === undefined) throw error;
+      onError(part, error);
+    };
+    const search = unlessBroken(name, unlessRefusal, begin)?.value;
+    if (search !== undefined) this.#parts.push({ name, share, search, turn: 0 });
+    else this.#parts.push({ name, share, search: { counts: {}, next: () => null }, turn: 0, isBroken: true });
   }
 }

@@ -1,5 +1,6 @@
 import { Portfolio } from "@bft/search";
 import { expect } from "chai";
+import { Repeats } from "../src/driver/repeats.js";
 
 /** Each look at the clock takes `tickMs`. */
 function portfolioOf(protocol: string, options: Partial<ConstructorParameters<typeof Portfolio>[1]>, tickMs: number) {
@@ -28,6 +29,19 @@ describe("the searches of bft sim explore together", () => {
     expect(portfolio.survey.randomRuns).to.equal(1);
     expect(portfolio.survey.viewByView?.views, "views while that run was paused").to.be.above(steps / 3);
     expect(portfolio.latest.replicaStates).to.be.greaterThan(0);
+  });
+
+  it("go on without the one that has thrown an error, if a listener takes that", () => {
+    const errors: string[] = [];
+    const onError = (part: string, error: unknown) => errors.push(`${part}: ${error}`);
+    const repeats = new Repeats();
+    repeats.examine = () => expect.fail("oops");
+    // With two liars, the guided search soon suspects a fork.
+    const portfolio = portfolioOf("tendermint", { onError, repeats, liars: 2, bound: null }, 1);
+    for (let step = 0; step < 3_000 && portfolio.survey.randomRuns === 0; step++) portfolio.step();
+    expect(errors).to.deep.equal(["the guided search: AssertionError: oops"]);
+    expect(portfolio.survey.randomRuns).to.equal(1);
+    expect(portfolio.survey.viewByView?.views).to.be.above(0);
   });
 
   it("include the runs of bft sim run, unless that idea is switched off", () => {

@@ -2,6 +2,7 @@ import { mostFaulty } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Pins, Plan } from "@bft/sim";
 import type { Idea } from "../tuning/ideas.js";
+import type { ErrorListener } from "./errors.js";
 import type { Route } from "./finding.js";
 import { planFor } from "./plan.js";
 import type { Repeats } from "./repeats.js";
@@ -23,6 +24,8 @@ export interface SampleOptions {
   readonly stalls?: StallShare;
   /** Gets each run that looked wrong, but in which the simulator has found no violation. */
   readonly onUnconfirmed?: (plan: Plan, suspicion: string) => void;
+  /** If set, an error ends only the search that has thrown it, and the others go on. */
+  readonly onError?: ErrorListener | undefined;
   /** For measurements. */
   readonly withoutIdeas?: readonly Idea[] | undefined;
 }

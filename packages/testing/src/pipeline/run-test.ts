@@ -4,6 +4,7 @@ import { withinBudget } from "@bft/modules/supervised";
 import { wallNow } from "@bft/replica";
 import { seedFor } from "@bft/search";
 import { cpuTimeMs } from "../base/cpu-time.js";
+import { FailedParts, isForUser } from "../base/failed-parts.js";
 import type { Shard } from "../base/shard.js";
 import { codeOf } from "../folder/code-hash.js";
 import { prepareFolder, whyGitIgnores } from "../folder/files.js";
@@ -58,14 +59,16 @@ export function openFolder(path: string, shard: Shard | null): TestFolder {
 /**
  * The pipeline of `bft test`. The process can be killed at any time, so nothing waits for the end: the store saves each
  * finding at once, and a shard then saves its report, too. A signal skips what is left of the first three steps.
+ * An error in the search, in shrinking or in a description ends only that part, and the verdict names it.
  */
 export async function runTest<F extends TestFinding>(subject: TestSubject<F>, options: TestOptions): Promise<TestVerdict> {
   const { folder, budget, shard, signal } = options;
   const head = beginReport(subject, options);
   const timetable = new Timetable(budget, { stopped: () => signal.aborted, onPulse: () => options.onPulse?.() });
-  const saving = { folder: folder.path, timetable };
+  const failedParts = new FailedParts();
+  const saving = { folder: folder.path, timetable, failedParts };
   const findings = new FindingStore(subject, saving, folder.known, () => {
-    if (shard !== null) saveReport(folder.path, shard, toStored(reportOf(head, subject, findings, true)));
+    if (shard !== null) saveReport(folder.path, shard, toStored(reportOf(head, subject, findings, failedParts, true)));
   });
   const context = contextOf(options, head.seed, findings, saving);
 
@@ -74,11 +77,15 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
 
   // 2. Search and group. The subject adds each run that fails to the store, which keeps one run for each id.
   timetable.begin();
-  if (budget.ms > 0 && !signal.aborted) await subject.search(context);
+  if (budget.ms > 0 && !signal.aborted)
+    await subject.search(context).catch((error: unknown) => {
+      if (isForUser(error) && findings.reported.length === 0) throw error;
+      failedParts.note("the search", error);
+    });
   const isInterrupted = signal.aborted;
 
   // 3. Shrink what the search has found. A file that was there before never changes.
-  await subject.shrink?.(findings.searched, context);
+  await subject.shrink?.(findings.searched, context).catch((error: unknown) => failedParts.note("shrinking", error));
 
   // 4. Save the best run of each finding, and describe those that the user doesn't know yet.
   await withinBudget(GRACE_MS, async () => {
@@ -86,7 +93,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
     const isHurried = signal.aborted && !options.isInteractive;
     findings.describeNew((finding, left) => {
       context.onProgress(() => `describing ${finding.id}`);
-      const describe = () => subject.describe?.(finding, isHurried);
+      const describe = () => failedParts.attempt(`explaining ${finding.id}`, () => subject.describe?.(finding, isHurried));
       // To explain a saved finding belongs to its replay, which is all that a test without a budget does.
       if (budget.ms === 0) return timetable.within("replaying", describe) ?? undefined;
       return timetable.within("reporting", describe, timetable.endOfTurn("reporting", left)) ?? undefined;
@@ -94,7 +101,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   });
 
   // 5. Report. One test gets its verdict in the same way as the merged reports of many shards.
-  const report = reportOf(head, subject, findings, isInterrupted);
+  const report = reportOf(head, subject, findings, failedParts, isInterrupted);
   if (shard !== null) saveReport(folder.path, shard, toStored(report));
   return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort);
 }
@@ -164,6 +171,7 @@ function reportOf<F extends TestFinding>(
   head: ReportHead,
   subject: TestSubject<F>,
   store: FindingStore<F>,
+  { texts: errors }: FailedParts,
   isInterrupted: boolean,
 ): TestReport {
   const { replays, reported: findings, unconfirmedRuns } = store;
@@ -176,6 +184,11 @@ function reportOf<F extends TestFinding>(
     replays,
     findings,
     unconfirmedRuns,
-    coverage: { ...coverage, unconfirmed: Math.max(coverage.unconfirmed, unconfirmedRuns.length) },
+    coverage: {
+      ...coverage,
+      unconfirmed: Math.max(coverage.unconfirmed, unconfirmedRuns.length),
+      obstacles: [...errors, ...coverage.obstacles],
+      hasFailed: coverage.hasFailed || errors.length > 0,
+    },
   };
 }

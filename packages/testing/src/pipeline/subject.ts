@@ -1,3 +1,4 @@
+import type { FailedParts } from "../base/failed-parts.js";
 import type { UnconfirmedFile } from "../folder/files.js";
 import type { FindingSignature } from "../folder/ids.js";
 import type { SavedFormat } from "../folder/saved.js";
@@ -29,7 +30,7 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
   /** Plays a saved finding. Null if the file shall not count. @throws Error if the text is damaged */
   replay(file: string, text: string, context: TestContext<F>): Promise<SubjectReplay<F> | null>;
 
-  /** Searches for `context.budget`, and passes each run that fails to `context.findings.add`. */
+  /** Searches for `context.budget`, and passes each run that fails to `context.findings.add`. An error loses none. */
   search(context: TestContext<F>): Promise<void>;
 
   /** Of two runs with the same id, the one that shall stand for both. */
@@ -109,6 +110,8 @@ export interface SavingContext {
   readonly folder: string;
   /** Limits all work in the simulator. Its time begins with the search. */
   readonly timetable: Timetable;
+  /** Takes the errors that the test can survive. */
+  readonly failedParts: FailedParts;
 }
 
 /** What the pipeline offers to a subject. */

@@ -23,6 +23,8 @@ export interface RunnerOptions<Found, Progress> {
   onPulse?(): void;
   onFound?(found: Found): unknown;
   onUnconfirmed?(run: UnconfirmedRun): unknown;
+  /** If set, the error of a worker ends only that worker, unless this throws it again. */
+  onWorkerError?(error: unknown): void;
   /** Called a few times in a second. `usedMs` has the unit of the budget. */
   onProgress?(progress: readonly Progress[], usedMs: number, activities: ThreadActivities): void;
   /** Once this thread has finished, a worker that says nothing for so long counts as stuck. */
@@ -102,6 +104,16 @@ export async function runThreads<Order, Found, Progress>(
     options.onProgress?.([...latest.values()], loop.now(), [currentActivity(), ...ofWorkers]);
   }
 
+  function onWorkerError(thread: number, error: unknown): void {
+    try {
+      if (options.onWorkerError === undefined) throw error;
+      options.onWorkerError(error);
+      working.delete(thread);
+    } catch (fatal) {
+      failures.push(fatal);
+    }
+  }
+
   const workers = orders.slice(1).map((order, index) =>
     new Worker(workerFile, { workerData: { order, budget, beganMs } satisfies Assignment<Order> })
       .on("message", (slice: SearchSlice<Found, Progress> | Pulse) => {
@@ -110,11 +122,10 @@ export async function runThreads<Order, Found, Progress>(
         ofWorkers[index] = isPulse ? slice.activity : null;
         if (!isPulse) receive(index + 1, slice);
       })
-      .on("error", (error) => failures.push(error))
-      .on(
-        "exit",
-        () => working.has(index + 1) && mayGoOn() && failures.push(new Error("a thread of the search has ended early")),
-      ),
+      .on("error", (error) => onWorkerError(index + 1, error))
+      .on("exit", () => {
+        if (working.has(index + 1) && mayGoOn()) onWorkerError(index + 1, new Error("a thread of the search has ended early"));
+      }),
   );
   try {
     for (const slice of mayGoOn() ? loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0) : []) {

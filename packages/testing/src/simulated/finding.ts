@@ -28,7 +28,12 @@ export const NOT_EXAMINED = "there was no time to examine how this run ends";
 
 /** Like `identified`. But a violation must never get lost, so it gets an id even if those runs are cut short. */
 export function identifiedInTime(run: Finding, timetable: Timetable): SimulatedFinding {
-  return timetable.within("identifying", () => identified(run)) ?? simulatedFinding(run, { symptom: NOT_EXAMINED, needs: [] });
+  return timetable.within("identifying", () => identified(run)) ?? unexamined(run);
+}
+
+/** A finding with a provisional id. @param title says why */
+export function unexamined(run: Finding, title = NOT_EXAMINED): SimulatedFinding {
+  return simulatedFinding(run, { symptom: NOT_EXAMINED, title, needs: [] });
 }
 
 /** @param word begins the id. By default, it is the kind of violation, such as "fork" */

@@ -1,4 +1,4 @@
-import { asMisuse } from "@bft/basics/cli-error";
+import { asMisuse, CliError, reasonOf } from "@bft/basics/cli-error";
 import { sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import {
@@ -10,16 +10,18 @@ import {
   HarmSearch,
   merged,
   type Progress,
+  planFor,
   type Route,
   type SearchOptions,
   type Survey,
 } from "@bft/search";
-import type { Pins, Plan } from "@bft/sim";
+import { type Pins, type Plan, simulate, type World } from "@bft/sim";
+import { FailedParts } from "../base/failed-parts.js";
 import type { SearchEffort } from "../report/effort.js";
 import type { SearchThread, SteppedSearch } from "../runner/loop.js";
-import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
+import { loadUserCode, programNamed, unusedIn } from "../user-code/custom-code.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import { identifiedInTime, type SimulatedFinding } from "./finding.js";
+import { identifiedInTime, type SimulatedFinding, unexamined } from "./finding.js";
 
 // The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
 // search's benchmark all make theirs here, so the benchmark measures what users get.
@@ -62,6 +64,8 @@ export interface ThreadProgress {
 export interface CampaignProgress extends ThreadProgress {
   /** The runs that it has not examined, as they looked like others. */
   readonly unexamined: number;
+  /** The parts of the search that have ended with an error. */
+  readonly errors?: readonly string[];
   /** For a program: the shares of the time for suspected stalls, and for runs that could not wait for a recovery. */
   readonly shares?: Readonly<Record<"onStalls" | "hurried", number>>;
 }
@@ -106,6 +110,7 @@ export function campaignOf(
       unexamined: campaign.repeats.skipped + stalls.dropped,
       shares: { onStalls: stalls.spentMs / Math.max(1, now()), hurried: stalls.hurriedMs / Math.max(1, now()) },
     }),
+    isOver: () => campaign.isOver,
     stalling: () => campaign.stalling,
     hasFoundStall: () => hasFoundStall,
   };
@@ -144,11 +149,37 @@ export function setUpInTime<Progress extends ThreadProgress>(
   return timetable.within("search", setUp) ?? { step() {}, progress: () => progress, isOver: () => true };
 }
 
-/** Each thread gives its own findings their ids, because that takes several runs. */
-export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
+/** False if a replica of a user's file fails as soon as it starts. Programs report such failures themselves. */
+export function canStart(fixed: Pins): boolean {
+  const plan = planFor(fixed, []);
+  if (programNamed(plan.protocol) !== null) return true;
+  const onWorld = (world: World) => {
+    world.onStep = () => world.end();
+  };
+  return simulate(plan, null, [], { onWorld }).violation?.checker !== "broke";
+}
+
+const AFTER_ERROR = "an error has prevented examining how this run ends";
+
+/** Each thread gives its own findings their ids, because that takes several runs. An error ends only one search. */
+export async function startCampaign(
+  order: ThreadOrder,
+  thread: SearchThread<SimulatedFinding>,
+): Promise<SteppedSearch<CampaignProgress>> {
   await loadUserCode(order.fixed);
-  const onFound = (finding: Finding) => thread.onFound(doing("identifying", () => identifiedInTime(finding, thread.timetable)));
-  return setUpInTime(thread, () => campaignOf(order, { ...thread, onFound }), { unexamined: 0 });
+  const failedParts = new FailedParts();
+  function onError(part: string, error: unknown): void {
+    if (canStart(order.fixed)) return failedParts.noteUnlessForUser(part, error);
+    // Each search would end with this error of the user's file.
+    throw error instanceof RangeError ? error : new CliError("not-tested", `could not test: ${reasonOf(error)}`, 2);
+  }
+  const options = { ...order.options, onError };
+  function onFound(run: Finding): void {
+    const identify = () => doing("identifying", () => identifiedInTime(run, thread.timetable));
+    thread.onFound(failedParts.attempt("examining a finding", identify) ?? unexamined(run, AFTER_ERROR));
+  }
+  const search = setUpInTime(thread, () => campaignOf({ ...order, options }, { ...thread, onFound }), { unexamined: 0 });
+  return { ...search, progress: () => ({ ...search.progress(), errors: failedParts.texts }) };
 }
 
 export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {
@@ -173,7 +204,7 @@ export function countsOf(threads: readonly CampaignProgress[]) {
   return {
     tried: { views: viewByView?.views ?? 0, runs: wholeRunsIn(statistics) },
     unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
-    unexamined: sum(threads, ({ unexamined }) => unexamined),
+    unexamined: sum(threads, (thread) => thread.unexamined),
   };
 }
 

@@ -78,10 +78,10 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     return sizeOf(found.plan) < sizeOf(present.plan) ? found : present;
   }
 
-  serialize(finding: SimulatedFinding, { folder, timetable }: SavingContext): string {
+  serialize(finding: SimulatedFinding, { folder, timetable, failedParts }: SavingContext): string {
     return getOrCreate(this.#serialized, finding, () => {
       const beganMs = timetable.elapsedMs;
-      const text = savedTranscriptOf(finding, nameInTranscript(this.name, folder), timetable);
+      const text = savedTranscriptOf(finding, nameInTranscript(this.name, folder), timetable, failedParts);
       return { text, tookMs: timetable.elapsedMs - beganMs };
     }).text;
   }

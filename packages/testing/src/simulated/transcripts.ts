@@ -4,9 +4,10 @@ import { distinct, truthy } from "@bft/core";
 import { withoutDetails } from "@bft/counterexamples";
 import { sha256 } from "@bft/lies";
 import { harmOf } from "@bft/observe";
-import type { Finding, Route } from "@bft/search";
+import { type Finding, type Route, unlessBroken } from "@bft/search";
 import { keptTranscript, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
 import * as v from "valibot";
+import type { FailedParts } from "../base/failed-parts.js";
 import type { UnconfirmedFile } from "../folder/files.js";
 import { idOf } from "../folder/ids.js";
 import { SYMPTOM_MARK } from "../folder/saved.js";
@@ -28,9 +29,15 @@ const MOVE = v.object({
 const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
 
 /** The file of a finding of `bft test`. It has no trace, because it is for version control. This repeats the run. */
-export function savedTranscriptOf(finding: SimulatedFinding, protocol: string, timetable: Timetable): string {
-  const { violation, what, symptom, route } = finding;
-  const transcript = transcriptInTime(what, finding, timetable);
+export function savedTranscriptOf(
+  finding: SimulatedFinding,
+  protocol: string,
+  timetable: Timetable,
+  failedParts?: FailedParts,
+): string {
+  const { id, violation, what, symptom, route } = finding;
+  const repeat = () => transcriptInTime(what, finding, timetable);
+  const transcript = unlessBroken(`repeating ${id}`, failedParts?.note, repeat)?.value ?? bareTranscript(what, finding);
   return truthy([
     writeTranscript({ ...transcript, plan: { ...transcript.plan, protocol }, trace: null }),
     harmOf(violation.checker) === "crash" && `${SYMPTOM_MARK}${symptom}\n`,
@@ -39,9 +46,12 @@ export function savedTranscriptOf(finding: SimulatedFinding, protocol: string, t
 }
 
 /** Without time to repeat the run, the transcript has only its plan. That replays, too, but suits fewer changes. */
-export function transcriptInTime(purpose: string, { plan, violation }: Finding, timetable: Timetable): Transcript {
-  const bare = { purpose, plan, violated: violation.checker, trace: null };
-  return timetable.within("reporting", () => keptTranscript(purpose, plan, violation)) ?? bare;
+export function transcriptInTime(purpose: string, run: Finding, timetable: Timetable): Transcript {
+  return timetable.within("reporting", () => keptTranscript(purpose, run.plan, run.violation)) ?? bareTranscript(purpose, run);
+}
+
+function bareTranscript(purpose: string, { plan, violation }: Finding): Transcript {
+  return { purpose, plan, violated: violation.checker, trace: null };
 }
 
 /** The tries by which the search has come to this transcript. Unlike its script, they also suit a changed protocol. */

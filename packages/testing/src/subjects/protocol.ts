@@ -45,7 +45,7 @@ type ShrinkingTurn = Readonly<{ triesMs: number; sharedBy: number; endMs: number
 /** A protocol with a log, built in or in one file. Each thread runs a campaign, and goes on after its findings. */
 export class ProtocolSubject extends SimulatedSubject {
   readonly options: object;
-  /** What each thread has done. Empty until the search has ended. */
+  /** What each thread has done. */
   protected threads: readonly CampaignProgress[] = [];
   readonly #cluster: SearchedCluster;
   /** The smallest cluster of the search, without any fault. */
@@ -80,7 +80,7 @@ export class ProtocolSubject extends SimulatedSubject {
   }
 
   async search(context: Context): Promise<void> {
-    const { budget, jobs, timetable, findings } = context;
+    const { budget, jobs, timetable, findings, failedParts } = context;
     const { stopped } = timetable;
     const orders = range(jobs).map((thread) => this.#orderFor(thread, context));
     const options: SearchRunOptions<SimulatedFinding, CampaignProgress> = {
@@ -107,11 +107,15 @@ export class ProtocolSubject extends SimulatedSubject {
         // A signal might have spoiled the verdict.
         if (run.unjudged !== undefined || !(await isAboutToStop(stopped))) this.addUnconfirmed(run, context);
       },
-      onProgress: (threads, usedMs, activities) =>
+      onWorkerError: (error) => failedParts.noteUnlessForUser("a thread of the search", error),
+      onProgress: (threads, usedMs, activities) => {
+        // An error of this thread must not lose the counts.
+        this.threads = threads;
         context.onProgress(() => {
           const head = [usedText(usedMs, budget), findings.countsText(), ...activityTexts(activities)];
           return truthy([...head, triedText(countsOf(threads).tried), onStallsText(threads)]).join(" · ");
-        }),
+        });
+      },
     };
     const outcome = await withinBudget(budget.unit === "work" ? deadlineFor(budget) : timetable.deadlineOf("search"), () =>
       runSearch(startCampaign, orders, options),
@@ -181,16 +185,17 @@ export class ProtocolSubject extends SimulatedSubject {
     const turnMs = (endMs - beganMs) / sharedBy;
     const triesUntilMs = beganMs + Math.min(triesMs, (2 / 3) * turnMs);
     context.onProgress(() => `shrinking ${finding.id}`);
-    const { smaller, minimal } = await shrunkFinding(finding, {
+    const shrinking = shrunkFinding(finding, {
       stopped: () => timetable.stopped() || timetable.elapsedMs > triesUntilMs,
       trying: (work) => timetable.within("shrinking", work, triesUntilMs),
       checking: (work) => timetable.within("reporting", work, endMs),
       onProgress: (text) => context.onProgress(() => `shrinking ${finding.id} · ${text()}`),
     });
-    if (smaller?.id !== finding.id) return false;
-    findings.replace(smaller);
-    if (minimal) this.#minimal.add(smaller);
-    return minimal;
+    const shrunk = await shrinking.catch((error: unknown) => context.failedParts.note(`shrinking ${finding.id}`, error));
+    if (shrunk?.smaller?.id !== finding.id) return false;
+    findings.replace(shrunk.smaller);
+    if (shrunk.minimal) this.#minimal.add(shrunk.smaller);
+    return shrunk.minimal;
   }
 
   /** A counterexample takes many runs, so it is left out in a hurry. */
@@ -203,6 +208,7 @@ export class ProtocolSubject extends SimulatedSubject {
     const plan = this.#plan;
     const statistics = statisticsOf(threads);
     const counts = countsOf(threads);
+    const errors = threads.flatMap((thread) => thread.errors ?? []);
     const untried = notTriedIn({ statistics, plan }).map(({ fault }) => FREEDOMS[fault]);
     const lacksSlowLinks = protocolNamed(plan.protocol).usesRuntime === true && statistics.slowRuns < SLOW_RUNS;
     return {
@@ -219,7 +225,8 @@ export class ProtocolSubject extends SimulatedSubject {
       ]),
       unusedCode: threads.flatMap(({ unusedCode }) => (unusedCode === null ? [] : relativeToProtocol(this.name, unusedCode))),
       notes: truthy([this.#unshrunk.size > 0 && unshrunkText([...this.#unshrunk]), hurriedText(threads)]),
-      obstacles: this.#isStuck ? [STUCK] : [],
+      obstacles: truthy([...errors, this.#isStuck && STUCK]),
+      hasFailed: errors.length > 0,
     };
   }
 }

@@ -1,12 +1,13 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { misuse } from "@bft/basics/cli-error";
 import { expect } from "chai";
 import { idOf } from "../../src/folder/ids.js";
 import type { FindingGroup, SubjectReplay, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.js";
 import { verdictJson } from "../../src/report/json.js";
 import { gather } from "../../src/report/merge.js";
-import { verdictOf } from "../../src/report/verdict.js";
+import { type TestVerdict, verdictOf } from "../../src/report/verdict.js";
 import { testIn } from "../subjects/support.js";
 
 type ToyFinding = TestFinding & { readonly input: number };
@@ -160,12 +161,47 @@ describe("the pipeline of bft test, with a toy as its subject", () => {
 
   it("leaves the report of an unfinished shard as soon as it has a finding", async () => {
     const toy = new Toy(10);
+    const meanwhile: TestVerdict[] = [];
+    toy.afterRun = (input) => void (input === 90 && meanwhile.push(merged()));
+    await testIn(folder, toy, { shard: { index: 1, of: 1 } });
+    expect(meanwhile[0]?.outcome).to.equal("failed");
+    expect(meanwhile[0]?.shards?.missing).to.deep.equal([{ shard: 1, why: "not finished" }]);
+  });
+
+  function failingAt(toy: Toy, last: number, error: Error): Toy {
     toy.afterRun = (input) => {
-      if (input === 90) throw new Error("killed");
+      if (input === last) throw error;
     };
-    const error = await testIn(folder, toy, { shard: { index: 1, of: 1 } }).catch(String);
-    expect(error).to.equal("Error: killed");
-    expect(merged().outcome).to.equal("failed");
-    expect(merged().shards?.missing).to.deep.equal([{ shard: 1, why: "not finished" }]);
+    return toy;
+  }
+
+  it("shrinks, saves and describes what it has found before an error of the search", async () => {
+    const { outcome, findings, obstacles } = verdictJson(await testIn(folder, failingAt(new Toy(10), 90, new Error("oops"))));
+    expect([outcome, findings[0]?.story, saved()]).to.deep.equal(["failed", ["try 11"], "11\n"]);
+    expect(obstacles).to.deep.equal(["the search has ended with an unexpected error: oops"]);
+  });
+
+  it("never passes after such an error, and neither does the merge of its shard", async () => {
+    const own = await testIn(folder, failingAt(new Toy(100), 90, new Error("oops")), { shard: { index: 1, of: 1 } });
+    expect([own.outcome, merged().outcome]).to.deep.equal(["incomplete", "incomplete"]);
+  });
+
+  it("ends with an error for the user only if that loses no finding", async () => {
+    const error = misuse("raise the limit");
+    expect(await testIn(folder, failingAt(new Toy(10), 3, error)).catch((thrown) => thrown)).to.equal(error);
+    const { outcome, obstacles } = await testIn(folder, failingAt(new Toy(10), 90, error));
+    expect([outcome, obstacles]).to.deep.equal(["failed", ["the search has ended with an error: raise the limit"]]);
+  });
+
+  it("keeps a finding that it can neither shrink nor explain", async () => {
+    const toy = new Toy(10);
+    toy.shrink = () => Promise.reject(new Error("one"));
+    toy.describe = () => expect.fail("two");
+    const { findings, obstacles } = await testIn(folder, toy);
+    expect([findings[0]?.what, saved()]).to.deep.equal(["40 is too large", "40\n"]);
+    expect(obstacles).to.deep.equal([
+      "shrinking has ended with an unexpected error: one",
+      `explaining ${ID} has ended with an unexpected error: two`,
+    ]);
   });
 });

@@ -97,6 +97,13 @@ describe("the runner", () => {
     expect(failures).to.deep.equal(["Error: a thread of the search has ended early"]);
   });
 
+  it("goes on without a worker that has failed, if a listener takes its error", async () => {
+    const errors: string[] = [];
+    const outcome = await search([{ findsAt: 50 }, { throwsAt: 1 }], { onWorkerError: (error) => errors.push(String(error)) });
+    expect(outcome).to.deep.include({ found: [50], isStuck: false, failures: [] });
+    expect(errors).to.deep.equal(["Error: the toy is broken"]);
+  });
+
   it("takes no step if it is stopped from the start", async () => {
     expect((await search([{}], { stopped: () => true })).progress).to.deep.equal([0]);
   });
