@@ -2,11 +2,10 @@ packages:
   - packages/*
 
 # One pnpm version for everybody: `packageManager` in package.json names it, and pnpm must not fetch another one by itself.
-managePackageManagerVersions: false
+# For pnpm 10, null means false. Later versions warn about this setting if it has any other value.
+managePackageManagerVersions: null
 # The same for pnpm 11 and later.
 pmOnFail: ignore
-# Without a terminal pnpm would stop and ask before it replaces node_modules.
-confirmModulesPurge: false
 # Ink asks for Node.js 22, but runs on 20. So the install must not obey engine-strict=true in ~/.npmrc.
 engineStrict: false
 # .npmrc switches this off for npm.

@@ -37,6 +37,8 @@ const SETTINGS = {
   "package-lock": true,
   "node-linker": "isolated",
   "auto-install-peers": true,
+  // Without a terminal, pnpm would stop and ask before it replaces node_modules. pnpm 12 has no such setting.
+  "confirm-modules-purge": false,
 };
 
 /**

@@ -1,6 +1,6 @@
 // @ts-check
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { lessons } from "./lessons.mjs";
@@ -31,7 +31,7 @@ export function protocolFiles() {
   const files = {
     "protocol.d.ts": read("dist/runtime/one-file/interface.d.ts").replace(/^export \{\};\n/m, "") + classic + declared,
   };
-  const folder = mkdtempSync(path.join(tmpdir(), "bft-protocols-"));
+  const folder = mkdtempSync(path.join(folderForBiome(), "bft-protocols-"));
   const sources = new Map([...findSources()].map(([name, file]) => [name, read(file)]));
   for (const { name, source, change } of lessons()) {
     sources.set(name, source);
@@ -51,12 +51,20 @@ export function protocolFiles() {
     tool("typescript/bin/tsc", [...options, ...all.map((name) => path.join(folder, `${name}.ts`))]);
     const compiled = all.map((name) => path.join(folder, `${name}.js`));
     for (const file of compiled) writeFileSync(file, withTypes(readFileSync(file, "utf8")));
-    tool("@biomejs/biome/bin/biome", ["format", "--write", `--config-path=${root}`, ...compiled]);
+    // The project's own settings exclude folders such as `build`, and TMPDIR can be in one of them.
+    const { formatter, javascript } = JSON.parse(readFileSync(inRoot("biome.json"), "utf8"));
+    writeFileSync(path.join(folder, "biome.json"), JSON.stringify({ formatter, javascript }));
+    tool("@biomejs/biome/bin/biome", ["format", "--write", ...compiled.map((file) => path.basename(file))], folder);
     for (const file of compiled) files[`protocols/${path.basename(file)}`] = readFileSync(file, "utf8");
     return files;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Biome ignores all files in node_modules, and that is where pnpm puts TMPDIR if it runs as root. */
+function folderForBiome() {
+  return realpathSync(tmpdir()).split(path.sep).includes("node_modules") ? "/tmp" : tmpdir();
 }
 
 /**
@@ -76,6 +84,6 @@ function withTypes(compiled) {
  * @param {string} entry in node_modules
  * @param {readonly string[]} args
  */
-function tool(entry, args) {
-  execFileSync(process.execPath, [inRoot("node_modules", entry), ...args], { cwd: root, encoding: "utf8", stdio: "pipe" });
+function tool(entry, args, cwd = root) {
+  execFileSync(process.execPath, [inRoot("node_modules", entry), ...args], { cwd, encoding: "utf8", stdio: "pipe" });
 }
