@@ -25,12 +25,12 @@ describe("the gateway's HTTP port", () => {
     for (const close of closing.splice(0)) close();
   });
 
-  async function start(service = "bank", token: string | null = null, timeoutMs = 10_000) {
+  async function start(service = "bank", token: string | null = null, timeoutMs = 10_000, connectionsMax = 256) {
     const replica = new OneReplica(service);
     const requests = new Requests(replica, { limits: LIMITS, isKv: service === "kv", now: Date.now });
     const health = () => ({ ok: true, replicas: 4, reachable: 4, needed: 3, waitingMs: 0 });
     const description = openapi("1.0.0", service, "open", token !== null);
-    const { server, finish, close } = httpServer({ token, requests, timeoutMs, health, openapi: description });
+    const { server, finish, close } = httpServer({ token, requests, timeoutMs, health, openapi: description, connectionsMax });
     const port = await portOf(server);
     closing.push(() => {
       close();
@@ -53,6 +53,20 @@ describe("the gateway's HTTP port", () => {
       ask("/operations", JSON.stringify({ operations }), headers);
     return { ask, execute, finish, port, replica, requests, server };
   }
+
+  it("answers 503 beyond its limit of connections, even to a large request, and serves again afterwards", async () => {
+    const { execute, port, replica, server } = await start("kv", null, 10_000, 1);
+    const first = connect(port, "127.0.0.1");
+    await once(server, "connection");
+    const refused = await Promise.all([1, 400_000].map((bytes) => execute([`set x ${"v".repeat(bytes)}`])));
+    expect(refused.map(({ status, body }) => [status, body.error?.code, body.error?.mayHaveExecuted])).to.deep.equal([
+      [503, "busy", false],
+      [503, "busy", false],
+    ]);
+    expect(replica.requests.flat().filter((operation) => operation.startsWith("set"))).to.deep.equal([]);
+    first.destroy();
+    await until("it serves again", async () => (await execute(["set x 1"])).status === 200);
+  });
 
   it("explains why the service refused an operation", async () => {
     const { execute } = await start();

@@ -46,7 +46,7 @@ export function openapi(version: string, service: string, usage: string, needsTo
             413: failure("The request is too large."),
             415: failure("The body is compressed."),
             422: failure("The results are too long to be remembered for an idempotency key."),
-            503: failure("The cluster does not answer, and the operations were not executed."),
+            503: failure("The cluster does not answer or the gateway is busy, and the operations were not executed."),
             504: failure("No answer came in time, and the operations might still be executed."),
           },
         },

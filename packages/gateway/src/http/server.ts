@@ -10,6 +10,7 @@ import { bearerOf, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
 import { whyForeign } from "./foreign.js";
+import { limitConnections } from "./limit.js";
 
 const CONNECTIONS_MAX = 256;
 const REQUESTS_PER_CONNECTION_MAX = 100;
@@ -34,13 +35,14 @@ interface HttpOptions {
   readonly timeoutMs: number;
   readonly health: () => { readonly ok: boolean };
   readonly openapi: object;
+  readonly connectionsMax?: number;
 }
 
 /** HEAD works wherever GET does (RFC 9110, §9.1), and OPTIONS everywhere. */
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
 const ALLOWED = { GET: "GET, HEAD, OPTIONS", POST: "POST, OPTIONS", "*": "GET, HEAD, POST, OPTIONS" };
 
-export function httpServer({ token, requests, timeoutMs, health, openapi }: HttpOptions) {
+export function httpServer({ token, requests, timeoutMs, health, openapi, connectionsMax = CONNECTIONS_MAX }: HttpOptions) {
   const isToken = token === null ? null : tokenCheck(token);
   const unfinished = new WeakMap<Socket, Promise<unknown>[]>();
   const abandoned = new WeakSet<Socket>();
@@ -52,7 +54,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => void respond(request, response, true));
   // A program can close its side after the request, and still read the answer.
   server.httpAllowHalfOpen = true;
-  server.maxConnections = CONNECTIONS_MAX;
+  const surplus = limitConnections(server, connectionsMax);
 
   return {
     server,
@@ -60,10 +62,12 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
       isFinishing = true;
       await sleep(LAST_REQUESTS_MS);
       server.close();
+      surplus.close();
       await once(server, "close");
     },
     close(): void {
       server.close();
+      surplus.close();
       server.closeAllConnections();
     },
   };

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { SurplusConnections } from "../surplus.js";
 import { Connection } from "./connection.js";
 import { connectionCommands } from "./connection-commands.js";
 import { dataCommands } from "./data-commands.js";
@@ -29,14 +30,11 @@ export function redisServer({ connectionsMax = 512, patienceMs = 30_000, ...give
   const gateway: Gateway = { ...given, commands, connections, watching: new Set(), statistics: new Statistics(), pause };
   given.requests.onExecuted = (operation, value) => noteWrites(gateway.watching, operation, value);
   let lastId = 0;
+  const surplus = new SurplusConnections(() => "-ERR max number of clients reached\r\n", "at-once");
   const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
   const server = createServer(options, (socket) => {
     socket.on("error", () => socket.destroy());
-    if (connections.size >= connectionsMax) {
-      socket.end("-ERR max number of clients reached\r\n");
-      socket.destroySoon();
-      return;
-    }
+    if (connections.size >= connectionsMax) return surplus.refuse(socket);
     gateway.statistics.totals.total_connections_received += 1;
     connections.add(new Connection(socket, new Session(++lastId, gateway, connectionCommands)));
   });
@@ -50,12 +48,14 @@ export function redisServer({ connectionsMax = 512, patienceMs = 30_000, ...give
     async finish(): Promise<void> {
       server.close();
       pause.stop();
+      surplus.close();
       for (const connection of connections) connection.finish();
       await once(server, "close");
     },
     close() {
       clearInterval(looking);
       pause.stop();
+      surplus.close();
       server.close();
       for (const connection of connections) connection.kill();
     },
