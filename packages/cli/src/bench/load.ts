@@ -89,10 +89,8 @@ export async function withClients<Result>(
   preparation: readonly string[],
   use: (clients: readonly ClusterClient[]) => Promise<Result>,
 ): Promise<Result> {
-  const opened = await Promise.allSettled(Array.from({ length: count }, () => ClusterClient.open(dir)));
-  const clients = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  const clients = await ClusterClient.openMany(dir, count);
   try {
-    for (const each of opened) if (each.status === "rejected") throw each.reason;
     for (let first = 0; first < preparation.length; first += PREPARED_AT_ONCE)
       await clients[0]?.submit(preparation.slice(first, first + PREPARED_AT_ONCE), { linger: false });
     return await use(clients);

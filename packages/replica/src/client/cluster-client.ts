@@ -26,6 +26,7 @@ import {
 } from "@bft/core";
 import { ClientDriver, type Keyring, portsOf, setRealTimer, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.js";
+import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { answerTimeoutOf } from "../cluster/timeouts.js";
 import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
@@ -76,9 +77,24 @@ export class ClusterClient {
 
   /** Borrows a client identity from `dir` that no program on another host uses. */
   static async open(dir: string, liar: LyingClient | null = null): Promise<ClusterClient> {
+    return ClusterClient.#openIn(dir, await loadCluster(dir), liar, new Set());
+  }
+
+  /** Opens all clients or none. They share the configuration, which has a key for each client. */
+  static async openMany(dir: string, count: number): Promise<readonly ClusterClient[]> {
+    const config = await loadCluster(dir);
     const taken = new Set<number>();
+    const opened = await Promise.allSettled(range(count).map(() => ClusterClient.#openIn(dir, config, null, taken)));
+    const clients = opened.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+    const failure = opened.find((each) => each.status === "rejected");
+    if (failure === undefined) return clients;
+    await Promise.all(clients.map((client) => client.close()));
+    throw failure.reason;
+  }
+
+  static async #openIn(dir: string, config: ClusterConfig, liar: LyingClient | null, taken: Set<number>): Promise<ClusterClient> {
     for (;;) {
-      const client = await ClusterClient.#start(await homeInFolder(dir, liar !== null, taken), liar);
+      const client = await ClusterClient.#start(homeInFolder(dir, config, liar !== null, taken), liar);
       if (!client.#isRefused) return client;
       taken.add(client.id);
       await client.close();

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSyn
 import { decodeText, natural, readAs, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
 import { namesIn, numbersIn, openFile, textIfThere } from "@bft/basics/files";
-import { clientId, clientPrincipal, isCustomModule, jsonIn, range, truthy, without } from "@bft/core";
+import { clientId, clientPrincipal, getOrCreate, isCustomModule, jsonIn, range, truthy } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { defaultExportOf } from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
@@ -35,9 +35,8 @@ export interface ClientHome {
   release(): void;
 }
 
-/** `except` has the identities that programs on other hosts use. */
-export async function homeInFolder(dir: string, lies: boolean, except: ReadonlySet<number>): Promise<ClientHome> {
-  const config = await loadCluster(dir);
+/** `except` has the identities that are known to be in use. It gets the new one, and each that turns out to be. */
+export function homeInFolder(dir: string, config: ClusterConfig, lies: boolean, except: Set<number>): ClientHome {
   refuseWithoutLog(config);
   const paths = new ClusterPaths(dir);
   if (isSpread(config) && !existsSync(paths.operatorKey))
@@ -55,8 +54,8 @@ export async function homeInFolder(dir: string, lies: boolean, except: ReadonlyS
 type ClientLease = Lock & { readonly id: number };
 
 /** Reserves an identity, because two processes with the same identity would get each other's replies. */
-export function leaseClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
-  return leaseFirst(paths, without(range(clients), ...except), () => whyNoClient(paths, clients));
+export function leaseClient(paths: ClusterPaths, clients: number, except = new Set<number>()): ClientLease {
+  return leaseFirst(paths, range(clients), except, () => whyNoClient(paths, clients));
 }
 
 function whyNoClient({ dir }: ClusterPaths, clients: number): string {
@@ -67,29 +66,48 @@ function whyNoClient({ dir }: ClusterPaths, clients: number): string {
 }
 
 /** Liars use only the upper half of the identities, because honest clients start with the lowest one. */
-export function leaseLyingClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
-  const upperHalf = range(clients).slice(Math.floor(clients / 2));
-  const upper = without(upperHalf, ...except).reverse();
+export function leaseLyingClient(paths: ClusterPaths, clients: number, except = new Set<number>()): ClientLease {
+  const upper = range(clients)
+    .slice(Math.floor(clients / 2))
+    .reverse();
   // Prefer identities that have not lied yet, because a lie can leave an identity unusable.
   const fresh = upper.filter((id) => !existsSync(paths.clientLied(id)));
   const why = "all identities for lying clients are in use; wait until another lying client ends";
-  const lease = leaseFirst(paths, [...fresh, ...upper], () => why);
+  const lease = leaseFirst(paths, [...fresh, ...upper], except, () => why);
   writeFileSync(paths.clientLied(lease.id), "", { mode: 0o600, flag: "a" });
   return lease;
 }
 
-function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: () => string): ClientLease {
+/** By folder: the identities that this process holds. Trying each again would make n clients read n² files. */
+const held = new Map<string, Set<number>>();
+
+function leaseFirst(paths: ClusterPaths, ids: readonly number[], except: Set<number>, whyNone: () => string): ClientLease {
+  const own = getOrCreate(held, paths.dir, () => new Set<number>());
   let obstacle: string | null = null;
   for (const id of ids) {
-    if (existsSync(paths.clientGiven(id))) continue;
+    if (except.has(id) || existsSync(paths.clientGiven(id))) continue;
+    // The folder can have another cluster by now, and the lease is gone then.
+    if (own.has(id) && existsSync(paths.clientLease(id))) continue;
     // Skip an identity if a file of the user has one of its names.
     const files = [paths.clientLease(id), paths.clientHistory(id)];
     obstacle = truthy(files.map((file) => obstacleTo(paths.dir, file)))[0] ?? null;
     if (obstacle !== null) continue;
     const lock = takeLock(paths.clientLease(id));
-    if (lock !== null) return { ...lock, id };
+    except.add(id);
+    if (lock !== null) return holding(own, id, lock);
   }
   throw obstacle === null ? new ClusterError("no-free-client", whyNone()) : takenIn(paths.dir, obstacle);
+}
+
+function holding(own: Set<number>, id: number, lock: Lock): ClientLease {
+  own.add(id);
+  let isHeld = true;
+  const release = () => {
+    if (isHeld) own.delete(id);
+    isHeld = false;
+    lock.release();
+  };
+  return { holder: lock.holder, id, release, [Symbol.dispose]: release };
 }
 
 /** Lets a program on another host use the cluster. Whoever has the file is that client. */

@@ -1,7 +1,11 @@
-import { writeFileSync } from "node:fs";
+import fs, { writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
+import { mock } from "node:test";
+import { range } from "@bft/core";
 import { expect } from "chai";
 import { clientFile, clientsElsewhere, homeInFolder, leaseClient, leaseLyingClient } from "../../src/client/home.js";
+import { loadCluster } from "../../src/cluster/directory.js";
 import { createHostFolders } from "../../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { takeLock } from "../../src/processes/lock.js";
@@ -21,6 +25,20 @@ describe("client identities", () => {
     expect([first.id, leaseClient(paths, 4).id]).to.deep.equal([0, 1]);
     first.release();
     expect(leaseClient(paths, 4).id).to.equal(0);
+  });
+
+  it("many clients of one process read a number of files that is linear in their number", () => {
+    const reading = mock.method(fs, "readFileSync");
+    syncBuiltinESMExports();
+    try {
+      const leases = range(40).map(() => leaseClient(paths, 40));
+      expect(leases.map(({ id }) => id)).to.deep.equal(range(40));
+      expect(reading.mock.callCount()).to.be.within(40, 10 * 40);
+      for (const lease of leases) lease.release();
+    } finally {
+      reading.mock.restore();
+      syncBuiltinESMExports();
+    }
   });
 
   it("releasing an identity twice does not take it away from the next client", () => {
@@ -46,7 +64,7 @@ describe("client identities", () => {
     for (let i = 0; i < 31; i++) await clientFile(operator, `web${i}`);
     const why = await clientFile(operator, "web31").catch(({ message }: Error) => message);
     expect(why).to.match(/all 32 client identities .* end the rights of one that has a file: bft client revoke <name>/);
-    expect((await homeInFolder(operator, false, new Set())).id).to.equal(31);
+    expect(homeInFolder(operator, await loadCluster(operator), false, new Set()).id).to.equal(31);
   });
 
   it("suggests at most as many clients as a cluster can have", () => {

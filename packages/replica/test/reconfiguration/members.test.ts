@@ -65,7 +65,7 @@ describe("the next cluster", () => {
     expect(changed.map(({ id }) => id)).to.deep.equal([1]);
     for (const folder of [dir, copy]) adoptNext(folder, { config, proof: new Uint8Array() }, nextCluster(config, beginning));
     expect([...clientsElsewhere(dir)]).to.deep.equal([]);
-    const { id, config: now, keyringIn, release } = await homeInFolder(dir, false, new Set([0]));
+    const { id, config: now, keyringIn, release } = homeInFolder(dir, await loadCluster(dir), false, new Set([0]));
     expect([id, keyringIn(now).self]).to.deep.equal([1, clientPrincipal(clientId(1))]);
     release();
     expect([...clientsElsewhere(copy)], "a copy of the folder does not have the new key").to.deep.equal([["ended 1", 1]]);
