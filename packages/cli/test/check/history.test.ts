@@ -108,6 +108,11 @@ describe("bft check --history", () => {
     expect(await checkHistoryFile(file("JEPSEN\0\0\0\x01")).catch(String)).to.include("check the history.edn beside it");
   });
 
+  it("names the history in the folder of a Jepsen run", async () => {
+    writeFileSync(join(folder, "history.edn"), "");
+    expect(await checkHistoryFile(folder).catch(String)).to.include(`bft check --history ${join(folder, "history.edn")}`);
+  });
+
   it("fails if the history file does not exist", async () => {
     const failed = await checkHistoryFile(join(folder, "none.json")).catch((error: Error) => error);
     expect(failed).to.deep.include({ code: "no-history", exitCode: 2 });

@@ -1,7 +1,9 @@
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
+import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { CliError, misuse, whyUnreadable } from "@bft/basics/cli-error";
 import { decodeText, jsonProblem } from "@bft/basics/decode";
+import { shellWord, systemCode } from "@bft/basics/errors";
 import { cut } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { SERVICES, type Service } from "@bft/core";
@@ -49,9 +51,17 @@ export async function checkHistoryFile(path: string, initial?: string, searchMs?
   return { dir: null, auth: null, readAs, ...reportOf([checked], []) };
 }
 
+/** The history in the folder of a Jepsen run, or in the folder above it, where `latest` links to a run. */
+function historyIn(folder: string): string | undefined {
+  const runs = [folder, join(folder, "latest"), join(folder, "store", "latest")];
+  return runs.flatMap((run) => ["history.edn", "history.json"].map((name) => join(run, name))).find(existsSync);
+}
+
 async function textOf(path: string): Promise<string> {
   const unreadable = (why: string) => new CliError("no-history", `${path} ${why}`, 2);
   const bytes = await buffer(createReadStream(path, { end: FILE_MIB_MAX << 20 })).catch((error) => {
+    const inside = systemCode(error) === "EISDIR" ? historyIn(path) : undefined;
+    if (inside !== undefined) throw unreadable(`is a folder; check the history in it: bft check --history ${shellWord(inside)}`);
     throw unreadable(`cannot be read: ${whyUnreadable(error)}`);
   });
   const head = bytes.toString("latin1", 0, 512);
