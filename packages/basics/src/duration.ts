@@ -1,12 +1,39 @@
-import { quoted } from "@bft/core";
+import { quoted, sum } from "@bft/core";
+import { DECIMAL, withoutUnderscores } from "./numbers.js";
 import { accept, type Parsed, refuse } from "./parsed.js";
 
-const UNITS_MS = new Map(Object.entries({ ms: 1, s: 1000, m: 60_000, h: 3_600_000 }));
+const SPELLINGS: readonly (readonly [ms: number, names: string])[] = [
+  [1, "ms msec msecs millis millisecond milliseconds"],
+  [1000, "s sec secs second seconds"],
+  [60_000, "m min mins minute minutes"],
+  [3_600_000, "h hr hrs hour hours"],
+];
+
+/** The milliseconds of each unit of time, by its name in lower case. */
+export const UNITS_MS: ReadonlyMap<string, number> = new Map(
+  SPELLINGS.flatMap(([ms, names]) => names.split(" ").map((name) => [name, ms] as const)),
+);
+
+const PART = new RegExp(`(${DECIMAL})\\s*([a-z]+)\\s*`, "gi");
+const ONE_PART = new RegExp(`^(${DECIMAL})\\s*([a-z]*)$`, "i");
+const LENGTH_MAX = 80;
+
+/** Reads `1m30s` as `90000ms`, and leaves any other text as it is. */
+export function withOneUnit(text: string): string {
+  if (text.length > LENGTH_MAX || text.replace(PART, "") !== "") return text;
+  const parts = Array.from(text.matchAll(PART), ([, digits = "", unit = ""]) => ({
+    amount: Number(withoutUnderscores(digits)),
+    unitMs: UNITS_MS.get(unit.toLowerCase()) ?? Number.NaN,
+  }));
+  const isDescending = parts.every(({ unitMs }, index) => unitMs < (parts[index - 1]?.unitMs ?? Number.POSITIVE_INFINITY));
+  return parts.length > 1 && isDescending ? `${Math.round(sum(parts, ({ amount, unitMs }) => amount * unitMs))}ms` : text;
+}
 
 export function parseDuration(text: string): Parsed<number> {
   const shown = quoted(text.slice(0, 40));
   const example = "use a value such as 500ms, 10s or 1m";
-  const [, digits = "", unit = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(text.trim()) ?? [];
+  const [, typed = "", unit = ""] = ONE_PART.exec(withOneUnit(text.trim())) ?? [];
+  const digits = withoutUnderscores(typed);
   if (digits === "") return refuse(`${shown} is not a duration; ${example}`);
   if (unit === "") return refuse(`${shown} has no unit; write ${digits}s for seconds or ${digits}ms for milliseconds`);
   const unitMs = UNITS_MS.get(unit.toLowerCase());

@@ -1,5 +1,6 @@
 import { distinct, range, without } from "@bft/core";
 import { parseDuration } from "./duration.js";
+import { shareIn } from "./numbers.js";
 import { accept, type Parsed, refuse } from "./parsed.js";
 import {
   type KillOptions,
@@ -235,8 +236,8 @@ export function parseKinds(lists: readonly string[]): Parsed<string> {
 
 /** Also accepts the form `1e-7`, because `faultText` writes very small numbers that way. */
 function parseShare(text: string): Parsed<number> {
-  const value = /^(\d+|\d*\.\d+)(e-\d+)?$/.test(text) ? Number(text) : Number.NaN;
-  return value >= 0 && value <= 1 ? accept(value) : refuse(`${shown(text)} is not a number from 0 to 1, such as 0.1`);
+  const value = shareIn(text);
+  return value !== null ? accept(value) : refuse(`${shown(text)} is not a number from 0 to 1, such as 0.1`);
 }
 
 /**

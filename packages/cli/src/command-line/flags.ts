@@ -3,6 +3,7 @@ import { misuse } from "@bft/basics/cli-error";
 import { parseDuration } from "@bft/basics/duration";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
+import { bytesIn, shareIn, wholeNumberIn } from "@bft/basics/numbers";
 import { isCustomModule, viewNamed } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { NODE_NAMES } from "@bft/nodes";
@@ -71,7 +72,8 @@ function flagKind<Value>(helpValue: string, expected: string, read: (text: strin
 }
 
 function wholeNumber(text: string, min: number, max: number): number | null {
-  return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : null;
+  const number = wholeNumberIn(text);
+  return number >= min && number <= max ? number : null;
 }
 
 export const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
@@ -86,6 +88,11 @@ export function numberFlag<D extends number | undefined = undefined>(
   return flag(summary, other);
 }
 
+export function bytesFlag<D extends number | undefined = undefined>(summary: string, max: number, other?: Other<D>) {
+  const read = (text: string) => (bytesIn(text) >= 1 && bytesIn(text) <= max ? bytesIn(text) : null);
+  return flagKind("<number>", `a whole number from 1 to ${max}, or a size such as 1KiB`, read)(summary, other);
+}
+
 export const viewFlag = flagKind(
   "<view>",
   "a view such as 3 or 1:3",
@@ -96,9 +103,7 @@ export const portsFlag = flagKind("<port|auto|off>", "auto, off or a port from 1
   text === "auto" || text === "off" ? text : wholeNumber(text, 1024, 65_535),
 );
 
-export const shareFlag = flagKind("<0..1>", "a number from 0 to 1, such as 0.1", (text) =>
-  /^(\d+|\d*\.\d+)$/.test(text) && Number(text) <= 1 ? Number(text) : null,
-);
+export const shareFlag = flagKind("<0..1>", "a number from 0 to 1, such as 0.1", shareIn);
 
 export function portFlag(summary: string, other: Other = {}) {
   return numberFlag(`${summary}; 0 picks any free port`, 0, 65_535, { helpValue: "<port>", ...other });

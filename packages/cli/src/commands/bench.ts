@@ -15,6 +15,7 @@ import { PROGRAMS } from "../command-line/bundled.js";
 import { folderCommand } from "../command-line/command.js";
 import {
   authFlag,
+  bytesFlag,
   choiceFlag,
   durationFlag,
   faultsFlag,
@@ -71,7 +72,7 @@ export default folderCommand({
       "ops-per-request": numberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
       reads: shareFlag("share of operations that only read"),
       "fast-reads": switchFlag("do not order reads; only for clusters started with bft up --reads fast"),
-      "value-size": numberFlag("size of each written value in bytes", 1, 60_000, { default: 100 }),
+      "value-size": bytesFlag("size of each written value in bytes", 60_000, { default: 100 }),
       keys: numberFlag("number of different keys", 1, 1_000_000, { default: 1_000 }),
       distribution: choiceFlag(KEY_DISTRIBUTIONS, "use all keys equally often, or some much more often (zipf)", {
         default: "uniform",

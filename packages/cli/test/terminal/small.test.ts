@@ -15,6 +15,11 @@ describe("the parser for time spans", () => {
     ["1.5s", 1500],
     ["2h", 7_200_000],
     [" 3 S ", 3000],
+    ["30sec", 30_000],
+    ["2 minutes", 120_000],
+    [".5s", 500],
+    ["1_500ms", 1500],
+    ["1m30s", 90_000],
   ];
   for (const [text, ms] of good) {
     it(`accepts "${text}"`, () => expect(parseDuration(text)).to.deep.equal({ ok: true, value: ms }));
@@ -25,6 +30,7 @@ describe("the parser for time spans", () => {
     ["soon", '"soon" is not a duration; use a value such as 500ms, 10s or 1m'],
     ["-5s", '"-5s" is not a duration; use a value such as 500ms, 10s or 1m'],
     ["5 days", '"5 days" has an unknown unit; use a value such as 500ms, 10s or 1m'],
+    ["1s2m", '"1s2m" is not a duration; use a value such as 500ms, 10s or 1m'],
     ["0s", '"0s" is too short; use a value such as 500ms, 10s or 1m'],
     ["25h", '"25h" is too long; the maximum is 24h'],
     ["1constructor", '"1constructor" has an unknown unit; use a value such as 500ms, 10s or 1m'],

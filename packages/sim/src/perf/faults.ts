@@ -1,4 +1,4 @@
-import { parseDuration } from "@bft/basics/duration";
+import { parseDuration, UNITS_MS } from "@bft/basics/duration";
 import { type Fault, parseFaultWith } from "@bft/basics/faults";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { isCustomModule } from "@bft/core";
@@ -9,7 +9,7 @@ import { faultsOf, type Setting } from "./setting.js";
 /** `atMs` counts from the start of the run. `text` is the fault without its time. */
 export type TimedFault = Readonly<{ atMs: number; text: string; fault: Fault<Selector> }>;
 
-const WITH_TIME = /^(.*\S)\s*@\s*(\S+)$/;
+const WITH_TIME = /^(.*\S)\s*@\s*([^@\s][^@]*)$/;
 
 /** The time of a valid fault such as `kill primary @10s`, in milliseconds. */
 export function timeOf(text: string): number {
@@ -21,7 +21,7 @@ export function parseTimedFault(text: string, replicas: number, faults: number, 
   const [, what, when] = WITH_TIME.exec(text.trim()) ?? [];
   if (what === undefined || when === undefined)
     return refuse(`"${text.slice(0, 60)}" has no time; write, for example: kill primary @10s`);
-  const at = /^0+(ms|s|m)$/.test(when) ? accept(0) : parseDuration(when);
+  const at = UNITS_MS.has(/^0+ ?([a-z]+)$/.exec(when)?.[1] ?? "") ? accept(0) : parseDuration(when);
   if (!at.ok) return at;
   const fault = parseFaultWith(what, selectorsFor(replicas, faults, stakes));
   if (!fault.ok) return fault;

@@ -1,10 +1,16 @@
+import { UNITS_MS, withOneUnit } from "@bft/basics/duration";
+import { DECIMAL, UNITS_BYTES, withoutUnderscores } from "@bft/basics/numbers";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { expected } from "../scenario/parse/mistakes.js";
 import { reads } from "../scenario/parse/schemas.js";
 import type { Path, YamlFile } from "../scenario/parse/yaml-file.js";
 
-/** The factor of each unit. If there is the unit "", a number needs none. */
-type Units = Readonly<Record<string, number>>;
+/** Returns the factor of a unit, or undefined if it is unknown. If "" has a factor, a number needs no unit. */
+type Units = (unit: string) => number | undefined;
+
+function inAnyCase(factors: Readonly<Record<string, number>>): Units {
+  return (unit) => Object.entries(factors).find(([name]) => name.toLowerCase() === unit.toLowerCase())?.[1];
+}
 
 /** Hides the errors of binary fractions: 0.07 * 100 becomes 7, and not 7.000000000000001. */
 export function plainNumber(value: number): string {
@@ -15,9 +21,11 @@ export function percentText(share: number): string {
   return `${plainNumber(100 * share)}%`;
 }
 
+const PARTS = new RegExp(`^(${DECIMAL})\\s*(\\S*)$`);
+
 function partsOf(value: unknown): Readonly<Record<"digits" | "unit", string>> | null {
-  const [, digits, unit = ""] = /^(\d+(?:\.\d+)?)\s*(\S*)$/.exec(typeof value === "string" ? value.trim() : "") ?? [];
-  return digits === undefined ? null : { digits, unit };
+  const [, digits, unit = ""] = PARTS.exec(typeof value === "string" ? withOneUnit(value.trim()) : "") ?? [];
+  return digits === undefined ? null : { digits: withoutUnderscores(digits), unit };
 }
 
 /** `whyNot` gives the reason why an amount is impossible, as the end of a sentence about it. */
@@ -26,7 +34,7 @@ function quantity(what: string, units: Units, whyNot: (amount: number, unit: str
     if (Array.isArray(value)) return refuse("this field has one value for all runs; to compare several, write a file for each");
     if (typeof value !== "string") return expected("a number and its unit", value);
     const parts = partsOf(value);
-    const factor = Object.entries(units).find(([name]) => name.toLowerCase() === parts?.unit.toLowerCase())?.[1];
+    const factor = parts === null ? undefined : units(parts.unit);
     if (parts === null || factor === undefined) return refuse(`"${value.slice(0, 40)}" is not ${what}`);
     const amount = Number(parts.digits) * factor;
     const why = whyNot(amount, parts.unit);
@@ -38,21 +46,43 @@ function atMost(max: number, text: string) {
   return (amount: number) => (amount > max ? `is too much; the maximum is ${text}` : null);
 }
 
+/** Keyboards have the micro sign, and papers the Greek letter. */
+const MICROSECONDS = /^(?:[u\u00b5\u03bc]s(?:ecs?)?|microseconds?)$/i;
+
 export const TIME = quantity(
   "a time, such as 0.5 ms or 10 s",
-  { us: 0.001, µs: 0.001, ms: 1, s: 1000, m: 60_000 },
+  (unit) => (MICROSECONDS.test(unit) ? 0.001 : UNITS_MS.get(unit.toLowerCase())),
   atMost(3_600_000, "60 m"),
 );
 
-export const BANDWIDTH = quantity(
-  "a bandwidth, such as 25 Mbit/s or 1 Gbit/s",
-  { "kbit/s": 0.001, "Mbit/s": 1, "Gbit/s": 1000 },
-  (amount) => (amount === 0 ? "lets nothing through; for no limit, leave the field out" : atMost(1e6, "1000 Gbit/s")(amount)),
+const RATE = /^(?<prefix>[kmgt]i?|)(?<what>b|bits?|bytes?)(?<per>ps|\/s|\/sec|)$/i;
+const MEGAS = inAnyCase({ "": 1e-6, k: 0.001, M: 1, G: 1000, T: 1e6, Ki: 2 ** 10 / 1e6, Mi: 2 ** 20 / 1e6, Gi: 2 ** 30 / 1e6 });
+
+/** A capital B means bytes, as in `MB/s`, unless the whole unit is in capitals, as in `MBPS`. */
+function countsBytes(unit: string): boolean {
+  const { what = "", per = "" } = RATE.exec(unit)?.groups ?? {};
+  return /^byte/i.test(what) || (what === "B" && per !== "PS");
+}
+
+/** Reads `Mbit/s`, `Mbps`, `Mb/s` and `MB/s`, and `mbit` as `tc` writes it. */
+function megabitsOf(unit: string): number | undefined {
+  const { prefix, what = "", per } = RATE.exec(unit)?.groups ?? {};
+  const factor = prefix === undefined ? undefined : MEGAS(prefix);
+  if (factor === undefined || (per === "" && !/^bit/i.test(what))) return undefined;
+  return countsBytes(unit) ? 8 * factor : factor;
+}
+
+export const BANDWIDTH = quantity("a bandwidth, such as 25 Mbit/s or 1 Gbit/s", megabitsOf, (amount) =>
+  amount === 0 ? "lets nothing through; for no limit, leave the field out" : atMost(1e6, "1000 Gbit/s")(amount),
 );
 
-export const SIZE = quantity("a size, such as 500 or 1 KiB", { "": 1, B: 1, kB: 1000, KiB: 1024 }, atMost(60_000, "60 kB"));
+export const SIZE = quantity(
+  "a size, such as 500 or 1 KiB",
+  (unit) => UNITS_BYTES.get(unit.toLowerCase()),
+  atMost(60_000, "60 kB"),
+);
 
-const SHARE_UNITS: Units = { "%": 0.01, "": 1 };
+const SHARE_UNITS = inAnyCase({ "%": 0.01, "": 1 });
 
 function whyNoShare(share: number, unit: string): string | null {
   const why = atMost(1, "100%")(share);
@@ -77,12 +107,17 @@ const asMinutes: Reading = (digits, unit) =>
 
 const asBytes: Reading = (digits, unit) => {
   const bytes = `${plainNumber(1000 * Number(digits))} bytes`;
-  if (unit === "KB") return `${bytes}; for units of 1024 bytes, write ${digits} KiB`;
+  if (["KB", "K", "k"].includes(unit)) return `${bytes}; for units of 1024 bytes, write ${digits} KiB`;
   if (unit === "kb" || unit === "Kb") return `${bytes}, not as kilobits`;
   if (unit === "b") return "bytes, not as bits";
-  return /^B?$/.test(unit) && !Number.isInteger(Number(digits))
+  return /^(B|bytes?)?$/.test(unit) && !Number.isInteger(Number(digits))
     ? `${Math.floor(Number(digits))} B, because bytes are whole`
     : null;
+};
+
+const asBits: Reading = (digits, unit) => {
+  const megabits = plainNumber(Number(digits) * (megabitsOf(unit) ?? 0));
+  return countsBytes(unit) ? `bytes, which is ${megabits} Mbit/s` : null;
 };
 
 const asCores: Reading = (digits, unit) =>
@@ -97,7 +132,7 @@ const READINGS: readonly (readonly [Path, ...Reading[]])[] = [
   [["loss"], asShare],
   [["load", "reads"], asShare],
   [["load", "payload"], asDecimal, asBytes],
-  [["bandwidth"], asDecimal],
+  [["bandwidth"], asDecimal, asBits],
   [["duration"], asDecimal],
   [["delay"], asDecimal, asMinutes],
   [["disk"], asDecimal, asMinutes],
@@ -108,7 +143,7 @@ const READINGS: readonly (readonly [Path, ...Reading[]])[] = [
 /** Null unless the payload is a number of bytes that might have a separator of thousands. */
 export function whyNoPayload(value: unknown): string | null {
   const { digits = "", unit = "" } = partsOf(value) ?? {};
-  if (!/^b?$/i.test(unit) || asDecimal(digits) === null) return null;
+  if (!/^(b|bytes?)?$/i.test(unit) || asDecimal(digits) === null) return null;
   return `"${value}" would be read as ${asDecimal(digits)}; write the number of bytes without a point`;
 }
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { accept, refuse } from "@bft/basics/parsed";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
+import { timeOf } from "../../src/perf/faults.js";
 import {
   COST_PROFILES,
   type Experiment,
@@ -143,6 +144,33 @@ describe("An experiment", () => {
     expect(coresIn("cores: 4 each")).to.deep.equal({ each: 4, handOverUs: 4 });
     expect(coresIn("cores: 4 each, costs: ./costs.json")).to.deep.equal({ each: 4, handOverUs: 20 });
     expect(coresIn("cores: 1 each, costs: ./costs.json")).to.deep.equal({ each: 1 });
+  });
+
+  it("reads numbers and units as people write them", () => {
+    const read = (fields: string, load = "rate: 5") => experimentIn(`{ name: x, replicas: 4, load: { ${load} }, ${fields} }`);
+    const megabits = (text: string) => read(`bandwidth: ${text}`).common.megabitsPerSecond;
+    for (const text of [
+      "100 Mbps",
+      "100mbps",
+      "100 MBPS",
+      "100 Mb/s",
+      "100 MBit/s",
+      "100mbit",
+      "0.1 Gbps",
+      "12.5 MB/s",
+      "100_000 kbps",
+    ])
+      expect(megabits(text), text).to.equal(100);
+    expect(problemsIn("{ name: x, replicas: 4, load: { rate: 5 }, bandwidth: 100 MB }").join()).to.include("is not a bandwidth");
+    const usual = read("duration: 90 s, delay: 0.5 ms, faults: { a: kill 0 @2s }", "rate: [1000, 2000], payload: 1000");
+    const typed = read(
+      "duration: 1m30s, delay: 500 \u03bcs, faults: { a: kill 0 @2s }",
+      "rate: [1_000, 2k], payload: 1_000 bytes",
+    );
+    expect({ ...typed, source: "" }).to.deep.equal({ ...usual, source: "" });
+    expect(read("faults: { a: [kill 0 @0 sec, restart 0 @ 2 seconds] }").faults.at(-1)?.faults.map(timeOf)).to.deep.equal([
+      0, 2000,
+    ]);
   });
 
   it("names each mistake with its place", () => {

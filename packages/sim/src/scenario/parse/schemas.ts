@@ -1,3 +1,4 @@
+import { wholeNumberIn } from "@bft/basics/numbers";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { isCustomModule, isObject, SERVICES } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
@@ -42,7 +43,7 @@ export function text(what: string, lengthMax = 4000) {
 
 export function whole(what: string, min: number, max: number) {
   return reads((value) => {
-    const number = typeof value === "string" && /^\d{1,9}$/.test(value) ? Number(value) : Number.NaN;
+    const number = typeof value === "string" ? wholeNumberIn(value) : Number.NaN;
     return number >= min && number <= max ? accept(number) : expected(`${what}, a whole number from ${min} to ${max}`, value);
   });
 }
