@@ -4,74 +4,90 @@ import { expect } from "chai";
 const SHORT = ["set x 1"];
 const LARGE = [`set x ${"v".repeat(60_000)}`];
 
+const TIMEOUT_MS = 1_500;
+
 /** A client that always has work, and whose requests are answered together. */
 class Rounds {
-  readonly pace = new Pace();
+  readonly pace = new Pace(TIMEOUT_MS);
   now = 0;
   results = [];
-  #seq = 0;
+  activeClients: number | null;
+
+  constructor(activeClients: number | null) {
+    this.activeClients = activeClients;
+  }
 
   /** Returns how many requests each round trip has had. */
-  play(count: number, latencyOf: (open: number) => number, operations = SHORT, batches = 1): number[] {
-    return range(count).map(() => {
+  play(count: number, latencyOf: (open: number, round: number) => number, operations = SHORT): number[] {
+    return range(count).map((round) => {
       const sent = [];
       while (this.pace.hasRoom && sent.length < 64) sent.push(this.pace.sent(operations, this.now));
-      this.now += latencyOf(sent.length);
-      this.#seq += batches;
-      for (const request of sent) this.pace.answered(request, { results: this.results, seq: this.#seq, ordered: true }, this.now);
+      this.now += latencyOf(sent.length, round);
+      for (const request of sent) this.pace.answered(request, this, this.now);
       return sent.length;
     });
   }
 }
 
-function atFullSpeed(): Rounds {
-  const rounds = new Rounds();
+function atFullSpeed(activeClients: number | null): Rounds {
+  const rounds = new Rounds(activeClients);
   expect(rounds.play(6, () => 10).at(-1)).to.equal(64);
   return rounds;
 }
 
 describe("a client's pace", () => {
-  it("begins with four short requests or one large one, and doubles in each round trip", () => {
-    expect(new Rounds().play(4, () => 10)).to.deep.equal([4, 8, 16, 32]);
-    expect(new Rounds().play(4, () => 10, LARGE)).to.deep.equal([1, 2, 4, 8]);
+  it("begins with four short requests or one large one, and grows eightfold up to its share", () => {
+    const late = (_: number, round: number) => (round === 0 ? 10 : 900);
+    expect(new Rounds(1).play(3, late)).to.deep.equal([4, 32, 64]);
+    expect(new Rounds(1).play(4, late, LARGE)).to.deep.equal([1, 8, 30, 30]);
+    expect(new Rounds(16).play(3, late)).to.deep.equal([4, 15, 15]);
+  });
+
+  it("doubles beyond its share while answers are timely", () => {
+    expect(new Rounds(200).play(4, () => 10, LARGE)).to.deep.equal([1, 2, 4, 8]);
   });
 
   it("keeps the latency below the time for a resend, if each open request adds to it", () => {
-    const open = new Rounds().play(200, (count) => 25 * count, LARGE, 10);
+    const open = new Rounds(16).play(200, (count) => 25 * count, LARGE);
     expect(25 * Math.max(...open)).to.be.below(500);
     expect(Math.min(...open.slice(4))).to.be.at.least(4);
   });
 
+  it("keeps its share whatever the rhythm of the delays, as long as the leader can keep its view", () => {
+    expect(atFullSpeed(1).play(24, (_, round) => (round % 8 < 6 ? 250 : 5))).to.deep.equal(Array(24).fill(64));
+    expect(atFullSpeed(1).play(24, (open) => 90 * open)).to.deep.equal(Array(24).fill(64));
+  });
+
+  it("falls back to its share if answers are late", () => {
+    const crowded = atFullSpeed(128);
+    expect(crowded.play(8, () => 600).at(-1)).to.equal(1);
+    expect(crowded.pace.callsMax).to.equal(32);
+    const withEarlierReplicas = atFullSpeed(null);
+    expect(withEarlierReplicas.play(8, () => 600).at(-1)).to.equal(7);
+  });
+
+  it("halves its share after each wait that no leader survives, and doubles it after each quick answer", () => {
+    const rounds = atFullSpeed(4);
+    expect(rounds.play(4, () => 4 * TIMEOUT_MS + 1)).to.deep.equal([64, 31, 15, 7]);
+    expect(rounds.play(3, () => TIMEOUT_MS)).to.deep.equal([3, 3, 3]);
+    expect(rounds.play(3, () => 600)).to.deep.equal([3, 7, 15]);
+  });
+
   it("keeps its window through one stall", () => {
-    const rounds = atFullSpeed();
+    const rounds = atFullSpeed(1);
     rounds.play(1, () => 8_000);
     expect(rounds.pace.expectedMs).to.equal(10);
     expect(rounds.play(2, () => 10)).to.deep.equal([64, 64]);
   });
 
-  it("loses half of one round trip if the links become slow", () => {
-    expect(atFullSpeed().play(5, () => 600)).to.deep.equal([64, 64, 32, 64, 64]);
-  });
-
-  it("recovers within five round trips if its own link to a busy cluster becomes slow", () => {
-    expect(atFullSpeed().play(7, () => 250, SHORT, 50)).to.deep.equal([64, 64, 32, 1, 1, 64, 64]);
-  });
-
-  it("doesn't take a queue that other clients have built up for slow links", () => {
-    const rounds = atFullSpeed();
-    for (const latencyMs of [40, 80, 160]) rounds.play(1, () => latencyMs, SHORT, 50);
-    expect(rounds.play(15, () => 250, SHORT, 50).slice(3)).to.deep.equal(Array(12).fill(1));
-    expect(rounds.pace.callsMax).to.equal(32);
-  });
-
   it("sends fewer requests as soon as their answers are large", () => {
-    const rounds = atFullSpeed();
+    const rounds = atFullSpeed(16);
     rounds.results = [{ ok: true, value: "v".repeat(240_000) }];
-    expect(rounds.play(2, () => 10)).to.deep.equal([64, 2]);
+    expect(rounds.play(2, () => 10)).to.deep.equal([64, 4]);
   });
 
   it("forgets a window that it has not used for long", () => {
-    const rounds = atFullSpeed();
+    const rounds = atFullSpeed(1);
     rounds.now += 60_000;
     expect(rounds.play(1, () => 10)).to.deep.equal([4]);
   });
@@ -79,11 +95,11 @@ describe("a client's pace", () => {
 
 describe("a paced queue", () => {
   const LIMITS = { batchOperationsMax: 1024, batchBytesMax: 1 << 18, eagerRequests: 4, requestsMax: 64 };
-  const OUTCOME = { results: [{ ok: true, value: null }], seq: 1, ordered: true };
+  const OUTCOME = { results: [{ ok: true, value: null }], activeClients: 1 };
 
   /** The first call is sent at once, and each call has 10 s. */
   function queueWith(...times: readonly number[]) {
-    const queue = new PacedQueue(LIMITS);
+    const queue = new PacedQueue(LIMITS, TIMEOUT_MS);
     const calls = times.map((since) => ({ operations: LARGE, since, timeoutMs: 10_000 }));
     for (const call of calls) queue.add(call);
     return { queue, calls, request: queue.take({}, 0) };

@@ -79,6 +79,7 @@ export type Submitting = Pick<ClusterClient, "submit" | "check">;
 
 interface RequestsOptions {
   readonly limits: Pick<ClusterConfig["limits"], "batchOperationsMax" | "batchBytesMax">;
+  readonly viewTimeoutMs: number;
   readonly isKv: boolean;
   /** The cluster's time, or null while it is unknown. */
   readonly now: () => number | null;
@@ -117,7 +118,7 @@ export class Requests {
     this.#options = options;
     const { batchOperationsMax, batchBytesMax } = options.limits;
     const besideSweep = { batchOperationsMax: batchOperationsMax - 1, batchBytesMax: batchBytesMax - SWEEP_BYTES };
-    this.#queue = new PacedQueue({ ...besideSweep, eagerRequests: SHARED_MAX, requestsMax: REQUESTS_MAX });
+    this.#queue = new PacedQueue({ ...besideSweep, eagerRequests: SHARED_MAX, requestsMax: REQUESTS_MAX }, options.viewTimeoutMs);
     this.now = options.now;
     this.#expiry = expiryOf(options.isKv, () => this.#send(), this.now);
     this.#looking = setInterval(() => this.#giveUpOld(), LOOK_EVERY_MS).unref();
@@ -209,14 +210,14 @@ export class Requests {
     for (const { call } of request.calls) if (call.deadline !== undefined) this.#expiry.expect(call.deadline);
     try {
       const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true, shared: request.shared };
-      const { results, seq } = await this.#client.submit(request.operations, options);
+      const { results, seq, activeClients } = await this.#client.submit(request.operations, options);
       this.#answeredAt = performance.now();
       this.seq = seq;
       sweep?.learn(results[0]);
       for (const [i, { ok, value }] of results.entries()) if (ok) this.onExecuted(request.operations[i] ?? "", value);
       // The calls that were crowded out join the queue again.
       for (const unit of request.calls) unit.queuedAt = this.#answeredAt;
-      for (const [unit, own] of this.#queue.answered(request, { results, seq, ordered: true }, this.#answeredAt)) {
+      for (const [unit, own] of this.#queue.answered(request, { results, activeClients }, this.#answeredAt)) {
         unit.resolve({ results: own, seq });
         this.#end(unit);
       }

@@ -27,7 +27,7 @@ describe("the gateway's HTTP port", () => {
 
   async function start(service = "bank", token: string | null = null, timeoutMs = 10_000, connectionsMax = 256) {
     const replica = new OneReplica(service);
-    const requests = new Requests(replica, { limits: LIMITS, isKv: service === "kv", now: Date.now });
+    const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: service === "kv", now: Date.now });
     const health = () => ({ ok: true, replicas: 4, reachable: 4, needed: 3, waitingMs: 0 });
     const description = openapi("1.0.0", service, "open", token !== null);
     const { server, finish, close } = httpServer({ token, requests, timeoutMs, health, openapi: description, connectionsMax });

@@ -28,7 +28,7 @@ describe("the requests of a gateway", () => {
 
   function start(...errors: readonly Error[]): void {
     cluster.errors.push(...errors);
-    requests = new Requests(cluster, { limits: LIMITS, isKv: true, now: Date.now });
+    requests = new Requests(cluster, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: true, now: Date.now });
   }
   const execute = (operation: string) => requests.execute([operation], { timeoutMs: 60_000 }).catch((error: unknown) => error);
 
@@ -55,7 +55,7 @@ describe("the requests of a gateway", () => {
   });
 
   it("are never sent after the closing gateway has reported them as not executed", async () => {
-    requests = new Requests(cluster, { limits: LIMITS, isKv: false, now: Date.now });
+    requests = new Requests(cluster, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: false, now: Date.now });
     const answer = execute("set x 1");
     requests.close();
     expect(await answer).to.include({ code: "closed", mayHaveExecuted: false });

@@ -49,7 +49,7 @@ export async function startRedis(
   options: Partial<RedisOptions> & { readonly replica?: OneReplica; readonly now?: () => number | null } = {},
 ): Promise<{ readonly port: number; readonly requests: Requests; readonly close: () => void }> {
   const { replica = new OneReplica(), timeoutMs = 10_000, now = Date.now } = options;
-  const requests = new Requests(replica, { limits: LIMITS, isKv: true, now });
+  const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: true, now });
   const { server, close } = redisServer({ token: null, requests, timeoutMs, ...options });
   const port = await portOf(server);
   return {

@@ -56,7 +56,12 @@ export default folderCommand({
       throw misuse(`${why}; use --http instead of --redis`);
     }
     const time = await clusterTime(client);
-    const requests = new Requests(client, { limits: config.limits, isKv, now: time.now });
+    const requests = new Requests(client, {
+      limits: config.limits,
+      viewTimeoutMs: config.timeouts.viewChangeMs,
+      isKv,
+      now: time.now,
+    });
     const timeoutMs = flags.timeout ?? TIMEOUT_MS;
     const health = () => healthOf(client, requests);
     const description = openapi(version, config.service, usage, token !== null);

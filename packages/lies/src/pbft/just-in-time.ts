@@ -1,5 +1,5 @@
 import type { Random } from "@bft/basics/random";
-import { getOrCreate, LatestMap, type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
+import { getOrCreate, LatestMap, type ReplicaId, range, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
 import { hasFired, startTimer } from "../lie.js";
 import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
@@ -27,6 +27,11 @@ export interface Tactics {
    * The replicas then skip the second request.
    */
   readonly ordersTooEarly: boolean;
+  /**
+   * The primary orders all waiting requests once a backup has held one of them for so many timeouts. It then also knows
+   * that the execution of any waiting request restarts a backup's timer.
+   */
+  readonly ordersAllAfter?: number;
 }
 
 /**
@@ -34,6 +39,19 @@ export interface Tactics {
  * The backup is then behind, so it doesn't blame the primary (docs/maintainers/patience.md).
  */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
+
+/** Just within the backups' rule of fairness, and just within their limit (pbft/hardening/view-change-timer.ts). */
+const LAST_MOMENTS = [0.65, 3.8];
+/** A backup counts the primary as idle only after two whole status intervals. */
+const RAREST_FILLERS = 1.8;
+
+/** A transcript of an earlier release must lead to the same run, so its liar aims at the timer of §4.4. */
+function tacticsOf({ random, config }: PbftLiar): Tactics {
+  const tactics = drawTactics(random);
+  if (!config.resistsDelays) return tactics;
+  const crawls = random.chance(0.5) && ({ victim: null, onArrival: "wait", filler: "waiting requests" } as const);
+  return { ...tactics, ...(crawls && { ...crawls, fillsEvery: RAREST_FILLERS }), ordersAllAfter: random.pick(LAST_MOMENTS) };
+}
 
 function drawTactics(random: Random): Tactics {
   const hasVictim = random.chance(0.7);
@@ -53,9 +71,9 @@ function drawTactics(random: Random): Tactics {
 
 /**
  * Estimates when backups will give up on the primary.
- * A backup's timer runs for the oldest request that it relayed (§4.4).
+ * A backup's timer restarts when the oldest request that it relayed is executed, or with `restartsOnAny` any of them.
  */
-export function backupTimers(timeoutMs: number) {
+export function backupTimers(timeoutMs: number, restartsOnAny = false) {
   /** The requests that each backup waits for, oldest first, and when its timer started. */
   const timers = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
   return {
@@ -66,7 +84,7 @@ export function backupTimers(timeoutMs: number) {
     served(request: string, now: number): void {
       for (const [backup, timer] of timers) {
         const [oldest] = timer.requests;
-        if (oldest === request) timer.since = now;
+        if (restartsOnAny ? timer.requests.has(request) : oldest === request) timer.since = now;
         timer.requests.delete(request);
         if (timer.requests.size === 0) timers.delete(backup);
       }
@@ -126,6 +144,12 @@ const TICK = "lie: tick";
 const TICKS_PER_TIMEOUT = 50;
 const REQUESTS_MAX = 256;
 /**
+ * A primary drops the relayed copy of a known request before its lie can see it. So the liar assumes that the client
+ * asks the backups after this share of the timeout.
+ */
+const RESEND_SHARE = 0.3;
+const SIGNATURE_AND_ID_BYTES = 80;
+/**
  * With endless fillers, new checkpoints would keep replacing old ones, and a replica might never finish fetching a
  * state.
  */
@@ -139,7 +163,7 @@ export const justInTime: PbftLie = {
   summary: "as primary orders requests just before the backups would replace it, leaves out a backup, or looks busy",
   holds: "no client waits longer than the bound that follows from f and the timeout",
   occasion: { share: 0 },
-  create: (liar) => delaying(liar, drawTactics(liar.random)),
+  create: (liar) => delaying(liar, tacticsOf(liar)),
 };
 
 export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
@@ -149,7 +173,10 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   let ticking = false;
   /** Null until the liar's honest replica makes its first proposal in the current view. */
   let primary: ReturnType<typeof steeredPrimary> | null = null;
-  let timers = backupTimers(viewChangeTimeoutMs);
+  const newTimers = () => backupTimers(viewChangeTimeoutMs, tactics.ordersAllAfter !== undefined);
+  let timers = newTimers();
+  /** When the backups probably got each request that is not ordered yet, oldest first. */
+  const relayedAt = new LatestMap<string, number>(REQUESTS_MAX);
   /** Requests that the liar has not ordered yet, oldest first. */
   const held = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
   const ordered = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
@@ -185,7 +212,8 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     if (effect.kind === "view-entered" || effect.kind === "view-change-started") {
       primary = null;
       leftOut.clear();
-      timers = backupTimers(viewChangeTimeoutMs);
+      timers = newTimers();
+      for (const name of [...relayedAt.keys()]) relayedAt.delete(name);
       return;
     }
     const own = effect.kind === "broadcast" ? liar.own(effect) : null;
@@ -213,7 +241,12 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
 
   function hold(request: Claimed<Request>): void {
     const name = requestText(request.message);
-    if (!held.has(name) && !ordered.has(name)) held.set(name, request);
+    if (held.has(name) || ordered.has(name)) return;
+    held.set(name, request);
+    if (tactics.ordersAllAfter === undefined) return;
+    const resentAt = now + RESEND_SHARE * viewChangeTimeoutMs;
+    relayedAt.set(name, resentAt);
+    for (const backup of liar.others) timers.relayed(backup, name, resentAt);
   }
 
   function onTick(): PbftEffects {
@@ -223,6 +256,11 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
       leftOut.delete(backup);
       timers.restarted(backup, firesAt);
     }
+    const [longestSince = now] = relayedAt.values();
+    const timeoutsLeft = (tactics.ordersAllAfter ?? Number.POSITIVE_INFINITY) - (now - longestSince) / viewChangeTimeoutMs;
+    if (timeoutsLeft <= 0) return orderAll();
+    // A filler just before that would only give the backups a reason to complain.
+    if (timeoutsLeft * viewChangeTimeoutMs < statusIntervalMs) return [];
     const reactions = timers.dueBy(now + tactics.lead * viewChangeTimeoutMs).flatMap(({ backup, request, at }) => {
       if (leftOut.has(backup)) return [];
       switch (isVictims(request) ? tactics.onVictimsExpiry : tactics.onExpiry) {
@@ -247,6 +285,15 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     return [...reactions, ...fill()];
   }
 
+  /** Uses as many batches as the requests need. */
+  function orderAll(): PbftEffects {
+    const names = [...held.keys()];
+    const largest = Math.max(1, ...[...held.values()].map(({ payload }) => payload.length));
+    const perBatch = Math.max(1, Math.floor(liar.config.batchBytesMax / (largest + SIGNATURE_AND_ID_BYTES)));
+    for (const name of [...relayedAt.keys()]) relayedAt.delete(name);
+    return range(Math.ceil(names.length / perBatch)).flatMap((i) => order(names.slice(i * perBatch, (i + 1) * perBatch)));
+  }
+
   function fill(): PbftEffects {
     const [next] = tactics.filler === "waiting requests" ? waiting() : [];
     if (next !== undefined) return order([next]);
@@ -261,6 +308,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     for (const request of requests) {
       const name = requestText(request.message);
       held.delete(name);
+      relayedAt.delete(name);
       ordered.set(name, request);
       timers.served(name, now);
     }

@@ -1,5 +1,6 @@
 import type { Protocol } from "@bft/core";
 import { LIES_OF_ANY } from "../common.js";
+import { ERRATIC } from "../erratic.js";
 import { excessLies } from "../excess.js";
 import type { Lie } from "../lie.js";
 import { CONTENT_LIES } from "../one-file/content.js";
@@ -11,7 +12,7 @@ import { ONE_BY_ONE } from "../one-file/one-by-one.js";
 import { TRICKLE } from "../trickle.js";
 
 const LIES: readonly Lie[] = [...CONTENT_LIES, ...LIES_OF_ANY];
-const DELAYS: readonly Lie[] = [...TRICKLE, ...ONE_BY_ONE];
+const DELAYS: readonly Lie[] = [...TRICKLE, ...ONE_BY_ONE, ...ERRATIC];
 
 /** HotStuff, Tendermint, and users' own protocols with certificates: the runtime runs them all. */
 export function oneFileLies(core: Protocol): readonly Lie[] {

@@ -2,6 +2,7 @@ import type { Protocol } from "@bft/core";
 import type { PbftMessage } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
 import { commonLies } from "../common.js";
+import { ERRATIC } from "../erratic.js";
 import { excessLies } from "../excess.js";
 import { inGroup, type Lie } from "../lie.js";
 import { BACKUP, MACS } from "../pbft/backup.js";
@@ -52,4 +53,9 @@ const LIES: readonly Lie<PbftMessage>[] = [
   ),
 ].map((lie) => ({ ...lie, create: ({ context }) => lie.create(new PbftLiar(PBFT, context)) }));
 
-export const PBFT_LIES: readonly Lie[] = [...(LIES as readonly unknown[] as readonly Lie[]), ...excessLies(EXCESSES), ...TRICKLE];
+export const PBFT_LIES: readonly Lie[] = [
+  ...(LIES as readonly unknown[] as readonly Lie[]),
+  ...excessLies(EXCESSES),
+  ...TRICKLE,
+  ...ERRATIC,
+];

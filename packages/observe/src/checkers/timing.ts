@@ -25,18 +25,20 @@ export function boundedWait({ facts }: Knowledge): Checker {
   const { timing } = facts;
   if (timing === null) return checkerOf("bounded-wait", {});
   const open = new Map<string, { readonly at: number; readonly deadline: number; readonly operations: readonly string[] }>();
+  /** The wait for a client's pace counts, so the time limit of these requests can end before that of the oldest one. */
+  const held = new Set<string>();
   const viewChanges = new Map<number, number>();
 
-  function ask({ at, client, timestamp }: EventOf<"invoked" | "fell-back">, operations: readonly string[]): void {
+  function ask({ client, timestamp }: EventOf<"invoked" | "fell-back">, at: number, operations: readonly string[]): void {
     const deadline = at + longestWaitMs(timing as Timing, Math.max(0, ...viewChanges.values()));
     open.set(`${client}/${timestamp}`, { at, deadline, operations });
   }
 
-  /** Checks only the oldest request, because all time limits are almost the same. */
-  function overdue(now: number): Finding | null {
-    const [oldest] = open;
-    if (oldest === undefined || now <= oldest[1].deadline) return null;
-    const [name, { at, deadline, operations }] = oldest;
+  /** By default, checks only the oldest request, because all time limits are almost the same. */
+  function overdue(now: number, name = open.keys().next().value ?? ""): Finding | null {
+    const request = open.get(name);
+    if (request === undefined || now <= request.deadline) return null;
+    const { at, deadline, operations } = request;
     open.delete(name);
     const what = `request ${name} [${list(operations)}], submitted at ${at} ms, was not answered within ${Math.round(deadline - at)} ms, although the network delivers messages in time.`;
     return { what, replicas: [], seq: null };
@@ -47,16 +49,22 @@ export function boundedWait({ facts }: Knowledge): Checker {
     {
       invoked(event) {
         // A fast read has no time limit until it falls back to ordering.
-        if (!event.readOnly) ask(event, event.operations);
+        if (!event.readOnly) ask(event, event.heldSince ?? event.at, event.operations);
+        if (event.heldSince !== undefined) held.add(`${event.client}/${event.timestamp}`);
       },
-      "fell-back": (event) => ask(event, []),
-      answered: ({ client, timestamp }) => void open.delete(`${client}/${timestamp}`),
+      "fell-back": (event) => ask(event, event.at, []),
+      answered({ at, client, timestamp }) {
+        const name = `${client}/${timestamp}`;
+        const late = held.delete(name) ? overdue(at, name) : null;
+        open.delete(name);
+        return late;
+      },
       "view-change-started": ({ replica }) => void viewChanges.set(replica, (viewChanges.get(replica) ?? 0) + 1),
       // These events only make `observe` check the deadlines more often.
       "client-behaves": () => null,
       executed: () => null,
     },
-    overdue,
+    (now) => overdue(now),
   );
   return { ...checker, observe: (event) => checker.observe(event) ?? checker.finish(event.at) };
 }

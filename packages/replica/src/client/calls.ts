@@ -86,9 +86,12 @@ export class Calls {
 
   constructor(source: FolderClient | ClusterClient) {
     this.#source = source;
-    const { limits, reads } = source.config;
+    const { limits, reads, timeouts } = source.config;
     const queueWith = (share: number) =>
-      new PacedQueue<OpenCall>({ ...limits, eagerRequests: EAGER_REQUESTS, requestsMax: Math.ceil(share * limits.clientWindow) });
+      new PacedQueue<OpenCall>(
+        { ...limits, eagerRequests: EAGER_REQUESTS, requestsMax: Math.ceil(share * limits.clientWindow) },
+        timeouts.viewChangeMs,
+      );
     this.#ordered = queueWith(reads === "fast" ? ORDERED_SHARE : 1);
     this.#fastReads = queueWith(1);
   }

@@ -130,7 +130,7 @@ export class ClusterClient {
     this.#rules = rulesForClients(config);
     this.#liar = liar;
     const session = sharingSession(randomInt(SESSIONS - 1));
-    const identity = { self: clientId(home.id), session, after: null, reads, handlesLoad: true };
+    const identity = { self: clientId(home.id), session, after: null, reads, handlesLoad: true, resistsDelays: true };
     const sizes = { replicas: config.replicas.length, window: limits.clientWindow, retryMs: timeouts.clientRetryMs };
     // A spread would give each client a hidden class of its own (see `contextOf` in net).
     this.#machine = new Client(Object.assign({}, this.#rules, identity, sizes), portsOf(keyring));

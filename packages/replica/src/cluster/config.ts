@@ -395,6 +395,7 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     statusIntervalMs: timeouts.statusMs,
     rests: true,
     handlesLoad: true,
+    resistsDelays: true,
     ...(cluster.roundMs !== undefined && { roundMs: cluster.roundMs }),
     ...(replicas.length >= MANY_REPLICAS && { wholeNewViewBytes: 0 }),
     ...limits,

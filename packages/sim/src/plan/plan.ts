@@ -137,6 +137,10 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly rests?: true;
   /** Replicas and clients save work under load, as real ones do. Transcripts up to release 0.11.0 lack this setting. */
   readonly handlesLoad?: true;
+  /** No liar or dead leader can delay a client needlessly. Transcripts up to release 0.12.0 lack this setting. */
+  readonly resistsDelays?: true;
+  /** Correct clients limit their open requests as real ones do. Only plans in which delays are judged need this. */
+  readonly paces?: true;
   /** Fuzzing liars find a message's round by the protocol's own names. Transcripts of release 0.10.0 lack this. */
   readonly fuzzedRounds?: "declared";
   /** By default, half of the clients want their requests to be executed in order. */
@@ -324,6 +328,7 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
       inOrder: "never",
       rests: true,
       handlesLoad: true,
+      resistsDelays: true,
     },
     network: { delayMsMin: 1, delayMsMax: 2, ...NO_FAULTS },
     liars: [],

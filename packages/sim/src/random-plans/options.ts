@@ -236,6 +236,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
     rests: [hasRest(seed) && !protocolNamed(protocol).hasSecretViews],
     "handles-load": () => option("rests") || pins.scene === "starvation",
+    "resists-delays": () => option("handles-load"),
     began: [scene === "none" && seed > 200 && seed % 17 === 3 && hasPast(protocol) ? "earlier" : "now"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],
     compact: (random) => random.chance(0.6),

@@ -64,6 +64,8 @@ export function randomPlan(seed: number, pins: Pins): Plan {
     ...revocations(draft),
     ...backups(draft),
   ].filter(canHappen);
+  // Checkers judge delays only in such runs. In the others, clients without a pace cause more concurrency.
+  const isUndisturbed = drop === 0 && late === 0 && actions.every(({ kind }) => kind === "submit");
   return {
     seed,
     protocol,
@@ -86,6 +88,8 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       ...(draft.calls === "shared" && { calls: draft.calls }),
       ...(draft.rests && { rests: true }),
       ...(draft["handles-load"] && { handlesLoad: true }),
+      ...(draft["resists-delays"] && { resistsDelays: true }),
+      ...(draft["resists-delays"] && isUndisturbed && { paces: true }),
       ...fuzzSettingFor(
         draft.protocol,
         draft.lying.map(({ behaviour }) => behaviour),

@@ -57,7 +57,7 @@ const DRAWS = {
   delaysMs: [1, 5, 20, 50],
 } as const;
 
-const AIMED_LIES = ["trickle", "one-by-one", "just-in-time", "last-moment", "boast", "join", "show-to-few"];
+const AIMED_LIES = ["trickle", "one-by-one", "just-in-time", "last-moment", "boast", "join", "show-to-few", "erratic-proposals"];
 /** These lies cost processor time or bandwidth, which take no virtual time. */
 const UNMEASURED_LIES = ["flood", "pad", "nest", "oversize"];
 
@@ -102,6 +102,7 @@ export function attackOf(seed: number, options: AttackOptions): Attack {
   const planWith = (attack: readonly Action[], lyingClients: Plan["lyingClients"] = []): Plan => ({
     ...quiet,
     clients: Object.keys(CLIENTS).length,
+    settings: { ...quiet.settings, paces: true },
     network: { delayMsMin: delayMs, delayMsMax: 1.25 * delayMs, ...NO_FAULTS },
     lyingClients,
     actions: [...before, ...attack, ...writes].sort((a, b) => a.at - b.at),

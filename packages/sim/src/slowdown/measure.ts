@@ -73,8 +73,8 @@ function timed(plan: Plan, { absent }: Attack) {
     if (returned !== null && replica === absent?.replica && seq >= returned.goal) returned.reachedAt ??= at;
   };
   const stopwatch = checkerOf("slowdown", {
-    invoked({ at, client, timestamp }) {
-      if (client === CLIENTS.correct) open.set(timestamp, at);
+    invoked({ at, heldSince = at, client, timestamp }) {
+      if (client === CLIENTS.correct) open.set(timestamp, heldSince);
     },
     answered({ at, client, timestamp }) {
       if (client !== CLIENTS.correct) return;

@@ -164,6 +164,8 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
   ofSettings("idle replicas rest", "rests", choice({ no: undefined, yes: true }), "no"),
   ofSettings("rules for load", "handlesLoad", choice({ no: undefined, yes: true }), "no"),
+  ofSettings("rules against delays", "resistsDelays", choice({ no: undefined, yes: true }), "no"),
+  ofSettings("clients pace", "paces", choice({ no: undefined, yes: true }), "no"),
   ofSettings(
     "fuzzed rounds",
     "fuzzedRounds",

@@ -17,6 +17,7 @@ import { type ClientBehaviour, createClientBehaviour } from "@bft/lies";
 import type { Work } from "../plan/workload.js";
 import type { Cluster, Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";
+import { ProgramPace } from "./program-pace.js";
 import { type Timers, timersOf } from "./scheduler.js";
 import { SharedCalls, type Submission } from "./shared-calls.js";
 
@@ -43,6 +44,8 @@ export class SimClient {
   readonly #timers: Timers;
   #session = 0;
   #machine: Client;
+  /** Null if the client sends whatever its window allows. */
+  #pace: ProgramPace | null;
   readonly #waiting: Submission[] = [];
   readonly #open = new Map<number, Submission>();
 
@@ -59,6 +62,7 @@ export class SimClient {
     this.#random = new Random(world.plan.seed, `sessions of client ${self}`);
     this.calls = world.plan.settings.calls === "shared" ? new SharedCalls(self, world.plan) : null;
     this.#machine = this.#newMachine(0 as Timestamp);
+    this.#pace = this.#newPace();
     if (this.#lie !== null) world.tell({ kind: "client-behaves", client: self, behaviour: this.#lie });
   }
 
@@ -74,7 +78,8 @@ export class SimClient {
 
   get #config(): Omit<ClientConfig, "session" | "after"> {
     const { replicas, system } = this.cluster;
-    const { clientWindow: window, clientRetryMs: retryMs, reads, handlesLoad = false } = this.#world.plan.settings;
+    const { settings } = this.#world.plan;
+    const { clientWindow: window, clientRetryMs: retryMs, reads, handlesLoad = false, resistsDelays = false } = settings;
     return {
       ...this.#world.protocol.core.clientRules(system, reads),
       self: this.id,
@@ -83,6 +88,7 @@ export class SimClient {
       retryMs,
       reads,
       handlesLoad,
+      resistsDelays,
     };
   }
 
@@ -119,6 +125,7 @@ export class SimClient {
     // Half of the new programs have an old configuration, which names only the first cluster.
     if (this.#session % 4 < 2) this.cluster = this.#world.clusters.first;
     this.#machine = this.#newMachine(null);
+    this.#pace = this.#newPace();
     this.#world.tell({ kind: "client-restarted", client: this.id });
     this.#link();
   }
@@ -157,6 +164,11 @@ export class SimClient {
     return new Client({ ...this.#config, session, after }, this.#ports);
   }
 
+  #newPace(): ProgramPace | null {
+    const { paces, viewChangeTimeoutMs } = this.#world.plan.settings;
+    return paces && !this.isLying ? new ProgramPace(viewChangeTimeoutMs) : null;
+  }
+
   get #keepsOrder(): boolean {
     const { seed, settings } = this.#world.plan;
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
@@ -165,6 +177,10 @@ export class SimClient {
   #submitWaiting(): void {
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
+      if (this.#pace?.hasRoom === false) {
+        const room = this.#world.plan.settings.clientWindow - this.#open.size;
+        return this.#pace.hold(this.#waiting.slice(0, room), this.#world.scheduler.now);
+      }
       const work = this.#waiting.shift() ?? this.calls?.take(this.#machine.canShare);
       if (work === undefined) return;
       this.#step({ kind: "submit", ...work, ...options }, work);
@@ -194,7 +210,7 @@ export class SimClient {
           if (this.#keepsOrder) this.inOrder.add(timestamp);
           if (work === null || effects.some((other) => other.kind === "fell-back" && other.to === timestamp)) break;
           this.#open.set(timestamp, work);
-          this.#world.tell({ kind: "invoked", client, timestamp, ...work });
+          this.#world.tell({ kind: "invoked", client, timestamp, ...work, ...this.#pace?.sent(work, this.#world.scheduler.now) });
           break;
         }
         case "fell-back": {
@@ -209,6 +225,7 @@ export class SimClient {
           const { timestamp, seq, results } = effect.outcome;
           const submission = this.#open.get(timestamp);
           if (submission !== undefined) this.calls?.answered(submission, results);
+          if (submission !== undefined) this.#pace?.answered(submission, effect.outcome, this.#world.scheduler.now);
           this.#open.delete(timestamp);
           this.answered += 1;
           this.#world.tell({ kind: "answered", client, timestamp, seq, results });

@@ -11,6 +11,8 @@ const LOADS = {
   "large values": { programs: 16, valueBytes: 60_000, open: 16 },
   "128 programs with large values": { programs: 128, valueBytes: 60_000, open: 16 },
   "128 programs with short requests": { programs: 128, valueBytes: 20, canShare: false, open: 128 },
+  // Their shares add up to the most requests.
+  "60 programs with short requests": { programs: 60, valueBytes: 20, canShare: false, open: 128 },
   "calls that share requests": { programs: 16, valueBytes: 20, open: 512 },
 };
 
@@ -68,7 +70,8 @@ describe("load alone never brings a simulated cluster down", () => {
     const breaches = breachesOf({
       protocol: "pbft",
       seed: 1,
-      old: "clients and replicas",
+      queueOf: "0.11.0",
+      rulesOf: "0.11.0",
       ...LOADS["128 programs with large values"],
     });
     expect(breaches.map((breach) => breach.split(":")[0])).to.include.members(["views", "copies", "overload"]);
@@ -87,15 +90,30 @@ describe("load alone never brings a simulated cluster down", () => {
 
   for (const behaviour of ["censor", "slow-primary"])
     it(`PBFT replaces a primary with the lie ${behaviour} under a backlog, within the bound of eight timeouts`, () => {
-      const programs = new Programs({ protocol: "pbft", seed: SEED, programs: 128, valueBytes: 60_000, allowsLies: true });
+      const programs = new Programs({ protocol: "pbft", seed: SEED, programs: 128, valueBytes: 60_000 });
       programs.closedLoop(256);
       programs.wait(1_000);
-      programs.cluster.carryOut({ kind: "behave", replica: 0, behaviour, accomplices: [] });
+      programs.lie(0, behaviour);
       const deadline = programs.now + 8 * programs.cluster.config.viewChangeTimeoutMs;
       const view = () => programs.cluster.replicas[2].status().view;
       while (view() === 0 && programs.now < deadline) programs.wait(100);
       expect(view()).to.equal(1);
     });
+
+  // Four replicas share two cores, so a cluster executes half as many operations as one core could.
+  it("PBFT keeps its primary if the service needs most of the timeout for one full batch", () => {
+    const programs = new Programs({ protocol: "pbft", seed: SEED, programs: 16, valueBytes: 20, executeUs: 400 });
+    programs.offer(5_000, 15_000);
+    expect(programs.wait(15_000)).to.be.above(0.7 * 1_250);
+    expect(programs.counts.viewChanges).to.equal(0);
+  });
+
+  it("clients of a far slower service lower their shares until their calls are answered in time", () => {
+    const programs = new Programs({ protocol: "pbft", seed: 1, programs: 4, valueBytes: 20, executeUs: 8_000 });
+    programs.offer(250, 180_000);
+    programs.wait(120_000);
+    expect(programs.wait(60_000)).to.be.above(0.6 * 62);
+  });
 
   it("short requests with large answers wait in their clients too", () => {
     const programs = new Programs({ protocol: "pbft", seed: SEED, programs: 8, valueBytes: 60_000, reads: true });
@@ -109,7 +127,7 @@ describe("load alone never brings a simulated cluster down", () => {
 
   for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "pbft")) {
     it(`${protocol} keeps its leader during a burst of clients that don't pace themselves`, () => {
-      const programs = new Programs({ protocol, seed: SEED, old: "clients", timeoutMs: 60_000, ...LOADS["large values"] });
+      const programs = new Programs({ protocol, seed: SEED, queueOf: "0.11.0", timeoutMs: 60_000, ...LOADS["large values"] });
       for (const call of range(640)) programs.call(call);
       programs.drain();
       expect(programs.counts).to.include({ viewChanges: 0, failed: 0 });

@@ -1,7 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { CallQueue, PacedQueue, range, sum } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
+import { addLies, behaviourOf, type Lie } from "@bft/lies";
 import { MeasuredCluster } from "../../src/perf/cluster.js";
+import { coreOf } from "../releases/releases.js";
 
 // Programs that call a simulated cluster as `connect()` does, on a slow host with the settings of `bft up`.
 
@@ -21,10 +23,13 @@ export interface Trial {
   readonly canShare?: boolean;
   readonly timeoutMs?: number;
   readonly viewTimeoutMs?: number;
-  /** Lies need the protocol under its own name, so `copies` and `viewChanges` are then not counted. */
-  readonly allowsLies?: boolean;
-  /** Those that behave as in release 0.11.0. */
-  readonly old?: "clients" | "clients and replicas";
+  readonly faults?: number;
+  /** Microseconds for the execution of one operation. */
+  readonly executeUs?: number;
+  /** The release whose queue the programs use. That of 0.11.0 has no pace. */
+  readonly queueOf?: "0.11.0" | "0.12.0";
+  /** The release whose rules the replicas and the clients' machines follow. */
+  readonly rulesOf?: "0.11.0" | "0.12.0";
 }
 
 /** The queue of release 0.11.0 sends whatever the client's window allows. */
@@ -39,6 +44,10 @@ class UnpacedQueue extends CallQueue {
 export class Programs {
   /** `copies` are the requests that reached a replica outside a batch. */
   readonly counts = { answered: 0, failed: 0, requests: 0, copies: 0, viewChanges: 0 };
+  /** Of each answered call, counted from the call. */
+  readonly latenciesMs: number[] = [];
+  /** When a replica has last begun to lead. */
+  leaderSinceMs = 0;
   readonly cluster: MeasuredCluster;
   readonly #trial: Trial;
   readonly #random: Random;
@@ -47,18 +56,22 @@ export class Programs {
   #open = 0;
 
   constructor(trial: Trial) {
-    const { protocol, programs, valueBytes, seed, old } = trial;
+    const { protocol, programs, valueBytes, seed, rulesOf, faults = 1, executeUs = SLOW_HOST.execute } = trial;
     this.#trial = trial;
     this.#random = new Random(seed, "programs");
     const writes = range(16).map((key) => `set k${key} ${"v".repeat(valueBytes)}`);
     this.#operations = trial.reads ? writes.map((_, key) => `get k${key}`) : writes;
     const network = { roundTripMs: [[this.#random.pick([0.2, 1, 4])]], jitter: 0.3, loss: 0, megabitsPerSecond: null };
-    const host = { cores: { shared: 2 }, costs: SLOW_HOST, diskMs: this.#random.pick([0.1, 1]) };
+    const host = { cores: { shared: 2 }, costs: { ...SLOW_HOST, execute: executeUs }, diskMs: this.#random.pick([0.1, 1]) };
     const timeouts = { viewChangeTimeoutMs: trial.viewTimeoutMs ?? 1_500, statusIntervalMs: 250, clientRetryMs: 500 };
-    const sizes = { replicas: protocolNamed(protocol).replicasFor(1), batchOperations: 1024, pipelineDepth: 2 };
-    const name = trial.allowsLies ? protocol : this.#watched(protocol);
-    const run = { protocol: name, service: "kv", load: { clients: programs }, faults: [], seed };
-    const changes = { batchBytesMax: 1 << 18, rests: true, handlesLoad: old !== "clients and replicas" };
+    const sizes = { replicas: protocolNamed(protocol).replicasFor(faults), batchOperations: 1024, pipelineDepth: 2 };
+    const run = { protocol: this.#watched(protocol), service: "kv", load: { clients: programs }, faults: [], seed };
+    const changes = {
+      batchBytesMax: 1 << 18,
+      rests: true,
+      handlesLoad: rulesOf !== "0.11.0",
+      resistsDelays: rulesOf === undefined,
+    };
     this.cluster = new MeasuredCluster({ ...network, ...host, ...timeouts, ...sizes, ...run }, changes);
     this.#programs = range(programs).map((id) => this.#program(id));
     this.cluster.start();
@@ -86,6 +99,7 @@ export class Programs {
       isOpen = false;
       this.#open -= 1;
       this.counts[how] += 1;
+      if (how === "answered") this.latenciesMs.push(this.now - call.since);
       onEnd?.();
     };
     const call = { operations: [operation], since: this.now, timeoutMs, end };
@@ -97,6 +111,14 @@ export class Programs {
       end("failed");
     });
     wake();
+  }
+
+  /** Makes the replica tell a lie of the catalogue, or one that the test creates. */
+  lie(replica: number, lie: string | Lie["create"]): void {
+    const { protocol } = this.#trial;
+    const create = typeof lie === "string" ? ({ context }) => behaviourOf(protocol, lie).create(context) : lie;
+    addLies(`watched ${protocol}`, [{ name: "chosen", create }]);
+    this.cluster.carryOut({ kind: "behave", replica, behaviour: "chosen", accomplices: [replica] });
   }
 
   /** Returns the answers per second in that time. */
@@ -130,9 +152,10 @@ export class Programs {
   }
 
   #program(id: number) {
-    const { canShare = true, old } = this.#trial;
+    const { canShare = true, queueOf } = this.#trial;
     const limits = { ...this.cluster.config, eagerRequests: 4, requestsMax: this.cluster.config.clientWindow };
-    const queue = old === undefined ? new PacedQueue(limits) : new UnpacedQueue(limits);
+    const Queue = queueOf === undefined ? PacedQueue : queueOf === "0.11.0" ? UnpacedQueue : coreOf(queueOf).PacedQueue;
+    const queue = new Queue(limits, limits.viewChangeTimeoutMs);
     let isAwake = false;
     const client = this.cluster.addClient(id, () => {
       isAwake = false;
@@ -158,8 +181,8 @@ export class Programs {
   /** Registers the protocol under another name, with replicas that count for this run. */
   #watched(name: string): string {
     const protocol = protocolNamed(name);
-    const replica = (...settings) => {
-      const machine = protocol.replica(...settings);
+    const replica = (config, ...settings) => {
+      const machine = protocol.replica(config, ...settings);
       const reasonToLeaveUnread = (via, signed) => {
         if (signed.kind === "request") this.counts.copies += 1;
         return machine.reasonToLeaveUnread?.(via, signed) ?? null;
@@ -170,6 +193,8 @@ export class Programs {
           ? LEADER_TIMERS.includes(input.timer)
           : effects.some(({ kind }) => kind === "view-change-started");
         if (hasGivenUp) this.counts.viewChanges += 1;
+        if (effects.some(({ kind, primary }) => kind === "view-entered" && primary === config.self))
+          this.leaderSinceMs = this.now;
         return effects;
       };
       return { ...machine, reasonToLeaveUnread, step };

@@ -12,6 +12,8 @@ import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.j
 /** The protocols of one release. `modules` are those that `bft new protocol` copies. */
 interface Core {
   readonly modules: Readonly<Record<string, CustomProtocol>>;
+  /** From release 0.12.0 on. */
+  readonly PacedQueue?: typeof todaysCore.PacedQueue;
   addProtocol(path: string, module: CustomProtocol): void;
   protocolNamed(name: string): Protocol;
 }
@@ -25,7 +27,7 @@ export const RELEASES: readonly string[] = readdirSync(inProject("test", "releas
 
 const cores = new Map<string, Core>([[TODAY, { modules: {}, addProtocol, protocolNamed }]]);
 
-function coreOf(release: string): Core {
+export function coreOf(release: string): Core {
   return getOrCreate(cores, release, () => {
     const code = gunzipSync(readFileSync(inProject("test", "releases", "cores", `${release}.cjs.gz`))).toString();
     const module = { exports: {} };

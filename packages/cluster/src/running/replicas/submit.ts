@@ -15,7 +15,7 @@ export async function streamToReplicas(cluster: Cluster, stream: RequestStream, 
   const { signal: failed } = failing;
   const fail = (error: unknown) => failing.abort(error);
   const underWay: Promise<void>[] = [];
-  const pace = new Pace();
+  const pace = new Pace(client.config.timeouts.viewChangeMs);
   const submit = async (operations: readonly string[]) => {
     const request = pace.sent(operations, performance.now());
     const outcome = await client.submit(operations, {

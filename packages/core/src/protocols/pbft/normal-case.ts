@@ -11,7 +11,7 @@ import { hasRoom } from "./hardening/budget.js";
 import { enterEpoch, mayEndEpoch } from "./hardening/catch-up.js";
 import { refuseUnsigned, showPrePrepare, takeVouched } from "./hardening/pre-prepares.js";
 import { fetchCommittedElsewhere } from "./hardening/retransmission.js";
-import { lateRequests, noteWork } from "./hardening/view-change-timer.js";
+import { lateRequests, noteLeftOut, noteWork } from "./hardening/view-change-timer.js";
 import { type CommittedBatch, committedBy, prepared, type Slot } from "./log.js";
 import {
   type ClaimedCertificate,
@@ -84,6 +84,7 @@ export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: 
 
 function acceptPrePrepare(r: ReplicaState, slot: Slot, signed: Signed<PrePrepare>, unproven: Batch | null): void {
   slot.phase = { name: "proposed", prePrepare: { ...signed, attachment: null }, unproven };
+  slot.proposedIn = { view: signed.message.view, interval: r.pool.intervals };
   for (const vote of [...slot.prepares.values(), ...slot.commits.values()]) showPrePrepare(r, slot, vote);
   r.touched.add(slot);
 }
@@ -215,6 +216,7 @@ export function executeNext(r: ReplicaState): boolean {
     r.viewTimer.executed += requests.length;
     // If the batch has run out of steps, some of its late requests were not executed, and will count again.
     r.viewTimer.late += r.config.handlesLoad ? Math.min(late, requests.length) : late;
+    noteLeftOut(r, slot, batch);
   }
   r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
   enterEpoch(r);

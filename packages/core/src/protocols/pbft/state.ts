@@ -99,6 +99,10 @@ export class ViewChangeTimer {
   executed = 0;
   late = 0;
   slowPrimaries = 0;
+  /** A request that this view's primary has left out of a batch with room, although it had waited for long. */
+  leftOut: RequestKey | null = null;
+  /** The latest status interval in which a batch was at least half full, while other requests waited. */
+  halfFullIn = 0;
 }
 
 /** With MACs, commits prove nothing to a third replica, so catching up needs more (hardening/catch-up.ts). */

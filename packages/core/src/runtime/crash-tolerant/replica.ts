@@ -5,6 +5,7 @@ import { joinRequest, regainVote, type TrustedAgain, wantsToJoin } from "../repl
 import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
 import { type Leadership, onFetchSession, onRequest, reasonToDropRequest, whyNotPooled } from "../replication/requests.js";
 import { plainStatus } from "../replication/status.js";
+import { STANDBY_TIMER, Standby } from "./standby.js";
 import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
@@ -31,6 +32,9 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   r: CrashState<ClientMessage | M, R>,
   rules: Rules<M, R>,
 ): Machine<ClientMessage | M> {
+  const standby = new Standby(r.config);
+  const isLeader = () => rules.leadership().leader === r.self;
+
   function reasonToDrop(from: Principal, message: ClientMessage | M): string | null {
     return reasonToDropSender(r, from, message) ?? rules.reasonToDrop?.(from.id as ReplicaId, message) ?? null;
   }
@@ -39,13 +43,38 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     const { kind, signer, message } = signed;
     const reason = reasonToDrop(signer, message);
     if (reason !== null) return reason;
-    if (kind === "request") return onRequest(r, rules.leadership(), signed as Signed<Request>, via);
+    if (kind === "request") {
+      if (r.config.resistsDelays && via.role === "client") keepAsFollower(signed as Signed<Request>);
+      return onRequest(r, rules.leadership(), signed as Signed<Request>, via);
+    }
     if (kind === "fetch-session") return onFetchSession(r, message as FetchSession, via);
     if (via.role !== "replica" || via.id !== signer.id) return "relayed";
     return rules.onMessage(via.id, signed as Signed<M>);
   }
 
+  function keepAsFollower(request: Signed<Request>): void {
+    if (isLeader() || r.state.clients.isPast(request.message)) return;
+    if (standby.isEmpty) startStandbyTimer();
+    standby.keep({ ...request, attachment: null });
+  }
+
+  function startStandbyTimer(): void {
+    r.emit({ kind: "start-timer", timer: STANDBY_TIMER, delayMs: standby.periodMs });
+  }
+
+  /** A new leader treats the kept requests as if their clients had just resent them. */
+  function proposeKept(): void {
+    if (standby.isEmpty || !isLeader()) return;
+    for (const request of standby.takeAll()) onRequest(r, rules.leadership(), request, request.signer);
+    rules.advance();
+  }
+
   function onTimer(timer: string | null): void {
+    if (timer === STANDBY_TIMER) {
+      standby.endPeriod();
+      if (!standby.isEmpty) startStandbyTimer();
+      return;
+    }
     if ((r.standing === "lost-votes" || !r.state.hasLaterRules) && (timer === null || timer === JOIN_TIMER)) {
       if (wantsToJoin(r)) r.broadcast(r.sign(joinRequest(r)));
       r.emit({ kind: "start-timer", timer: JOIN_TIMER, delayMs: r.config.statusIntervalMs });
@@ -55,7 +84,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
 
   return {
     reasonToDrop(from, message, arrival) {
-      const isForPool = message.kind === "request" && rules.leadership().leader === r.self;
+      const isForPool = message.kind === "request" && isLeader();
       return reasonToDrop(from, message) ?? (isForPool ? whyNotPooled(r, message, arrival) : null);
     },
     step(input) {
@@ -67,6 +96,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
         if (reason !== null) r.drop(signed.signer, signed.kind, reason);
       } else onTimer(input.kind === "start" ? null : input.timer);
       rules.advance();
+      proposeKept();
       const { epoch } = r.state;
       if (epoch.number > number) r.emit({ kind: "epoch-began", epoch: epoch.number, seq: epoch.start });
       if (rules.join !== undefined && regainVote(r as CrashState<never, TrustedAgain>, () => rules.join?.(r.firstView)))

@@ -1,4 +1,4 @@
-import { ascending, clamp, without } from "../../base/collections.js";
+import { ascending, clamp, distinct, range, without } from "../../base/collections.js";
 import type { ReplicaId, SessionId, View } from "../../base/ids.js";
 import type { Signed } from "../../base/messages.js";
 import { firstWith, stakeOfOne } from "../../base/stakes.js";
@@ -10,8 +10,12 @@ export interface Pending {
   readonly timer: string;
   readonly request: Signed<Request>;
   readonly replies: Map<ReplicaId, Reply>;
+  /** The numbers of active clients that came with the replies (active-clients.ts). */
+  readonly counts: Map<ReplicaId, number>;
   accepted: Reply | null;
   sentToAll: boolean;
+  /** True once the request has gone to a leader that the client learned of later. */
+  isRedirected: boolean;
   retryMs: number;
   resends: number;
   /** The highest answered timestamp when this request was submitted. */
@@ -66,7 +70,7 @@ const LEARNING = { min: 4, max: 1024 } as const;
 const PREFERRING = 128;
 
 /**
- * Asks only the fastest replicas to reply, as many as confirm a result.
+ * Asks only the fastest replicas to reply: as many as confirm a result, and f more, so that no liar can delay it.
  * If their replies don't confirm a result, the next measurement lasts twice as long.
  * So a liar that is fast during measurements and silent afterwards gets fewer and fewer chances to delay the client.
  */
@@ -93,15 +97,17 @@ export class PreferredRepliers {
     if (!this.#preferring) return null;
     this.#left -= 1;
     if (this.#chosen?.primary === primary) return this.#chosen.replicas;
+    const { resistsDelays, replicas, answers, liars } = this.#rules;
     const fastestFirst = [...this.#fast].sort(([, a], [, b]) => b - a).map(([replica]) => replica);
-    const ranked = primary === null ? fastestFirst : this.#ranked(primary, without(fastestFirst, primary));
-    this.#chosen = { primary, replicas: ascending(firstWith(this.#rules, ranked, this.#rules.answers)) };
+    const candidates = resistsDelays ? distinct([...fastestFirst, ...(range(replicas) as ReplicaId[])]) : fastestFirst;
+    const ranked = primary === null ? candidates : this.#ranked(primary, without(candidates, primary));
+    this.#chosen = { primary, replicas: ascending(firstWith(this.#rules, ranked, resistsDelays ? answers + liars : answers)) };
     return this.#chosen.replicas;
   }
 
   /**
    * The replica that gets the request replies anyway, unless it is a view's primary. The primary and the next backup
-   * check all requests (recovery/vouching.ts), so they are asked only if too few others have proven fast.
+   * check all requests (recovery/vouching.ts), so they come last.
    */
   #ranked(primary: ReplicaId, others: readonly ReplicaId[]): readonly ReplicaId[] {
     const { handlesLoad, asks, replicas } = this.#rules;

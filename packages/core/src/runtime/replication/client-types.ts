@@ -27,8 +27,9 @@ export interface ClientConfig extends ClientRules {
   readonly window: number;
   /** How long the client waits before it sends a request to all replicas (§4.1). The wait doubles with each attempt. */
   readonly retryMs: number;
-  /** As in `ReplicaConfig`. */
+  /** These two are as in `ReplicaConfig`. */
   readonly handlesLoad?: boolean;
+  readonly resistsDelays?: boolean;
   readonly session: SessionId;
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
   readonly after: Timestamp | null;
@@ -98,6 +99,8 @@ export interface Outcome {
   readonly agreed: readonly ReplicaId[];
   readonly disagreed: readonly Readonly<{ replica: ReplicaId; results: readonly OperationResult[]; seq: SeqNum }>[];
   readonly silent: readonly ReplicaId[];
+  /** How many clients the cluster serves at present (active-clients.ts). Null until enough replicas have said so. */
+  readonly activeClients: number | null;
 }
 
 export type ClientDropReason =

@@ -3,6 +3,7 @@ import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type V
 import type { Ports, Signed, SignedOf } from "../../base/messages.js";
 import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.js";
 import { isWireText } from "../../base/wire/text.js";
+import { confirmedCount, countIn } from "./active-clients.js";
 import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
@@ -62,6 +63,7 @@ export class Client {
   #wasLatestResent = false;
   /** The highest timestamp of an answered request that was ordered. */
   #lastAnswered = 0;
+  #activeClients: number | null = null;
   #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
@@ -127,6 +129,8 @@ export class Client {
   isKnown(reply: Reply): boolean {
     const pending = this.#pending.get(reply.timestamp);
     if (!pending?.accepted) return false;
+    // If a liar was among the first to reply, only a late reply can confirm the number of active clients.
+    if (pending.counts.size > 0 && confirmedCount(this.#config, pending.counts) === null) return false;
     const { client, session } = pending.request.message;
     return reply.client === client && reply.session === session && equalReplies(reply, pending.accepted);
   }
@@ -177,8 +181,10 @@ export class Client {
       inOrder,
       timer,
       replies: new Map(),
+      counts: new Map(),
       accepted: null,
       sentToAll: false,
+      isRedirected: false,
       retryMs,
       resends: 0,
       answeredBefore: this.#lastAnswered,
@@ -218,7 +224,14 @@ export class Client {
         continue;
       }
       const request = this.#sign<Request>({ ...pending.request.message, repliers: null });
-      const again = { ...pending, request, replies: new Map(), sentToAll: true, retryMs: this.#config.retryMs };
+      const again = {
+        ...pending,
+        request,
+        replies: new Map(),
+        counts: new Map(),
+        sentToAll: true,
+        retryMs: this.#config.retryMs,
+      };
       this.#pending.set(timestamp, again);
       this.#startTimer(again);
     }
@@ -242,15 +255,38 @@ export class Client {
     if (pending === undefined) return drop("not-outstanding");
     if (reply.session !== pending.request.message.session) return drop("other-session");
     if (reply.results.length !== pending.request.message.operations.length) return drop("results-count");
-    this.#noteView(from, reply.view);
-    if (this.#answered === null || reply.view >= this.#answered.view) this.#answered = { replica: from, view: reply.view };
+    this.#followLeader(from, reply);
     // Only the first reply counts, so a replica gains nothing by changing its answer.
     if (pending.replies.has(from)) return drop("duplicate");
     pending.replies.set(from, reply);
+    this.#noteCount(pending, from, countIn(signed.attachment));
     this.#accept(pending, reply);
     if (pending.accepted !== null || this.#silent(pending).length > 0) return;
     if (isPreferring(pending)) this.#askAll(pending);
     else this.#fallBack(pending);
+  }
+
+  /**
+   * A reply can show that the leader has changed. The old leader might have dropped the other waiting requests, so they
+   * go to the new one at once. Each is redirected only once, because a liar could make two leaders take turns.
+   */
+  #followLeader(from: ReplicaId, { view, timestamp }: Reply): void {
+    const before = this.#primary();
+    this.#noteView(from, view);
+    if (this.#answered === null || view >= this.#answered.view) this.#answered = { replica: from, view };
+    const leader = this.#primary();
+    if (!this.#config.resistsDelays || leader === null || leader === before || !this.#linksUp.has(leader)) return;
+    for (const [other, pending] of this.#pending) {
+      if (other === timestamp || pending.accepted !== null || pending.sentToAll || pending.isRedirected) continue;
+      pending.isRedirected = true;
+      this.#send(leader, pending);
+    }
+  }
+
+  #noteCount({ counts }: Pending, from: ReplicaId, count: number | null): void {
+    if (count === null) return;
+    counts.set(from, count);
+    this.#activeClients = confirmedCount(this.#config, counts) ?? this.#activeClients;
   }
 
   /** §4.1: once f+1 replicas report a result, it is correct (see `ClientRules.answers`). */
@@ -380,7 +416,8 @@ export class Client {
       else disagreed.push({ replica, results: reply.results, seq: reply.seq });
     }
     const view = viewOfReplies(this.#config, pending, agreed);
-    return { timestamp, operations, results, seq, ordered, view, agreed, disagreed, silent: this.#silent(pending) };
+    const silent = this.#silent(pending);
+    return { timestamp, operations, results, seq, ordered, view, agreed, disagreed, silent, activeClients: this.#activeClients };
   }
 
   /**

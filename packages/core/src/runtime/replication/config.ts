@@ -29,6 +29,11 @@ export interface ReplicaConfig extends Staked {
    * Transcripts up to release 0.11.0 lack this setting, for the same reason as with `rests`.
    */
   readonly handlesLoad?: boolean;
+  /**
+   * True if the replica follows the rules that keep a liar or a dead leader from delaying a client (docs/adr/0201).
+   * Real replicas do. Transcripts up to release 0.12.0 lack this setting, for the same reason as with `rests`.
+   */
+  readonly resistsDelays?: boolean;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
   readonly batchOperationsMax: number;

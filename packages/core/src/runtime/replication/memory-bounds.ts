@@ -21,6 +21,7 @@ import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.js";
 //   decision.
 // - The excess of one message that is larger than `heard` allows for all. Each pile keeps its latest message.
 // - Oversized batches and votes from the time of an earlier release (one-file/replica/earlier-forms.ts).
+// - Two numbers for each client (active-clients.ts).
 // - Connections that have not authenticated yet, and effects that wait for the disk (net/src/context.ts).
 
 /** What runs a protocol that tolerates lies. The last two have the rows of `one-file`, too. */
@@ -58,7 +59,8 @@ function viewChangeBytes(config: ReplicaConfig, { quorum }: QuorumSystem): numbe
 export const MEMORY_BOUNDS = {
   /**
    * Requests that wait for a batch (request-pool.ts). Direct requests have one share, and so do those that each other
-   * replica relays. Even a small share has room for several of the largest requests.
+   * replica relays. Even a small share has room for several of the largest requests. A follower of Raft or Multi-Paxos
+   * has only two shares of direct requests instead (crash-tolerant/standby.ts).
    */
   requests: {
     keptIn: "all",

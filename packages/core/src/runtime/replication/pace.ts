@@ -3,57 +3,53 @@ import { utf8Length } from "../../base/wire/text.js";
 import type { Outcome } from "./client-types.js";
 
 // A request that waits in the cluster causes more work, because its client resends it and the replicas relay it. A call
-// that waits in its client costs nothing. So a client limits the bytes in its unanswered requests to a window, and
-// keeps the window just large enough that the cluster has work (docs/adr/0200-overload.md).
+// that waits in its client costs nothing. So a client limits the bytes in its unanswered requests to a window
+// (docs/adr/0200 and 0201). The window is the larger of two amounts:
 //
-// The window follows the latency, as in delay-based congestion control for TCP. It grows while answers take about as
-// long as usual. If all answers are late, either a queue has formed or the links have become slower. To find out which,
-// the client halves its window in each round trip, for as long as that lowers the latency. If answers are still late:
-// - If the latency has jumped, and the requests wait behind only a few batches, the cause is a slow link or a dead
-//   replica. The latency then counts as the usual one, and the window grows again.
-// - Otherwise, other clients might cause the queue. The client sends one request at a time until the latency settles.
+// - The client's share of the room that any cluster has. It depends on the number of clients that the replicas serve
+//   (active-clients.ts), and not on the latency. So a leader that delays requests keeps getting them, the backups see
+//   that they wait, and the protocol's timers judge the leader.
+// - As much as the cluster answers without delay, as in delay-based congestion control for TCP. A liar can withhold
+//   this amount, but that leaves the share.
 //
-// Only confirmed answers count, so a liar can lower the window only by really delaying the cluster. One request can
-// always be open, so the window can't help if there are too many clients.
+// A slow service might need longer for the shares than the timers allow. So the share halves after a wait that no
+// leader survives. One request can always be open, so the window can't help if there are too many clients.
 
-/** Besides its text, a request or an operation costs the replicas about as much as this many bytes of text. */
-const FIXED_BYTES = { request: 4 << 10, operation: 256 } as const;
+/** Besides its text, a request or an operation counts as this many bytes. An operation can be costly to execute. */
+const FIXED_BYTES = { request: 6 << 10, operation: 2 << 10 } as const;
 
 const WINDOW = {
   /** Room for four short requests. */
-  firstBytes: 20 << 10,
+  firstBytes: 36 << 10,
   /** The least growth in a round trip with timely answers. */
-  stepBytes: 1 << 10,
+  stepBytes: 2 << 10,
   /** An unused window halves in this time, because other clients might have taken its room. */
   unusedMs: 2_000,
   /** With fewer calls, most of a request's cost would be its fixed cost. */
   callsMin: 32,
 } as const;
 
-/** An answer is late if it takes longer than the usual latency times a factor, plus `ms`. */
+const SHARE = {
+  /** All shares together hold about 30 values of 60 kB, 250 short requests, or the operations of one full batch. */
+  totalBytes: 2 << 20,
+  /** Up to the share, the window grows by this factor in a round trip, because a first count can be too low. */
+  growth: 8,
+  /** Replicas of earlier releases don't count their clients. A cluster has this many identities by default. */
+  unknownClients: 32,
+  /** A leader that lets a request wait for so many view timeouts loses its view (docs/maintainers/patience.md). */
+  timeoutsMax: 4,
+  halvingsMax: 6,
+  /** After an answer this quick, twice the share is still answered within one timeout. */
+  timeoutsToDouble: 0.5,
+} as const;
+
+/** An answer is late if it takes longer than `factor` times the lowest latency so far, plus `ms`. */
 const LATE = {
   /** Well below the time after which a client resends a request. */
   ms: 200,
-  /** Even without a backlog, a request can wait for one round of the leader's pipeline. */
-  factor: 2.25,
-  /** The cluster is *crowded* if it has executed more batches than this while a request waited. */
-  pipelineBatches: 6,
-  crowdedFactor: 1.4,
+  /** Even without a backlog, a request can wait for a part of the leader's pipeline. */
+  factor: 1.4,
 } as const;
-
-/** Ratios of a latency to that of the round trip before. Growing windows can only double a latency. */
-const CHANGE = { fallen: 0.8, sudden: 3 } as const;
-
-/**
- * Other clients keep a queue just short enough for their own answers to be timely. If this client accepted that queue
- * as usual, it would lengthen the queue, the others would accept that, and so on. Such a queue grows gradually.
- * So after a gradual rise, the client sends one request at a time: for `roundTrips` if the cluster is crowded and the
- * answers are only slightly late, and for `roundTripsAgain` if it has already raised its usual latency.
- */
-const DOUBT = { headroomMin: 0.5, roundTrips: 16, roundTripsAgain: 64 } as const;
-
-/** An answer, and the bytes that were open when its request was sent. */
-type Answer = Readonly<{ seq: number | null; latencyMs: number; openBytes: number }>;
 
 /** What a `Pace` knew when a request was sent. */
 export interface SentRequest {
@@ -61,41 +57,32 @@ export interface SentRequest {
   readonly bytes: number;
   /** Includes this request. */
   readonly openBytes: number;
-  readonly latest: Answer | null;
+  /** That of the latest answer, or 0. */
+  readonly earlierLatencyMs: number;
 }
 
-type Sample = Readonly<{ latencyMs: number; isCrowded: boolean }>;
-
-/** A window, and the latency that it had. */
-type Earlier = Readonly<{ window: number; latencyMs: number }>;
-
-/** A time in which all answers are late. */
-interface Delay {
-  /** Only a request that was sent after this time shows what the latest step has achieved. */
-  stepAtMs: number;
-  readonly isSudden: boolean;
-  /** From before the window was last halved. */
-  before: Earlier | null;
-  /** The answers to the requests that were sent one at a time. */
-  readonly alone: Sample[];
-}
+/** What a `Pace` learns from an answer. */
+export type PacedOutcome = Pick<Outcome, "results" | "activeClients">;
 
 /** Decides how many requests a client may have unanswered. Times are milliseconds of any steady clock. */
 export class Pace {
+  readonly #viewTimeoutMs: number;
   #window: number = WINDOW.firstBytes;
   #usedAtMs = 0;
   #openBytes = 0;
   #openRequests = 0;
-  #usualMs = Number.POSITIVE_INFINITY;
   #leastMs = Number.POSITIVE_INFINITY;
-  #delay: Delay | null = null;
-  /** True until the window has caused late answers. */
-  #isStarting = true;
-  #wasLowered = false;
-  #latest: Answer | null = null;
+  #latestMs = 0;
   #expectedMs = 0;
+  #wasLate = false;
+  /** How often the share is halved, and when that number has last changed. */
+  #halvings = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   /** A short request can have a long answer. So each request also counts the size of the recent answers. */
   #answerBytes = 0;
+
+  constructor(viewTimeoutMs: number) {
+    this.#viewTimeoutMs = viewTimeoutMs;
+  }
 
   /** Assumes that the next request is as large as the open ones are on average. */
   get hasRoom(): boolean {
@@ -104,7 +91,7 @@ export class Pace {
 
   /** How many calls may share the next request. With many clients, even one full request from each is too much. */
   get callsMax(): number {
-    if (!this.#wasLowered) return Number.POSITIVE_INFINITY;
+    if (!this.#wasLate) return Number.POSITIVE_INFINITY;
     const roomBytes = this.#window - this.#openBytes - FIXED_BYTES.request;
     return Math.max(WINDOW.callsMin, Math.floor(roomBytes / FIXED_BYTES.operation));
   }
@@ -121,121 +108,60 @@ export class Pace {
     this.#forgetUnused(nowMs);
     this.#openBytes += bytes;
     this.#openRequests += 1;
-    return { atMs: nowMs, bytes, openBytes: this.#openBytes, latest: this.#latest };
+    return { atMs: nowMs, bytes, openBytes: this.#openBytes, earlierLatencyMs: this.#latestMs };
   }
 
-  answered(request: SentRequest, outcome: Pick<Outcome, "results" | "seq" | "ordered">, nowMs: number): void {
-    // The number in the answer to a fast read says nothing about the progress of the cluster.
-    const seq = outcome.ordered ? outcome.seq : null;
-    const batches = seq === null ? 0 : seq - (request.latest?.seq ?? seq);
+  answered(request: SentRequest, { results, activeClients }: PacedOutcome, nowMs: number): void {
     const latencyMs = nowMs - request.atMs;
-    const sample = { latencyMs, isCrowded: batches > LATE.pipelineBatches };
     if (2 * this.#openBytes >= this.#window) this.#usedAtMs = nowMs;
     this.#release(request);
-    this.#latest = { seq, latencyMs, openBytes: request.openBytes };
-    const answerBytes = sum(outcome.results, ({ value }) => value?.length ?? 0);
+    this.#latestMs = latencyMs;
+    this.#leastMs = Math.min(this.#leastMs, latencyMs);
+    this.#expectedMs = Math.min(latencyMs, request.earlierLatencyMs);
+    const answerBytes = sum(results, ({ value }) => value?.length ?? 0);
     this.#answerBytes = Math.max(answerBytes, Math.floor(this.#answerBytes / 2));
-    this.#expectedMs = Math.min(latencyMs, request.latest?.latencyMs ?? 0);
-    this.#lowerUsual(sample);
-    if (this.#headroom(sample) >= 1) this.#onTimely(request, sample);
-    else this.#onLate(request, sample, nowMs);
+    this.#adjustHalvings(request, nowMs);
+
+    const shareBytes = SHARE.totalBytes / (activeClients ?? SHARE.unknownClients) / 2 ** this.#halvings.count;
+    const grownBytes = Math.max(this.#window, SHARE.growth * request.openBytes);
+    this.#window = Math.max(Math.min(shareBytes, grownBytes), this.#timelyBytes(request, latencyMs));
   }
 
-  /** The client has stopped resending the request. That says nothing about the load. */
+  /** The client has stopped resending the request. */
   failed(request: SentRequest): void {
     this.#release(request);
   }
 
-  /** True if the usual latency is well above the lowest that this client has seen. */
-  get #isRaised(): boolean {
-    return this.#usualMs > this.#leastMs + LATE.ms;
+  /** The window at which answers would just be timely. At worst, the latency grows as fast as the open bytes. */
+  #timelyBytes({ bytes, openBytes, earlierLatencyMs }: SentRequest, latencyMs: number): number {
+    const headroom = (LATE.factor * this.#leastMs + LATE.ms) / latencyMs;
+    this.#wasLate ||= headroom < 1;
+    if (headroom < 1) return headroom * openBytes;
+    // The first answers can't be compared with any other, so they could hide a backlog.
+    if (earlierLatencyMs === 0 && latencyMs > LATE.ms) return this.#window;
+    const wasFull = openBytes + bytes > this.#window;
+    return Math.max(this.#window, Math.min(2, headroom) * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
   }
 
-  #lowerUsual({ latencyMs, isCrowded }: Sample): void {
-    // On slow links, a request can be lucky and just catch a round. That must not make all others count as late.
-    const isLuck = this.#isRaised && !isCrowded && LATE.factor * latencyMs > this.#usualMs;
-    if (!isLuck) this.#usualMs = Math.min(this.#usualMs, latencyMs);
-    this.#leastMs = Math.min(this.#leastMs, latencyMs);
+  /** Takes at most one step in a round trip. */
+  #adjustHalvings({ atMs }: SentRequest, nowMs: number): void {
+    if (atMs < this.#halvings.atMs) return;
+    const timeouts = (nowMs - atMs) / this.#viewTimeoutMs;
+    const { count } = this.#halvings;
+    if (timeouts > SHARE.timeoutsMax && count < SHARE.halvingsMax) this.#halvings = { count: count + 1, atMs: nowMs };
+    if (timeouts < SHARE.timeoutsToDouble && count > 0) this.#halvings = { count: count - 1, atMs: nowMs };
   }
 
   #forgetUnused(nowMs: number): void {
-    const halvings = Math.floor((nowMs - this.#usedAtMs) / (WINDOW.unusedMs + (this.#latest?.latencyMs ?? 0)));
+    const halvings = Math.floor((nowMs - this.#usedAtMs) / (WINDOW.unusedMs + this.#latestMs));
     if (halvings < 1) return;
     this.#usedAtMs = nowMs;
     this.#window = Math.max(WINDOW.firstBytes, this.#window / 2 ** halvings);
-    this.#delay = null;
-    this.#isStarting = true;
-    this.#wasLowered = false;
+    this.#wasLate = false;
   }
 
   #release({ bytes }: SentRequest): void {
     this.#openBytes -= bytes;
     this.#openRequests -= 1;
   }
-
-  /** How many times as long the answer could have taken without being late. */
-  #headroom({ latencyMs, isCrowded }: Sample): number {
-    const factor = isCrowded ? LATE.crowdedFactor : LATE.factor;
-    return (factor * this.#usualMs + LATE.ms) / latencyMs;
-  }
-
-  /** At worst, the latency grows as fast as the open bytes. The window at most doubles in a round trip. */
-  #onTimely({ bytes, openBytes, latest }: SentRequest, sample: Sample): void {
-    this.#delay = null;
-    // The first answers can't be compared with any other, so they could hide a backlog.
-    if (latest === null && sample.latencyMs > LATE.ms) return;
-    const showsNoQueue = !sample.isCrowded && sample.latencyMs <= LATE.factor * this.#usualMs;
-    const growth = this.#isStarting && showsNoQueue ? 2 : Math.min(2, this.#headroom(sample));
-    const wasFull = openBytes + bytes > this.#window;
-    this.#window = Math.max(this.#window, growth * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
-  }
-
-  #onLate(request: SentRequest, sample: Sample, nowMs: number): void {
-    const { latencyMs, isCrowded } = sample;
-    // One late round trip proves no backlog: a leader might have crashed.
-    this.#delay ??= { stepAtMs: nowMs, isSudden: isSudden(request, latencyMs), before: null, alone: [] };
-    const delay = this.#delay;
-    if (request.atMs < delay.stepAtMs) return;
-    delay.stepAtMs = nowMs;
-    this.#isStarting = false;
-    this.#wasLowered = true;
-    const { before } = delay;
-    if (before !== null && this.#window === 0) return this.#onLateAlone(sample, delay, before);
-    if (before === null || hasFallen(before.latencyMs, latencyMs)) {
-      delay.before = { window: this.#window, latencyMs };
-      this.#window = Math.min(this.#window, this.#openBytes + request.bytes) / 2;
-    } else if (delay.isSudden && !isCrowded) this.#accept(latencyMs, before);
-    else this.#window = 0;
-  }
-
-  #onLateAlone(sample: Sample, { alone, isSudden }: Delay, before: Earlier): void {
-    const previous = alone.at(-1);
-    alone.push(sample);
-    // Other clients lower their windows at about the same time. While their queue drains, it must not count as usual.
-    if (previous === undefined || hasFallen(previous.latencyMs, sample.latencyMs)) return;
-    const isSlightlyLate = alone.some((each) => each.isCrowded && this.#headroom(each) >= DOUBT.headroomMin);
-    const roundTrips = this.#isRaised ? DOUBT.roundTripsAgain : DOUBT.roundTrips;
-    const isInDoubt = !isSudden && (isSlightlyLate || this.#isRaised);
-    if (isInDoubt && alone.length < roundTrips) return;
-    this.#accept(Math.min(...alone.map(({ latencyMs }) => latencyMs)), before);
-  }
-
-  /** Makes this latency the usual one, and undoes a step that has gained nothing. */
-  #accept(latencyMs: number, before: Earlier): void {
-    this.#usualMs = Math.min(latencyMs, before.latencyMs);
-    this.#delay = null;
-    this.#isStarting = true;
-    if (!hasFallen(before.latencyMs, latencyMs)) this.#window = before.window;
-  }
-}
-
-/** True if the latency has jumped, and the client's own requests don't explain that. */
-function isSudden({ latest, openBytes }: SentRequest, latencyMs: number): boolean {
-  if (latest === null) return false;
-  const explainedMs = latest.latencyMs * Math.max(1, openBytes / latest.openBytes);
-  return latencyMs >= CHANGE.sudden * explainedMs;
-}
-
-function hasFallen(fromMs: number, toMs: number): boolean {
-  return toMs < CHANGE.fallen * fromMs;
 }

@@ -1,6 +1,5 @@
 import { type Call, type CallLimits, CallQueue, type CallRequest, type Choice } from "./call-queue.js";
-import type { Outcome } from "./client-types.js";
-import { Pace, type SentRequest } from "./pace.js";
+import { Pace, type PacedOutcome, type SentRequest } from "./pace.js";
 
 // Under a lasting overload, the oldest waiting call is always about to time out. If the client sent it, the cluster
 // would work only for programs that have stopped waiting. So the client sheds such calls: they fail without being sent.
@@ -21,14 +20,15 @@ export interface TimedCall extends Call {
 /** A `CallQueue` that keeps a backlog in the client. Times are milliseconds of any steady clock. */
 export class PacedQueue<C extends TimedCall> {
   readonly #queue: CallQueue<C>;
-  readonly #pace = new Pace();
+  readonly #pace: Pace;
   readonly #sent = new Map<CallRequest<C>, SentRequest>();
   #latest: C | null = null;
   #hasTimedOut = false;
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(limits: CallLimits) {
+  constructor(limits: CallLimits, viewTimeoutMs: number) {
     this.#queue = new CallQueue(limits);
+    this.#pace = new Pace(viewTimeoutMs);
   }
 
   get unansweredRequests(): number {
@@ -88,7 +88,7 @@ export class PacedQueue<C extends TimedCall> {
     return request;
   }
 
-  answered(request: CallRequest<C>, outcome: Pick<Outcome, "results" | "seq" | "ordered">, nowMs: number) {
+  answered(request: CallRequest<C>, outcome: PacedOutcome, nowMs: number) {
     const sent = this.#sent.get(request);
     if (sent !== undefined) this.#pace.answered(sent, outcome, nowMs);
     this.#sent.delete(request);

@@ -15,6 +15,7 @@ import { rootDigest, withLeaves } from "../../state/store/merkle.js";
 import type { Snapshot } from "../../state/store/trie.js";
 import { beginsWithLaterRules } from "../earlier-releases/upgrade.js";
 import type { Effect } from "../machine.js";
+import { ActiveClients } from "./active-clients.js";
 import { type ReplicaConfig, startOf, windowOf } from "./config.js";
 import { signAs } from "./messages.js";
 import { ReplicatedState } from "./replicated-state.js";
@@ -63,6 +64,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   readonly ports: Ports;
   readonly service: Service;
   readonly pool: RequestPool;
+  readonly activeClients = new ActiveClients();
   readonly state: ReplicatedState;
   lastExecuted = 0 as SeqNum;
   session = 0 as SessionId;
@@ -140,8 +142,8 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.emit({ kind: "send", to, signed: signed as SignedOf<M> });
   }
 
-  reply(to: ClientId, message: M): void {
-    this.emit({ kind: "reply", to, signed: this.sign(message) as SignedOf<M> });
+  reply(to: ClientId, message: M, attachment: Uint8Array | null = null): void {
+    this.emit({ kind: "reply", to, signed: this.sign(message, attachment) as SignedOf<M> });
   }
 
   drop(from: Principal, message: M["kind"], reason: Reason): void {

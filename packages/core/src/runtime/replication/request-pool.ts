@@ -19,6 +19,8 @@ interface Waiting {
   proposed: boolean;
   /** True if a batch contained the request while its `previous` request was still waiting. */
   isPostponed: boolean;
+  /** True if a batch has ever contained the request without executing it. */
+  wasSkipped: boolean;
   /** The postponed requests that wait for this request. */
   postponed: readonly Waiting[];
   /** The status interval since which the request has been ready to execute in the current view. */
@@ -115,7 +117,8 @@ export class RequestPool {
     const fromClient = relayedBy === null && isChosen;
     const since = this.#intervals;
     const arrival = ++this.#arrivals;
-    const waiting = { request, relayedBy, arrival, fromClient, proposed: false, isPostponed: false, postponed: [], since };
+    const marks = { proposed: false, isPostponed: false, wasSkipped: false };
+    const waiting = { request, relayedBy, arrival, fromClient, since, postponed: [], ...marks };
     this.#waiting.set(requestKey(request.message), waiting);
     this.#quotas.count(request, relayedBy, 1);
     this.#unproposed += 1;
@@ -161,6 +164,7 @@ export class RequestPool {
     const { client, previous } = waiting.request.message;
     const earlier = previous === null ? undefined : this.#waiting.get(requestKey({ client, timestamp: previous }));
     if (earlier === undefined) return false;
+    waiting.wasSkipped = true;
     if (waiting.isPostponed) return true;
     this.#mark(waiting, true);
     waiting.isPostponed = true;
@@ -248,6 +252,18 @@ export class RequestPool {
     return longest && { key: longest.key, intervals: Math.max(0, this.#intervals - longest.since - 1) };
   }
 
+  /** How many status intervals have ended. */
+  get intervals(): number {
+    return this.#intervals;
+  }
+
+  /** The oldest request that no batch has contained, and the interval since which it waits. */
+  longestLeftOut(): { readonly request: Request; readonly since: number } | null {
+    for (const { request, wasSkipped, since } of this.#waiting.values())
+      if (!wasSkipped) return { request: request.message, since };
+    return null;
+  }
+
   memory(): readonly unknown[] {
     return [...this.#waiting].map(([key, { proposed, isPostponed }]) => ({ key, proposed, isPostponed }));
   }
@@ -308,6 +324,7 @@ export class RequestPool {
 
   putBack(key: RequestKey): void {
     const waiting = this.#waiting.get(key);
+    if (waiting !== undefined) waiting.wasSkipped = true;
     if (waiting === undefined || !waiting.proposed || waiting.isPostponed) return;
     this.#mark(waiting, false);
     this.#isCostly = true;

@@ -16,7 +16,10 @@ import type { ReplicaBase } from "./replica-base.js";
 import { requestKey } from "./request-pool.js";
 import { isShared } from "./shared-request.js";
 
-type AnyReplica = Pick<ReplicaBase<ClientMessage>, "config" | "self" | "state" | "pool" | "standing" | "send" | "reply">;
+type AnyReplica = Pick<
+  ReplicaBase<ClientMessage>,
+  "config" | "self" | "state" | "pool" | "activeClients" | "standing" | "send" | "reply"
+>;
 
 export function refusalOf(config: ReplicaConfig, from: Principal, request: Request | FetchSession) {
   if (!isSamePrincipal(from, authorOf(request))) return "not-from-the-client";
@@ -57,7 +60,8 @@ export function onFetchSession(r: AnyReplica, { client }: FetchSession, via: Pri
 }
 
 export function reply(r: AnyReplica, view: View, { client, session }: Place, executed: CachedReply, ordered = true): void {
-  r.reply(client, { kind: "reply", view, client, session, ordered, ...executed });
+  const count = r.config.resistsDelays && ordered ? r.activeClients.attachmentFor(client) : null;
+  r.reply(client, { kind: "reply", view, client, session, ordered, ...executed }, count);
 }
 
 /**
@@ -149,7 +153,7 @@ const POSTPONED = { because: "postponed" } as const;
 
 /** Sends no replies, so that a replica can also use this function to replay its log. */
 export function executeRequests<R extends Place & Pick<Request, "operations" | "oldest">>(
-  r: Pick<ReplicaBase<MessageBase>, "service" | "system" | "state" | "pool" | "canEnd" | "config">,
+  r: Pick<ReplicaBase<MessageBase>, "service" | "system" | "state" | "pool" | "activeClients" | "canEnd" | "config">,
   seq: SeqNum,
   requests: readonly R[],
   onExecuted: (request: R, reply: CachedReply) => void = () => undefined,
@@ -161,6 +165,7 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
     const { client, timestamp, operations } = request;
     const reply: CachedReply = { timestamp, seq, results };
     clients.record(request, reply);
+    if (r.config.resistsDelays) r.activeClients.noteExecuted(client, seq);
     executed.push({ client, timestamp, operations, results, ...(isShared(request) && { shared: true }) });
     onExecuted(request, reply);
   };

@@ -316,9 +316,19 @@ const REPLICA_EVENTS = {
 
 /** All of these events also have the field `client`. */
 const CLIENT_EVENTS = {
-  /** The request can take effect at any time after this event. In a race, `rivals` has all clients that take part. */
+  /**
+   * The request can take effect at any time after this event. In a race, `rivals` has all clients that take part.
+   * In the simulator, `heldSince` is when the client would have sent the request without its pace.
+   */
   invoked: kind(
-    { timestamp: natural, operations: list(text), readOnly: boolean, shared, rivals: optional(list(natural)) },
+    {
+      timestamp: natural,
+      operations: list(text),
+      readOnly: boolean,
+      shared,
+      rivals: optional(list(natural)),
+      heldSince: optional(natural),
+    },
     ({ timestamp, readOnly, operations }) =>
       `submits ${readOnly ? "the read " : ""}#${timestamp} ${operations.map(quoted).join(", ")}`,
   ),

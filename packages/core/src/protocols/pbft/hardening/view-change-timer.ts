@@ -1,4 +1,4 @@
-import { clamp } from "../../../base/collections.js";
+import { clamp, sum } from "../../../base/collections.js";
 import type { Batch } from "../../../runtime/replication/batch.js";
 import { requestKey } from "../../../runtime/replication/request-pool.js";
 import { viewReasonText } from "../../../runtime/trace/view-reasons.js";
@@ -6,7 +6,7 @@ import type { Slot } from "../log.js";
 import type { ReplicaState, ViewChangeTimer } from "../state.js";
 
 /**
- * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
+ * Four rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
  * 1. The timer (§4.4) runs while requests wait, and none of them is executed.
  *    In a view change, it runs from a quorum of view-changes until the new-view.
  * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX`
@@ -14,6 +14,8 @@ import type { ReplicaState, ViewChangeTimer } from "../state.js";
  *    by one, and each would restart the timer.
  * 3. The pace (from Aardvark, NSDI '09 §5.2): a backup replaces a primary that proposes each request just before the
  *    timer fires.
+ * 4. Fairness (from Aardvark too): a backup replaces a primary that leaves a request out of a batch with room for it.
+ *    Otherwise, a lying primary could use the whole limit for each request, and a client's backlog would crawl.
  */
 
 export const VIEW_CHANGE_TIMER = "view-change";
@@ -25,6 +27,8 @@ const SLOW_PRIMARIES_MAX = 10;
 const CALM_INTERVALS = 8;
 /** The limit of rule 2. A lower limit could blame a correct primary for a long queue. */
 const TIMEOUTS_MAX = 4;
+/** Rule 4 allows this share of the timeout for a request's way to the primary, and the pre-prepare's way back. */
+const ROUND_TRIP_SHARE = 0.5;
 const REQUESTS_JUDGED = 16;
 const LATE_SHARE = 0.75;
 
@@ -80,10 +84,10 @@ export function onViewChangeTimer(r: ReplicaState): string | null {
   return viewReasonText({ kind: "request-late", request: waitedFor, ms: timeoutMs(r) });
 }
 
-/** Rules 2 and 3. Returns the reason to start a view change, or null. */
+/** Rules 2 to 4. Returns the reason to start a view change, or null. */
 export function onInterval(r: ReplicaState): string | null {
   const { viewTimer } = r;
-  // Rules 2 and 3 skip an interval only if this replica was behind for all of it.
+  // These rules skip an interval only if this replica was behind for all of it.
   // Otherwise, a lying primary could escape blame by making this replica fall behind at the end of each interval.
   const counts = viewTimer.wasUpToDate;
   viewTimer.wasUpToDate = !isBehind(r);
@@ -99,7 +103,7 @@ export function onInterval(r: ReplicaState): string | null {
   if (r.isPrimary || r.standing !== "voting" || !counts) return null;
   r.pool.age(idle);
   r.forgetExecuted();
-  return overLimit(r) ?? tooSlow(r);
+  return overLimit(r) ?? tooSlow(r) ?? unfair(r);
 }
 
 function overLimit(r: ReplicaState): string | null {
@@ -134,6 +138,34 @@ function tooSlow(r: ReplicaState): string | null {
   return viewReasonText({ kind: "slow-primary", replica: r.primary, late, all: executed });
 }
 
+/**
+ * Rule 4. Call this after the slot's execution. A correct primary proposes all requests that it has, unless they don't
+ * fit. One large request can cut a batch short, but then soon fills a batch itself. So the rule applies only while no
+ * batch is half full. Unlike in Aardvark, which counts pre-prepares, the request must have waited for a round trip
+ * when the pre-prepare arrived, because a pipeline's pre-prepares can overtake a relayed request.
+ */
+export function noteLeftOut(r: ReplicaState, { proposedIn }: Slot, batch: Batch): void {
+  const { config, viewTimer, pool } = r;
+  if (!config.resistsDelays || r.isPrimary || pool.size === 0 || proposedIn?.view !== r.view) return;
+  if (isHalfFull(r, batch)) viewTimer.halfFullIn = pool.intervals;
+  const longest = pool.longestLeftOut();
+  if (longest === null || r.state.clients.isPast(longest.request)) return;
+  const wholeIntervals = proposedIn.interval - Math.max(longest.since, viewTimer.halfFullIn) - 1;
+  if (wholeIntervals * config.statusIntervalMs >= ROUND_TRIP_SHARE * timeoutMs(r))
+    viewTimer.leftOut = requestKey(longest.request);
+}
+
+function isHalfFull({ config }: ReplicaState, { bytes, commands }: Batch): boolean {
+  const operations = sum(commands, (command) => command.operations.length);
+  return 2 * bytes.length > config.batchBytesMax || 2 * operations > config.batchOperationsMax;
+}
+
+function unfair(r: ReplicaState): string | null {
+  const { leftOut } = r.viewTimer;
+  if (leftOut === null) return null;
+  return viewReasonText({ kind: "request-passed-over", request: leftOut, ms: ROUND_TRIP_SHARE * timeoutMs(r) });
+}
+
 /** True if no request was executed since the last call, and none is in progress. A liar's empty batches don't count. */
 function isIdle(r: ReplicaState): boolean {
   const { hasWorked } = r.viewTimer;
@@ -155,6 +187,7 @@ export function beginTimeout({ viewTimer, pool }: ReplicaState): void {
   viewTimer.hasViewWorked = false;
   viewTimer.executed = 0;
   viewTimer.late = 0;
+  viewTimer.leftOut = null;
   pool.clearProposed();
 }
 

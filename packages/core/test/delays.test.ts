@@ -1,0 +1,149 @@
+import { type Client, countAsAttachment, range } from "@bft/core";
+import { expect } from "chai";
+import { ActiveClients, countIn } from "../src/runtime/replication/active-clients.js";
+import { appendOf, elect, logOf, lone, requestOf as raftRequestOf } from "./raft/lone.js";
+import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
+import { batchOf, requestOf, slotOf } from "./support/forge.js";
+import { Lone, messagesIn } from "./support/lone.js";
+
+const RULES = { handlesLoad: true, resistsDelays: true };
+
+describe("the number of active clients (docs/adr/0201)", () => {
+  it("counts the clients that were served since a client's previous batch", () => {
+    const active = new ActiveClients();
+    const serve = (seq: number, ...clients: number[]) => {
+      for (const client of clients) active.noteExecuted(client, seq);
+      return countIn(active.attachmentFor(clients.at(-1)));
+    };
+    expect([serve(1, 1, 2), serve(2, 3, 0), serve(3, 4), serve(4, 0, 0), serve(5, 0), serve(6, 1)]).to.deep.equal([
+      2, 4, 5, 3, 1, 5,
+    ]);
+  });
+
+  it("doesn't count a client whose old request a leader repeats", () => {
+    const backup = new Lone(1, RULES);
+    const old = requestOf("set y 1", 1, 1);
+    const countAfter = (seq: number, ...requests) => {
+      const replies = backup.deliver(...slotOf(0, seq, batchOf(...requests), 1)).filter(({ kind }) => kind === "reply");
+      return countIn(replies.at(-1).signed.attachment);
+    };
+    const own = (timestamp: number) => requestOf("set x 1", 0, timestamp);
+    expect([countAfter(1, old), countAfter(2, own(1)), countAfter(3, old, own(2))]).to.deep.equal([1, 2, 1]);
+  });
+
+  const withCount = (from: number, timestamp: number, attachment: Uint8Array) => {
+    const reply = replyOf(from, timestamp);
+    return { ...reply, signed: { ...reply.signed, attachment } };
+  };
+
+  for (const [name, lie] of Object.entries({
+    low: countAsAttachment(1),
+    high: countAsAttachment(999),
+    malformed: Uint8Array.of(7),
+  }))
+    it(`a client believes it only from f+1 replicas, and reads a late reply after a liar's ${name} one`, () => {
+      const client = clientWith(RULES);
+      submit(client, "a");
+      client.step(withCount(0, 1, lie));
+      expect(accepted(client.step(withCount(1, 1, countAsAttachment(5))))[0].activeClients).to.equal(null);
+      const late = withCount(2, 1, countAsAttachment(5));
+      expect(client.isKnown(late.signed.message)).to.equal(false);
+      client.step(late);
+      expect(client.outcome(1).activeClients).to.equal(5);
+      expect(client.isKnown(late.signed.message)).to.equal(true);
+    });
+});
+
+describe("a client's rules against delays (docs/adr/0201)", () => {
+  function namedAfterLearning(client: Client): readonly number[] {
+    const ask = () => client.step({ kind: "submit", operations: ["x"], replies: "enough" }).find(({ kind }) => kind === "send");
+    for (const timestamp of range(4, 1)) {
+      ask();
+      for (const from of [2, 3, 0, 1]) client.step(replyOf(from, timestamp));
+    }
+    return ask().signed.message.repliers;
+  }
+
+  it("it names f more repliers than it needs", () => {
+    expect(namedAfterLearning(clientWith(RULES))).to.deep.equal([1, 2, 3]);
+    expect(namedAfterLearning(clientWith({ ...RULES, answers: 3 }))).to.deep.equal([0, 1, 2, 3]);
+  });
+
+  it("it sends its waiting requests to a new leader as soon as a reply names one, but each only once", () => {
+    const client = clientWith(
+      { ...RULES, replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered", window: 8 },
+      [0, 1, 2],
+    );
+    submit(client, "a");
+    client.step(replyOf(0, 1, { view: 1 }));
+    for (const operation of ["b", "c", "d"]) expect(targets(submit(client, operation))).to.deep.equal([0]);
+    expect(targets(client.step(replyOf(2, 2, { view: 2 })))).to.deep.equal([2, 2]);
+    expect(targets(client.step(replyOf(1, 3, { view: 3 })))).to.deep.equal([]);
+  });
+});
+
+describe("fairness in PBFT (after Aardvark)", () => {
+  const SETTINGS = {
+    ...RULES,
+    checkpointInterval: 64,
+    viewChangeTimeoutMs: 1_500,
+    statusIntervalMs: 250,
+    batchOperationsMax: 16,
+  };
+
+  /** A request of client 0 waits, and each interval has one batch of client 1. Returns when the backup gives up. */
+  function patienceOf(batchIn: (seq: number) => unknown[], waiting = [requestOf("set x 1")], settings = {}): number {
+    const backup = new Lone(1, { ...SETTINGS, ...settings });
+    backup.deliver(...waiting);
+    return range(40, 1).find((seq) => {
+      const requests = batchIn(seq);
+      backup.deliver(...requests, ...slotOf(0, seq, batchOf(...requests), 1));
+      return messagesIn(backup.fire("status"), "view-change").length > 0;
+    });
+  }
+  const single = (seq: number) => [requestOf("set y 1", 1, seq)];
+  const LIMIT = 25;
+
+  it("a backup gives up on a primary that leaves a request out of a short batch after half a timeout", () => {
+    expect(patienceOf(single)).to.equal(5);
+  });
+
+  it("only the limit of four timeouts applies while some batches are half full", () => {
+    const sometimesFull = (seq: number) => (seq % 3 === 0 ? [requestOf("set y ".padEnd(600, "v"), 1, seq)] : single(seq));
+    expect(patienceOf(sometimesFull, undefined, { batchBytesMax: 1_024 })).to.equal(LIMIT);
+    expect(patienceOf(single, undefined, { batchOperationsMax: 1 })).to.equal(LIMIT);
+  });
+
+  it("a batch that was proposed before the request waited doesn't count, however late it commits", () => {
+    const backup = new Lone(1, SETTINGS);
+    const [prePrepare, ...votes] = slotOf(0, 1, batchOf(...single(1)), 1);
+    backup.deliver(requestOf("set x 1"), prePrepare);
+    for (const _ of range(4)) backup.fire("status");
+    backup.deliver(...votes);
+    expect(backup.status.lastExecuted).to.equal(1);
+    expect(messagesIn(backup.fire("status"), "view-change")).to.deep.equal([]);
+  });
+});
+
+describe("a follower of Raft (unlike §8)", () => {
+  function followerWithRequest() {
+    const follower = lone(1, RULES);
+    follower.deliver(appendOf(0, 1, [0, 0]), raftRequestOf("set x 1"));
+    return follower;
+  }
+
+  it("proposes the request that it has forwarded to a dead leader, as soon as it leads", () => {
+    const follower = followerWithRequest();
+    follower.fire("standby");
+    elect(follower);
+    expect(logOf(follower), "the no-op and the request").to.have.length(2);
+  });
+
+  it("forgets a request that its client doesn't resend", () => {
+    const follower = followerWithRequest();
+    follower.fire("standby");
+    expect(follower.fire("standby")).to.deep.equal([]);
+    elect(follower);
+    expect(logOf(follower), "the no-op").to.have.length(1);
+  });
+});

@@ -1,0 +1,163 @@
+import { range, sum } from "@bft/core";
+import { ALL_PROTOCOL_NAMES, addProtocol, protocolNamed } from "@bft/core/protocols";
+import type { Lie } from "@bft/lies";
+import { expect } from "chai";
+import { crossed, matrix, SEED, seeds } from "../../../../test/support/profile.js";
+import page from "../../../core/src/protocols/one-file/pbft.js";
+import { type Delayed, erratic } from "../../../lies/src/erratic.js";
+import { delaying } from "../../../lies/src/pbft/just-in-time.js";
+import { PbftLiar } from "../../../lies/src/pbft/tools.js";
+import { Programs, type Trial } from "./programs.js";
+
+const PAGE = "./pbft-on-one-page.ts";
+addProtocol(PAGE, page);
+const BYZANTINE = [...ALL_PROTOCOL_NAMES, PAGE].filter((name) => protocolNamed(name).toleratesLies);
+const keepsLeader = (protocol: string) => protocol === "pbft" || protocol === PAGE;
+
+const RELEASE_0_12 = { queueOf: "0.12.0", rulesOf: "0.12.0" } as const;
+const TIMEOUT_MS = 1_500;
+
+/** Each backlog fills a client's window several times. */
+const BACKLOGS = { "small values": { valueBytes: 20, calls: 384 }, "large values": { valueBytes: 60_000, calls: 96 } };
+type Size = keyof typeof BACKLOGS;
+const SIZES = Object.keys(BACKLOGS) as Size[];
+
+const inRhythm =
+  (what: Delayed, slow: number, period: number, delayMs: number): Lie["create"] =>
+  (liar) =>
+    erratic(liar, what, { slow, period, timeoutShare: delayMs / TIMEOUT_MS });
+
+const RHYTHMS = {
+  "250 ms before six of eight proposals": inRhythm("proposals", 6, 8, 250),
+  "450 ms before every second proposal": inRhythm("proposals", 1, 2, 450),
+  "900 ms before three of four proposals": inRhythm("proposals", 3, 4, 900),
+};
+
+/** The primary orders one request now and then, and all of them when one has waited for so many timeouts. */
+const crawling =
+  (ordersAllAfter: number): Lie["create"] =>
+  ({ context }) => {
+    const tactics = { victim: null, onArrival: "wait", onExpiry: "order the request", lead: 0.1, ordersAllAfter };
+    return delaying(new PbftLiar(protocolNamed("pbft"), context), { ...tactics, filler: "waiting requests", fillsEvery: 1.8 });
+  };
+
+/** The time from the calls until the last answer. The liars are the first leaders. */
+function backlogMs(protocol: string, size: Size, lie: string | Lie["create"] | null, trial: Partial<Trial> = {}): number {
+  const { valueBytes, calls } = BACKLOGS[size];
+  const programs = new Programs({ protocol, seed: SEED, programs: 1, valueBytes, canShare: false, timeoutMs: 300_000, ...trial });
+  if (lie !== null) for (const replica of range(trial.faults ?? 1, keepsLeader(protocol) ? 0 : 1)) programs.lie(replica, lie);
+  for (const _ of range(calls)) programs.call(0);
+  const ms = programs.drain();
+  expect(programs.counts.failed).to.equal(0);
+  return ms;
+}
+
+describe("with f liars, a backlog is answered in time, counted from the calls", () => {
+  /** docs/maintainers/patience.md */
+  const boundMs = (size: Size, faults = 1) =>
+    (9 * 2 ** (faults - 1) - 1) * TIMEOUT_MS + backlogMs("pbft", size, null, { faults });
+  const LIES = {
+    ...RHYTHMS,
+    "a crawl just within the rule of fairness": crawling(0.65),
+    "a crawl just within the limit": crawling(3.8),
+  };
+
+  for (const size of SIZES) {
+    for (const faults of matrix([1, 2], (each) => each === 1))
+      it(`PBFT keeps its bound with ${size} and f = ${faults}`, () => {
+        const bound = boundMs(size, faults);
+        for (const [name, lie] of Object.entries(LIES)) expect(backlogMs("pbft", size, lie, { faults }), name).to.be.below(bound);
+      });
+
+    it(`PBFT keeps its bound with ${size}, against drawn rhythms and tactics`, () => {
+      const bound = boundMs(size);
+      for (const seed of seeds(2, 20))
+        for (const lie of ["erratic-proposals", "erratic-votes", "erratic-replies", "just-in-time"])
+          expect(backlogMs("pbft", size, lie, { seed }), `${lie}, seed ${seed}`).to.be.below(bound);
+    });
+
+    it(`release 0.12.0 breaks the bound with ${size}`, () => {
+      const lie = LIES[size === "small values" ? "250 ms before six of eight proposals" : "a crawl just within the limit"];
+      expect(backlogMs("pbft", size, lie, { ...RELEASE_0_12, seed: 1 })).to.be.above(boundMs(size));
+    });
+  }
+
+  it("without the rule of fairness, a primary breaks the bound even against a client without a pace", () => {
+    const ms = backlogMs("pbft", "small values", crawling(3.8), { queueOf: "0.11.0", rulesOf: "0.12.0", seed: 1 });
+    expect(ms).to.be.above(boundMs("small values"));
+  });
+
+  // A single run depends on the luck of which request meets the liar's turn, so the rhythms count together.
+  for (const [protocol, size] of crossed(BYZANTINE.slice(1), SIZES))
+    it(`${protocol} takes at most twice as long as without pacing, with ${size}`, () => {
+      const totalMs = (trial: Partial<Trial>) => sum(Object.values(RHYTHMS), (lie) => backlogMs(protocol, size, lie, trial));
+      expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
+    });
+
+  it("a leader that ignores a client of Mysticeti doesn't lower its pace", () => {
+    const ms = (trial: Partial<Trial>) => backlogMs("mysticeti", "small values", "ignore-client", trial);
+    expect(ms({})).to.be.below(2 * ms({ queueOf: "0.11.0" }));
+  });
+});
+
+describe("while it doesn't lead, one slow or lying replica doesn't set a client's latency", () => {
+  /** Just too short for the client to ask all replicas. */
+  const DELAY_MS = 450;
+  /** Their batches are so large that only the replicas which a client names reply. */
+  const LOADS = { "small values": { valueBytes: 20, programs: 32 }, "large values": { valueBytes: 60_000, programs: 8 } };
+
+  /** The replica is fast until the clients have chosen their repliers. */
+  function longestMs(protocol: string, size: Size, replica: number, lie: Lie["create"], trial: Partial<Trial> = {}): number {
+    const programs = new Programs({ protocol, seed: SEED, canShare: false, ...LOADS[size], ...trial });
+    programs.closedLoop(LOADS[size].programs);
+    programs.wait(700);
+    programs.lie(replica, lie);
+    programs.latenciesMs.length = 0;
+    programs.wait(2 * DELAY_MS);
+    expect(programs.latenciesMs).not.to.be.empty;
+    return Math.max(...programs.latenciesMs);
+  }
+
+  for (const [protocol, size] of crossed(BYZANTINE, SIZES))
+    it(`in ${protocol}, with ${size}`, () => {
+      // Where leaders take turns, a liar's other messages include those of a leader.
+      const sorts = keepsLeader(protocol) ? (["replies", "votes"] as const) : (["replies"] as const);
+      for (const [what, replica] of crossed(sorts, [1, 2, 3]))
+        expect(longestMs(protocol, size, replica, inRhythm(what, 7, 8, DELAY_MS)), `${what} of ${replica}`).to.be.below(DELAY_MS);
+    });
+
+  for (const size of SIZES)
+    it(`release 0.12.0 breaks this law in PBFT, with ${size}`, () => {
+      const lie = inRhythm("replies", 7, 8, DELAY_MS);
+      const all = [1, 2, 3].map((replica) => longestMs("pbft", size, replica, lie, { ...RELEASE_0_12, seed: 1 }));
+      expect(Math.max(...all)).to.be.above(DELAY_MS);
+    });
+});
+
+describe("a client follows a failover", () => {
+  /** From the new leader's start until the answer to the last request that has waited for it. */
+  function lagMs(protocol: string, kind: "crash" | "pause", trial: Partial<Trial>): number {
+    const programs = new Programs({ protocol, seed: SEED, programs: 4, valueBytes: 20, canShare: false, ...trial });
+    const { cluster } = programs;
+    cluster.carryOut({ kind, replica: cluster.replicas[1].status().primary });
+    const failedAt = programs.now;
+    for (const program of range(4)) {
+      programs.wait(230);
+      programs.call(program);
+    }
+    programs.drain();
+    expect([programs.counts.failed, programs.leaderSinceMs > failedAt]).to.deep.equal([0, true]);
+    return programs.now - programs.leaderSinceMs;
+  }
+
+  for (const protocol of ["pbft", "raft", "multipaxos"])
+    for (const kind of ["crash", "pause"] as const)
+      it(`in ${protocol}, waiting requests are answered within 0.3 s of the new leader's start, after a ${kind}`, () => {
+        for (const seed of seeds(2, 20)) expect(lagMs(protocol, kind, { seed }), `seed ${seed}`).to.be.below(300);
+      });
+
+  for (const protocol of ["raft", "multipaxos"])
+    it(`in ${protocol} of release 0.12.0, they wait for their next resend`, () => {
+      expect(lagMs(protocol, "crash", { ...RELEASE_0_12, seed: 1 })).to.be.above(300);
+    });
+});
