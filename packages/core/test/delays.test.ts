@@ -125,25 +125,27 @@ describe("fairness in PBFT (after Aardvark)", () => {
   });
 });
 
-describe("a follower of Raft (unlike §8)", () => {
-  function followerWithRequest() {
+describe("a new leader of Raft (unlike §8)", () => {
+  it("announces itself once to a waiting client, which resends only what has no answer", () => {
     const follower = lone(1, RULES);
     follower.deliver(appendOf(0, 1, [0, 0]), raftRequestOf("set x 1"));
-    return follower;
-  }
+    const news = elect(follower).filter(({ kind }) => kind === "reply");
+    expect(news.map(({ to }) => to)).to.deep.equal([0]);
+    expect(follower.fire("heartbeat").filter(({ kind }) => kind === "reply")).to.deep.equal([]);
 
-  it("proposes the request that it has forwarded to a dead leader, as soon as it leads", () => {
-    const follower = followerWithRequest();
-    follower.fire("standby");
-    elect(follower);
-    expect(logOf(follower), "the no-op and the request").to.have.length(2);
+    const client = clientWith({ ...RULES, replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered" }, [0, 1, 2]);
+    for (const operation of ["a", "b", "c"]) submit(client, operation);
+    client.step(replyOf(0, 1, { view: 1 }));
+    const hear = () => targets(client.step({ kind: "message", signed: news[0].signed }));
+    expect([hear(), hear(), targets(submit(client, "d"))]).to.deep.equal([[1, 1], [], [1]]);
   });
 
-  it("forgets a request that its client doesn't resend", () => {
-    const follower = followerWithRequest();
-    follower.fire("standby");
-    expect(follower.fire("standby")).to.deep.equal([]);
-    elect(follower);
-    expect(logOf(follower), "the no-op").to.have.length(1);
+  it("is not believed by a client of a protocol that tolerates lies", () => {
+    const follower = lone(1, RULES);
+    follower.deliver(raftRequestOf("set x 1"));
+    const { signed } = elect(follower).find(({ kind }) => kind === "reply");
+    const client = clientWith(RULES);
+    submit(client, "a");
+    expect(targets(client.step({ kind: "message", signed }))).to.deep.equal([]);
   });
 });

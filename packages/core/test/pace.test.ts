@@ -66,6 +66,13 @@ describe("a client's pace", () => {
     expect(withEarlierReplicas.play(8, () => 600).at(-1)).to.equal(7);
   });
 
+  it("takes a larger share only after two round trips with fewer clients", () => {
+    const rounds = atFullSpeed(16);
+    expect(rounds.play(8, () => 900).at(-1)).to.equal(15);
+    rounds.activeClients = 1;
+    expect(rounds.play(3, () => 900)).to.deep.equal([15, 15, 64]);
+  });
+
   it("halves its share after each wait that no leader survives, and doubles it after each quick answer", () => {
     const rounds = atFullSpeed(4);
     expect(rounds.play(4, () => 4 * TIMEOUT_MS + 1)).to.deep.equal([64, 31, 15, 7]);

@@ -1,5 +1,5 @@
-import type { Effect } from "@bft/core";
-import { makeBatch } from "@bft/core/pbft";
+import { type Claimed, type Effect, LatestMap, requestText } from "@bft/core";
+import { makeBatch, type Request } from "@bft/core/pbft";
 import { both, EXCESS } from "../excess.js";
 import { type Behaviour, hasFired, inGroup, type Liar, type Lie, startTimer } from "../lie.js";
 import { batchOf, isOwn } from "./said.js";
@@ -19,14 +19,38 @@ export const ONE_BY_ONE: readonly Lie[] = inGroup(
 
 function oneByOne(liar: Liar): Behaviour {
   const speaker = Speaker.of(liar);
+  // A transcript of an earlier release must lead to the same run.
+  const oldestOf = liar.config.resistsDelays ? rememberingLeftOut() : (requests: Requests) => requests.slice(0, 1);
   const onlyOldest = speaker.saying((said, toAll) => {
     const requests = batchOf(said)?.requests ?? [];
-    const isLong = speaker.isProposal(said, toAll) && requests.length > 1;
-    const batch = isLong && makeBatch(requests.slice(0, 1), liar.ports);
+    const oldest = speaker.isProposal(said, toAll) ? oldestOf(requests) : requests;
+    const isChanged = oldest.length !== requests.length || oldest[0] !== requests[0];
+    const batch = isChanged && makeBatch(oldest, liar.ports);
     const lie = batch ? speaker.insisting(said, speaker.changed(said, { batch })) : speaker.supporting(said);
     return lie && (() => [lie]);
   });
   return both(paced(speaker, liar.random.pick([0.2, 0.6, 0.9]) * liar.config.viewChangeTimeoutMs), onlyOldest);
+}
+
+type Requests = readonly Claimed<Request>[];
+
+const KNOWN_MAX = 256;
+
+/**
+ * The honest leader believes that it has proposed the whole batch, so its next batch has newer requests. If a client
+ * paces itself, there always are some. The returned function therefore remembers the requests that it has left out.
+ */
+function rememberingLeftOut(): (requests: Requests) => Requests {
+  /** Null once the liar has proposed the request. */
+  const known = new LatestMap<string, Claimed<Request> | null>(KNOWN_MAX);
+  return (requests) => {
+    for (const request of requests)
+      if (!known.has(requestText(request.message))) known.set(requestText(request.message), request);
+    const oldest = [...known.values()].find((request) => request !== null);
+    if (requests.length === 0 || oldest === undefined) return requests.slice(0, 1);
+    known.set(requestText(oldest.message), null);
+    return [oldest];
+  };
 }
 
 const PACE_TIMER = "lie: pace";

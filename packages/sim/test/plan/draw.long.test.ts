@@ -110,6 +110,7 @@ describe("the plan generator", () => {
       "keep-up": ["true", "always"],
       rests: ["true", "1"],
       "handles-load": ["true", "1"],
+      "resists-delays": ["true", "1"],
       compact: ["false", "0"],
       healed: ["idle", "quiet"],
       "batch-bytes": ["2000", "1000"],

@@ -1,11 +1,11 @@
-import type { Principal, ReplicaId, View } from "../../base/ids.js";
+import type { ClientId, Principal, ReplicaId, View } from "../../base/ids.js";
 import type { MessageBase, Signed } from "../../base/messages.js";
 import type { Machine, MachineStatus } from "../machine.js";
 import { joinRequest, regainVote, type TrustedAgain, wantsToJoin } from "../replication/joining.js";
 import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
+import { announceLeader } from "../replication/new-leader.js";
 import { type Leadership, onFetchSession, onRequest, reasonToDropRequest, whyNotPooled } from "../replication/requests.js";
 import { plainStatus } from "../replication/status.js";
-import { STANDBY_TIMER, Standby } from "./standby.js";
 import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
@@ -32,7 +32,8 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   r: CrashState<ClientMessage | M, R>,
   rules: Rules<M, R>,
 ): Machine<ClientMessage | M> {
-  const standby = new Standby(r.config);
+  /** The clients that have talked to this replica while it did not lead. */
+  const callers = new Set<ClientId>();
   const isLeader = () => rules.leadership().leader === r.self;
 
   function reasonToDrop(from: Principal, message: ClientMessage | M): string | null {
@@ -43,38 +44,14 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     const { kind, signer, message } = signed;
     const reason = reasonToDrop(signer, message);
     if (reason !== null) return reason;
-    if (kind === "request") {
-      if (r.config.resistsDelays && via.role === "client") keepAsFollower(signed as Signed<Request>);
-      return onRequest(r, rules.leadership(), signed as Signed<Request>, via);
-    }
+    if (via.role === "client" && !isLeader()) callers.add(via.id);
+    if (kind === "request") return onRequest(r, rules.leadership(), signed as Signed<Request>, via);
     if (kind === "fetch-session") return onFetchSession(r, message as FetchSession, via);
     if (via.role !== "replica" || via.id !== signer.id) return "relayed";
     return rules.onMessage(via.id, signed as Signed<M>);
   }
 
-  function keepAsFollower(request: Signed<Request>): void {
-    if (isLeader() || r.state.clients.isPast(request.message)) return;
-    if (standby.isEmpty) startStandbyTimer();
-    standby.keep({ ...request, attachment: null });
-  }
-
-  function startStandbyTimer(): void {
-    r.emit({ kind: "start-timer", timer: STANDBY_TIMER, delayMs: standby.periodMs });
-  }
-
-  /** A new leader treats the kept requests as if their clients had just resent them. */
-  function proposeKept(): void {
-    if (standby.isEmpty || !isLeader()) return;
-    for (const request of standby.takeAll()) onRequest(r, rules.leadership(), request, request.signer);
-    rules.advance();
-  }
-
   function onTimer(timer: string | null): void {
-    if (timer === STANDBY_TIMER) {
-      standby.endPeriod();
-      if (!standby.isEmpty) startStandbyTimer();
-      return;
-    }
     if ((r.standing === "lost-votes" || !r.state.hasLaterRules) && (timer === null || timer === JOIN_TIMER)) {
       if (wantsToJoin(r)) r.broadcast(r.sign(joinRequest(r)));
       r.emit({ kind: "start-timer", timer: JOIN_TIMER, delayMs: r.config.statusIntervalMs });
@@ -89,6 +66,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     },
     step(input) {
       const { snapshot } = r;
+      const wasLeader = isLeader();
       const { number } = r.state.epoch;
       if (input.kind === "message") {
         const signed: Signed<ClientMessage | M> = input.signed;
@@ -96,11 +74,14 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
         if (reason !== null) r.drop(signed.signer, signed.kind, reason);
       } else onTimer(input.kind === "start" ? null : input.timer);
       rules.advance();
-      proposeKept();
       const { epoch } = r.state;
       if (epoch.number > number) r.emit({ kind: "epoch-began", epoch: epoch.number, seq: epoch.start });
       if (rules.join !== undefined && regainVote(r as CrashState<never, TrustedAgain>, () => rules.join?.(r.firstView)))
         rules.advance();
+      if (r.config.resistsDelays && isLeader() && !wasLeader) {
+        announceLeader(r, rules.leadership().view, new Set([...callers, ...r.activeClients.all]));
+        callers.clear();
+      }
       if (r.snapshot !== snapshot) r.replaceSaved(r.snapshot, rules.restate());
       return r.takeEffects();
     },

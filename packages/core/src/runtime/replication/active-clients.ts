@@ -21,6 +21,11 @@ export class ActiveClients {
   /** For each batch, the number of clients that have had no later one. */
   readonly #lastServedIn = new Map<SeqNum, number>();
 
+  /** Every client that this replica has served. */
+  get all(): Iterable<ClientId> {
+    return this.#served.keys();
+  }
+
   noteExecuted(client: ClientId, seq: SeqNum): void {
     const before = this.#served.get(client)?.latest;
     if (before === seq) return;

@@ -7,6 +7,7 @@ import { confirmedCount, countIn } from "./active-clients.js";
 import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
+import { announcedView } from "./new-leader.js";
 import { provenBeginning, type Successor } from "./reconfiguration-messages.js";
 import { isShared, isSharingSession, markedOldest, sessionAfter } from "./shared-request.js";
 
@@ -249,7 +250,10 @@ export class Client {
     }
     if (signed.kind !== "reply" && signed.kind !== "last-session") return drop("not-a-reply");
     if (signed.message.client !== this.#config.self) return drop("not-for-this-client");
-    if (signed.kind === "last-session") return this.#onLastSession(from, signed.message);
+    if (signed.kind === "last-session") {
+      this.#onLastSession(from, signed.message);
+      return this.#onAnnouncement(from, announcedView(signed.attachment));
+    }
     const reply = signed.message;
     const pending = this.#pending.get(reply.timestamp);
     if (pending === undefined) return drop("not-outstanding");
@@ -281,6 +285,13 @@ export class Client {
       pending.isRedirected = true;
       this.#send(leader, pending);
     }
+  }
+
+  /** A new leader has none of the waiting requests, even if it got them as a follower (new-leader.ts). */
+  #onAnnouncement(leader: ReplicaId, view: View | null): void {
+    if (view === null || !this.#onlyLeaderReplies || view <= (this.#answered?.view ?? -1)) return;
+    this.#answered = { replica: leader, view };
+    for (const pending of this.#pending.values()) if (pending.accepted === null) this.#send(leader, pending);
   }
 
   #noteCount({ counts }: Pending, from: ReplicaId, count: number | null): void {
@@ -459,7 +470,7 @@ export class Client {
     const { handlesLoad, retryMs: firstMs } = this.#config;
     const isLarge = handlesLoad && request.payload.length >= LARGE_BYTES;
     if (!this.#onlyLeaderReplies) return Math.min((isLarge ? 4 : 2) * retryMs, 8 * firstMs);
-    // If only the leader keeps requests, a new leader learns of them only from their clients.
+    // If only the leader keeps requests, a new leader learns of them only from their clients, and its news can be lost.
     // So the client retries often, unless the leader seems to be merely busy.
     return (isLarge && this.#wasLatestResent ? 4 : 2) * firstMs;
   }

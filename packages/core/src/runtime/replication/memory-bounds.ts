@@ -59,8 +59,7 @@ function viewChangeBytes(config: ReplicaConfig, { quorum }: QuorumSystem): numbe
 export const MEMORY_BOUNDS = {
   /**
    * Requests that wait for a batch (request-pool.ts). Direct requests have one share, and so do those that each other
-   * replica relays. Even a small share has room for several of the largest requests. A follower of Raft or Multi-Paxos
-   * has only two shares of direct requests instead (crash-tolerant/standby.ts).
+   * replica relays. Even a small share has room for several of the largest requests.
    */
   requests: {
     keptIn: "all",

@@ -75,6 +75,8 @@ export class Pace {
   #latestMs = 0;
   #expectedMs = 0;
   #wasLate = false;
+  /** The highest counts of active clients in this round trip, which has begun at `sinceMs`, and in the one before. */
+  #clients = { now: 0, before: 0, sinceMs: Number.NEGATIVE_INFINITY };
   /** How often the share is halved, and when that number has last changed. */
   #halvings = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   /** A short request can have a long answer. So each request also counts the size of the recent answers. */
@@ -122,7 +124,8 @@ export class Pace {
     this.#answerBytes = Math.max(answerBytes, Math.floor(this.#answerBytes / 2));
     this.#adjustHalvings(request, nowMs);
 
-    const shareBytes = SHARE.totalBytes / (activeClients ?? SHARE.unknownClients) / 2 ** this.#halvings.count;
+    const clients = this.#mostClients(request, activeClients ?? SHARE.unknownClients, nowMs);
+    const shareBytes = SHARE.totalBytes / clients / 2 ** this.#halvings.count;
     const grownBytes = Math.max(this.#window, SHARE.growth * request.openBytes);
     this.#window = Math.max(Math.min(shareBytes, grownBytes), this.#timelyBytes(request, latencyMs));
   }
@@ -141,6 +144,13 @@ export class Pace {
     if (earlierLatencyMs === 0 && latencyMs > LATE.ms) return this.#window;
     const wasFull = openBytes + bytes > this.#window;
     return Math.max(this.#window, Math.min(2, headroom) * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
+  }
+
+  /** If a client's requests are in adjacent batches, only the first of them shows how many others came before. */
+  #mostClients({ atMs }: SentRequest, count: number, nowMs: number): number {
+    if (atMs >= this.#clients.sinceMs) this.#clients = { now: 0, before: this.#clients.now, sinceMs: nowMs };
+    this.#clients.now = Math.max(this.#clients.now, count);
+    return Math.max(this.#clients.now, this.#clients.before);
   }
 
   /** Takes at most one step in a round trip. */
