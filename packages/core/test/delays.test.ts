@@ -1,7 +1,7 @@
 import { type Client, countAsAttachment, range } from "@bft/core";
 import { expect } from "chai";
 import { ActiveClients, countIn } from "../src/runtime/replication/active-clients.js";
-import { appendOf, elect, logOf, lone, requestOf as raftRequestOf } from "./raft/lone.js";
+import { appendOf, elect, lone, requestOf as raftRequestOf } from "./raft/lone.js";
 import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
 import { batchOf, requestOf, slotOf } from "./support/forge.js";
 import { Lone, messagesIn } from "./support/lone.js";
