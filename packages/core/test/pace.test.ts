@@ -36,11 +36,11 @@ function atFullSpeed(activeClients: number | null): Rounds {
 }
 
 describe("a client's pace", () => {
-  it("begins with four short requests or one large one, and grows eightfold up to its share", () => {
+  it("begins with eight short requests or one large one, and grows eightfold up to its share", () => {
     const late = (_: number, round: number) => (round === 0 ? 10 : 900);
-    expect(new Rounds(1).play(3, late)).to.deep.equal([4, 32, 64]);
+    expect(new Rounds(1).play(3, late)).to.deep.equal([8, 64, 64]);
     expect(new Rounds(1).play(4, late, LARGE)).to.deep.equal([1, 8, 30, 30]);
-    expect(new Rounds(16).play(3, late)).to.deep.equal([4, 15, 15]);
+    expect(new Rounds(16).play(3, late)).to.deep.equal([8, 15, 15]);
   });
 
   it("doubles beyond its share while answers are timely", () => {
@@ -96,7 +96,7 @@ describe("a client's pace", () => {
   it("forgets a window that it has not used for long", () => {
     const rounds = atFullSpeed(1);
     rounds.now += 60_000;
-    expect(rounds.play(1, () => 10)).to.deep.equal([4]);
+    expect(rounds.play(1, () => 10)).to.deep.equal([8]);
   });
 });
 

@@ -19,8 +19,8 @@ import type { Outcome } from "./client-types.js";
 const FIXED_BYTES = { request: 6 << 10, operation: 2 << 10 } as const;
 
 const WINDOW = {
-  /** Room for four short requests. */
-  firstBytes: 36 << 10,
+  /** Room for eight short requests. A one-file protocol times them as a backlog (`backlog` in request-pool.ts). */
+  firstBytes: 68 << 10,
   /** The least growth in a round trip with timely answers. */
   stepBytes: 2 << 10,
   /** An unused window halves in this time, because other clients might have taken its room. */
