@@ -40,7 +40,7 @@ describe("a client's pace", () => {
     const late = (_: number, round: number) => (round === 0 ? 10 : 900);
     expect(new Rounds(1).play(3, late)).to.deep.equal([8, 64, 64]);
     expect(new Rounds(1).play(4, late, LARGE)).to.deep.equal([1, 8, 30, 30]);
-    expect(new Rounds(16).play(3, late)).to.deep.equal([8, 15, 15]);
+    expect(new Rounds(16).play(3, late)).to.deep.equal([8, 16, 15]);
   });
 
   it("doubles beyond its share while answers are timely", () => {

@@ -41,11 +41,17 @@ const crawling =
     return delaying(new PbftLiar(protocolNamed("pbft"), context), { ...tactics, filler: "waiting requests", fillsEvery: 1.8 });
   };
 
-/** The time from the calls until the last answer. The liars are the first leaders. */
-function backlogMs(protocol: string, size: Size, lie: string | Lie["create"] | null, trial: Partial<Trial> = {}): number {
+/** The time from the calls until the last answer. By default, the liars are the first leaders. */
+function backlogMs(
+  protocol: string,
+  size: Size,
+  lie: string | Lie["create"] | null,
+  trial: Partial<Trial> = {},
+  firstLiar = keepsLeader(protocol) ? 0 : 1,
+): number {
   const { valueBytes, calls } = BACKLOGS[size];
   const programs = new Programs({ protocol, seed: SEED, programs: 1, valueBytes, canShare: false, timeoutMs: 300_000, ...trial });
-  if (lie !== null) for (const replica of range(trial.faults ?? 1, keepsLeader(protocol) ? 0 : 1)) programs.lie(replica, lie);
+  if (lie !== null) for (const replica of range(trial.faults ?? 1, firstLiar)) programs.lie(replica, lie);
   for (const _ of range(calls)) programs.call(0);
   const ms = programs.drain();
   expect(programs.counts.failed).to.equal(0);
@@ -94,8 +100,8 @@ describe("with f liars, a backlog is answered in time, counted from the calls", 
       expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
     });
 
-  it("a leader that ignores a client of Mysticeti doesn't lower its pace", () => {
-    const ms = (trial: Partial<Trial>) => backlogMs("mysticeti", "small values", "ignore-client", trial);
+  it("in Mysticeti, a client's own replica that ignores it doesn't lower its pace", () => {
+    const ms = (trial: Partial<Trial>) => backlogMs("mysticeti", "small values", "ignore-client", trial, 0);
     expect(ms({})).to.be.below(2 * ms({ queueOf: "0.11.0" }));
   });
 });
