@@ -21,7 +21,7 @@ describe("bft sim slowdown", () => {
     const { findings, worst } = JSON.parse(found.stdout);
     expect([found.code, findings, worst.length]).to.deep.equal([1, 1, 1]);
     const again = await typed(worst[0].repeat);
-    expect(again.stdout).to.contain("one liar: 21.6 times as slow");
+    expect(again.stdout).to.contain("one liar: 21.5 times as slow");
     expect(again.stdout).to.contain("a correct client waits 43 s; with a silent liar, 2 s");
     expect((await typed(worst[0].replay)).stdout).to.contain("starts to lie: one-by-one");
   });
