@@ -2,6 +2,7 @@
 import path from "node:path";
 import { lessons } from "./lessons.mjs";
 import { inRoot } from "./paths.mjs";
+import { withoutDecoder } from "./without-decoder.mjs";
 
 /** The levels that are no lessons, and whose files also have their repairs. */
 const PUBLISHED = ["dbft", "zyzzyva"];
@@ -31,6 +32,7 @@ export async function bundleEngine() {
     format: "esm",
     target: "es2022",
     legalComments: "none",
+    plugins: [withoutDecoder],
   });
   const files = Object.keys(metafile.inputs).filter((file) => file.includes("node_modules"));
   return { script: outputFiles[0]?.text ?? "", files: files.map((file) => path.join(play, file)) };

@@ -6,6 +6,7 @@ import path from "node:path";
 import { bundleEngine } from "./board-engine.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { inRoot } from "./paths.mjs";
+import { withoutDecoder } from "./without-decoder.mjs";
 
 const play = inRoot("packages", "play");
 const fromPlay = createRequire(path.join(play, "package.json"));
@@ -81,18 +82,10 @@ const LEFT_OUT = {
   "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
 };
 
-/** cbor-x only encodes (docs/adr/0020), but its encoder extends its decoder, which only stores the options. */
-const NO_DECODER = `
-  export class Decoder { constructor(options) { Object.assign(this, options); } }
-  export class Tag {}
-  export let FLOAT32_OPTIONS = {}, mult10, typedArrays, addExtension, decode, decodeMultiple, clearSource;
-  export let _stream = {}, roundFloat32, isNativeAccelerationEnabled, setSizeLimits;`;
-
 /** @type {import("esbuild").Plugin} */
 const leavingOut = {
   name: "leaving-out",
   setup({ onLoad }) {
-    onLoad({ filter: /cbor-x.decode\.js$/ }, () => ({ contents: NO_DECODER }));
     onLoad({ filter: /dist.*\.js$/ }, (file) => {
       const contents = LEFT_OUT[path.relative(inRoot("packages"), file.path).replaceAll(path.sep, "/")];
       return contents === undefined ? undefined : { contents };
@@ -129,7 +122,7 @@ async function scriptOf(entry, plugin) {
     jsx: "automatic",
     jsxImportSource: "preact",
     legalComments: "none",
-    plugins: [plugin],
+    plugins: [plugin, withoutDecoder],
   });
   const files = Object.keys(metafile.inputs).filter((file) => !file.startsWith("shared:"));
   return { script: minified(outputFiles[0]?.text ?? ""), files: files.map((file) => path.join(play, file)) };
