@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { bundleEngine } from "./board-engine.mjs";
+import { leavingOut } from "./leaving-out.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { inRoot } from "./paths.mjs";
 import { withoutDecoder } from "./without-decoder.mjs";
@@ -82,17 +83,6 @@ const LEFT_OUT = {
   "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
 };
 
-/** @type {import("esbuild").Plugin} */
-const leavingOut = {
-  name: "leaving-out",
-  setup({ onLoad }) {
-    onLoad({ filter: /dist.*\.js$/ }, (file) => {
-      const contents = LEFT_OUT[path.relative(inRoot("packages"), file.path).replaceAll(path.sep, "/")];
-      return contents === undefined ? undefined : { contents };
-    });
-  },
-};
-
 /** The board's script takes these modules from the page's script, which offers them in board/loader.ts. */
 const SHARED = /^preact(\/.*)?$|\/screen\.js$/;
 
@@ -147,7 +137,7 @@ async function styleOf(files) {
  */
 export async function bundlePage() {
   const [main, board, engine] = await Promise.all([
-    scriptOf("main.tsx", leavingOut),
+    scriptOf("main.tsx", leavingOut(LEFT_OUT)),
     scriptOf("board/main.tsx", borrowing),
     bundleEngine(),
   ]);
