@@ -91,6 +91,8 @@ export interface Machine<M extends MessageBase = MessageBase> {
   rehearse?(values: Readonly<Record<string, unknown>>, timer: string | null): Rehearsal | undefined;
   /** The message with which a protocol of one file has justified this execution, while the replica keeps it. */
   proofOf?(seq: SeqNum): unknown;
+  /** For reports: whether a file's rules have ever read `quorum`, and the batches that their last run has lacked. */
+  askedByRules?(): Readonly<{ quorum: boolean; batches: readonly string[] }> | undefined;
   /** What the invariants of a protocol of one file see. Undefined while the replica must not vote. */
   forInvariants?(): Readonly<{ epoch: number; state: ReplicaState }> | undefined;
 }

@@ -57,7 +57,7 @@ export function pbftReplica(
   ports: Ports,
   service: Service,
   saved: SavedState = NOTHING_SAVED,
-): Required<Omit<Machine<PbftMessage>, "remembered" | "rehearse" | "forInvariants" | "proofOf">> {
+): Required<Omit<Machine<PbftMessage>, "remembered" | "rehearse" | "forInvariants" | "proofOf" | "askedByRules">> {
   const r: ReplicaState = new ReplicaState(config, ports, service, {
     timers: { digest: "checkpoint", vouch: VOUCH_TIMER },
     costs: COSTS,

@@ -133,7 +133,8 @@ export class CustomReplica implements Machine<CustomMessage>, Omit<Replica, (typ
   readonly replicas: number;
   readonly faults: number;
   readonly crashes = 0;
-  readonly quorum: number;
+  #quorum: number;
+  #hasReadQuorum = false;
   readonly patience: number;
   readonly hasLostDisk: boolean;
   view = 0;
@@ -157,7 +158,7 @@ export class CustomReplica implements Machine<CustomMessage>, Omit<Replica, (typ
     this.id = config.self;
     this.replicas = config.replicas;
     this.faults = config.faults;
-    this.quorum = system.quorum;
+    this.#quorum = system.quorum;
     this.patience = Math.max(2, Math.ceil(config.viewChangeTimeoutMs / config.statusIntervalMs));
     this.#toleratesLies = protocol.tolerates === "lies";
     this.#guard = new Guard(title, this.#toleratesLies);
@@ -311,6 +312,19 @@ export class CustomReplica implements Machine<CustomMessage>, Omit<Replica, (typ
     r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
     const slot = slotOf(seq, view, batch, { commits: [], committed: true, executed: true });
     this.#recent = [...this.#recent.slice(1 - SLOTS_SHOWN), slot];
+  }
+
+  get quorum(): number {
+    this.#hasReadQuorum = true;
+    return this.#quorum;
+  }
+
+  set quorum(stake: number) {
+    this.#quorum = stake;
+  }
+
+  askedByRules() {
+    return { quorum: this.#hasReadQuorum, batches: [] };
   }
 
   inspect(): MachineStatus {

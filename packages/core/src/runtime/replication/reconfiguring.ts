@@ -227,6 +227,7 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
     remembered: () => inner.remembered?.(),
     rehearse: (values, timer) => inner.rehearse?.(values, timer),
     proofOf: (seq) => inner.proofOf?.(seq),
+    askedByRules: () => inner.askedByRules?.(),
     forInvariants: () => inner.forInvariants?.(),
   };
 }

@@ -28,6 +28,8 @@ import type { Decision, RuntimeState } from "./state.js";
 import { Timers } from "./timers.js";
 import { Certified, canonical, fieldsOf, frozen, pack, type SignedVote } from "./values.js";
 
+const NO_DIGESTS: readonly string[] = [];
+
 type SignedTold = Told & Readonly<{ signed: Signed<ProtocolMessage>; key: string }>;
 /** `views` has the view in which the rules have made each decision. By the end of the event, they can be in another. */
 export type Reaction = Changes<SignedTold> & { readonly views?: readonly number[] };
@@ -43,7 +45,6 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   readonly replicas: number;
   readonly faults: number;
   readonly crashes: number;
-  readonly quorum: number;
   readonly totalStake: number;
   readonly origin: number;
   readonly timeout: number;
@@ -59,6 +60,9 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   readonly fetching: Fetching;
   /** True if the rules must run for each new request, and not only for one that arrives while no other waits. */
   isHungry = true;
+  /** See `Machine.askedByRules`. */
+  readonly asked = { quorum: false, batches: NO_DIGESTS };
+  #quorum: number;
   readonly #r: RuntimeState;
   readonly #seats: Seats;
   readonly #bySeat: Staked;
@@ -84,7 +88,7 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
     this.replicas = config.replicas;
     this.faults = config.faults;
     this.crashes = system.crashes ?? 0;
-    this.quorum = system.quorum;
+    this.#quorum = system.quorum;
     this.totalStake = totalStake(system);
     this.#bySeat = { stakes: system.stakes?.map((_, seat) => stakeOfOne(system, this.#seats.idAt(seat))) };
     this.#turns = { replicas: config.replicas, ...(!leadsByHead(r) && this.#bySeat) };
@@ -242,6 +246,7 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   protected override beginRound(): void {
     super.beginRound();
     this.isHungry = false;
+    this.asked.batches = NO_DIGESTS;
   }
 
   protected hear(vote: SignedVote): Proof {
@@ -304,6 +309,16 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
 
   voteOf({ message, signed: { payload, signature } }: SignedTold): SignedVote {
     return { from: this.#r.self, message, payload, signature };
+  }
+
+  get quorum(): number {
+    this.asked.quorum = true;
+    return this.#quorum;
+  }
+
+  /** A file can wrap a template, and give its rules another quorum. */
+  set quorum(stake: number) {
+    this.#quorum = stake;
   }
 
   get executed(): number {
@@ -437,7 +452,7 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
     if (isBehind || this.#isFull(isWindowed ? except.length : 0)) return null;
     if (isWindowed && except.length >= config.pipelineDepth) return null;
     // A replica that is a quorum alone could decide without end in one event. The rules run again after the execution.
-    if (this.#decisions.length >= SPARE_BATCHES && stakeOfOne(config, config.self) >= this.quorum) return null;
+    if (this.#decisions.length >= SPARE_BATCHES && stakeOfOne(config, config.self) >= this.#quorum) return null;
     const batches = [...except, ...this.#decisions.map((decision) => decision.batch)];
     // The keys are cached, because a leader can call `take` with the same `except` for each new request.
     if (!sameItems(batches, this.#excepted.batches)) {
@@ -454,7 +469,9 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   fetch(digest: string, seat?: number): Batch | null {
     if (!isDigest(digest)) throw new RangeError(`fetch() needs the digest of a batch, not ${JSON.stringify(digest)}`);
     if (digest === EMPTY_DIGEST) return this.nothing;
-    return this.fetching.fetch(digest, seat === undefined || seat === this.id ? null : this.#idAt(seat, "fetch()"));
+    const batch = this.fetching.fetch(digest, seat === undefined || seat === this.id ? null : this.#idAt(seat, "fetch()"));
+    if (batch === null) this.asked.batches = [...this.asked.batches, digest];
+    return batch;
   }
 
   get dag(): Dag {

@@ -117,6 +117,7 @@ export function runtimeReplica(title: string, protocol: Protocol, context: Conte
     remembered: () => Object.fromEntries(r.instance.remembered.saved(r.lastExecuted)),
     rehearse: (values, timer) => r.instance.rehearse(values, timer),
     proofOf: (seq) => r.decisions.get(seq)?.because,
+    askedByRules: () => r.instance.asked,
     forInvariants: () => (r.standing === "voting" ? { epoch: r.instance.epoch, state: r.instance.forInvariants() } : undefined),
   };
 }
