@@ -1,8 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
+import { usesRuntime } from "@bft/core/protocols";
+import { harmOf } from "@bft/observe";
 import { isStallOfProgram, type Pins, type Plan, unlessCut } from "@bft/sim";
 import { unlessBroken } from "./driver/errors.js";
 import type { Finding } from "./driver/finding.js";
+import { JudgingShare } from "./driver/judging-share.js";
+import { planFor } from "./driver/plan.js";
 import { Repeats } from "./driver/repeats.js";
 import { StallShare } from "./driver/stall-share.js";
 import { merged, type Survey } from "./driver/survey.js";
@@ -30,6 +34,8 @@ export class Campaign {
   readonly repeats = new Repeats();
   /** Only for programs. */
   readonly stalls = new StallShare();
+  /** Only for one-file protocols. */
+  readonly judging: JudgingShare | undefined;
   readonly #pins: Pins;
   readonly #options: SearchOptions;
   readonly #now: () => number;
@@ -46,7 +52,8 @@ export class Campaign {
   /** @param stale scripts to search from. @throws RangeError if the options are invalid */
   constructor(pins: Pins, options: SearchOptions, stale: readonly Plan[], now: () => number) {
     this.#pins = pins;
-    this.#options = { ...options, repeats: this.repeats, stalls: this.stalls, urgency: new Urgency() };
+    this.judging = usesRuntime(planFor(pins, []).protocol) ? new JudgingShare(now) : undefined;
+    this.#options = { ...options, repeats: this.repeats, stalls: this.stalls, judging: this.judging, urgency: new Urgency() };
     this.#now = now;
     this.#nearby = new NearbyPlans(stale, options.seed);
     this.#searches.set("main", new HarmSearch(pins, this.#options, this.#searchedMs));
@@ -78,8 +85,7 @@ export class Campaign {
   step(onFinding: (finding: Finding) => void, onlyStalling = false): void {
     if (this.#nearby.isOver) this.#turns.delete("nearby");
     const [judging] = [...this.#searches].find(([, each]) => each.isJudging) ?? [];
-    // The plans near a stale script usually wait for a recovery.
-    const mayRun = (lane: Lane) => (lane === "nearby" ? this.stalls.allowsWaiting : this.#searches.get(lane)?.isOver === false);
+    const mayRun = (lane: Lane) => (lane === "nearby" ? this.#mayVary() : this.#searches.get(lane)?.isOver === false);
     const hasWork = (lane: Lane) => (onlyStalling ? this.#stallingIn(lane).length > 0 : mayRun(lane));
     const isReady = (lane: Lane) => (judging === undefined ? hasWork(lane) : lane === judging);
     const ready = [...this.#turns].filter(([each]) => isReady(each));
@@ -89,8 +95,11 @@ export class Campaign {
     const search = this.#searches.get(lane);
     const report = (finding: Finding) => {
       const foundMs = this.#now();
-      onFinding(finding);
-      search?.first.charge(this.#now() - foundMs);
+      const isStall = harmOf(finding.violation.checker) === "stall";
+      if (isStall) this.judging?.noteConfirmed();
+      // To give a stall its id repeats it several times.
+      this.#paidIf(isStall, () => onFinding(finding));
+      if (!isStall || this.judging === undefined) search?.first.charge(this.#now() - foundMs);
     };
     // The lane pays for a step that is cut short, too.
     const found = unlessCut(() => (search === undefined ? this.#nextNearby() : search.step(report, onlyStalling)));
@@ -103,8 +112,18 @@ export class Campaign {
     this.#turns.set(lane, turn + usedMs / TUNING.campaign.shares[lane]);
   }
 
+  #paidIf<T>(isAboutStall: boolean, work: () => T): T {
+    return isAboutStall && this.judging !== undefined ? this.judging.spend(work) : work();
+  }
+
+  /** The plans near a stale script usually wait for a recovery. */
+  #mayVary(): boolean {
+    return this.stalls.allowsWaiting && (this.#nearby.stalling === null || this.judging?.hasCredit !== false);
+  }
+
   #nextNearby(): Finding | null {
-    const result = unlessBroken("the search near stale findings", this.#options.onError, () => this.#nearby.next());
+    const next = () => this.#paidIf(this.#nearby.stalling !== null, () => this.#nearby.next());
+    const result = unlessBroken("the search near stale findings", this.#options.onError, next);
     if (result === null) this.#nearby = new NearbyPlans([], this.#options.seed);
     return result?.value ?? null;
   }

@@ -69,6 +69,11 @@ function lookIn({ name, search }: Part): string {
   return search.look ?? ORIGINS[name];
 }
 
+/** Whether the search can do nothing but continue a run that looks like a stall. */
+function isHeldByStall(search: Search): boolean {
+  return search.resume === undefined && Boolean(search.stalling);
+}
+
 /** Shares the time between all searches of `bft sim explore` (README.md). */
 export class Portfolio {
   readonly #options: SearchOptions;
@@ -168,7 +173,8 @@ export class Portfolio {
   }
 
   get #urgentPart(): Part | undefined {
-    return this.#working.find((part) => part.search.stalling && this.#urgency.isUrgent(lookIn(part)));
+    const part = this.#working.find((each) => each.search.stalling && this.#urgency.isUrgent(lookIn(each)));
+    return part !== undefined && this.#options.judging?.hasCredit !== false ? part : undefined;
   }
 
   /** What the complete search is doing at the moment. */
@@ -193,8 +199,10 @@ export class Portfolio {
   step(onlyStalling = false): Found | null {
     const beganMs = this.#now();
     const elapsedMs = this.#elapsedAt(beganMs);
+    const { judging } = this.#options;
+    const mustWait = (search: Search) => isHeldByStall(search) && judging?.hasCredit === false;
     const isReady = ({ share, search }: Part) =>
-      onlyStalling ? search.stalling : share(elapsedMs) > 0 && search.isOver !== true;
+      onlyStalling ? search.stalling : share(elapsedMs) > 0 && search.isOver !== true && !mustWait(search);
     const urgent = this.#urgentPart;
     const ready = urgent === undefined ? this.#working.filter(isReady) : [urgent];
     if (ready.length === 0) return null;
@@ -204,10 +212,12 @@ export class Portfolio {
     const suspicion = urgent && { plan: search.stalling, look: lookIn(urgent) };
     const freedomsUsed = () => part.yield && search.counts.used?.length;
     const freedomsBefore = freedomsUsed();
+    const judgedBeforeMs = judging?.spentMs ?? 0;
     try {
       const resumes = onlyStalling || urgent !== undefined;
       const work = () => (resumes && search.resume !== undefined ? search.resume() : search.next());
-      const result = unlessBroken(name, this.#options.onError, work);
+      const paid = judging !== undefined && isHeldByStall(search) ? () => judging.spend(work) : work;
+      const result = unlessBroken(name, this.#options.onError, paid);
       if (result === null) part.isBroken = true;
       const found = result?.value ?? null;
       if (found !== null) this.#urgency.noteFinding(found);
@@ -219,7 +229,9 @@ export class Portfolio {
       const usedMs = this.#now() - beganMs;
       if (suspicion) this.#urgency.noteWork(suspicion.look, usedMs, search.stalling !== suspicion.plan);
       part.yield?.note(usedMs, freedomsUsed() !== freedomsBefore);
-      part.turn += usedMs / Math.max(least, part.share(elapsedMs) * (part.yield?.factor ?? 1));
+      // The work on stalls has a share of its own.
+      const ownMs = Math.max(0, usedMs - ((judging?.spentMs ?? 0) - judgedBeforeMs));
+      part.turn += ownMs / Math.max(least, part.share(elapsedMs) * (part.yield?.factor ?? 1));
     }
   }
 

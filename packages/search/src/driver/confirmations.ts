@@ -33,11 +33,15 @@ export class Confirmations {
     return this.#paused.find(({ suspected }) => suspected !== null);
   }
 
-  /** Returns the finding if it comes soon. */
-  begin(begun: Case): Finding | null {
+  get isEmpty(): boolean {
+    return this.#paused.length === 0;
+  }
+
+  /** Returns the finding if it comes soon, and while the caller `hasTime`. */
+  begin(begun: Case, hasTime: () => boolean): Finding | null {
     const { piecesAtOnce, pausedMax } = TUNING.confirmations;
     let pause: ConfirmationPause;
-    for (let piece = 0; piece < piecesAtOnce; piece++) {
+    for (let piece = 0; piece < piecesAtOnce && hasTime(); piece++) {
       const { done, value } = begun.work.next();
       if (done === true) return concluded(begun, value);
       pause = value;
@@ -48,10 +52,10 @@ export class Confirmations {
   }
 
   /** Call this before each try. In some turns, it does one piece of a paused confirmation. */
-  takeTurn(): Finding | null {
+  takeTurn(mayResume: boolean): Finding | null {
     this.#turns += 1;
     const { triesPerPiece } = TUNING.confirmations;
-    if (this.#paused.length === 0 || this.#turns % triesPerPiece !== 0) return null;
+    if (!mayResume || this.#paused.length === 0 || this.#turns % triesPerPiece !== 0) return null;
     return this.#advance((this.#turns / triesPerPiece) % this.#paused.length);
   }
 

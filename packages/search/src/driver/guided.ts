@@ -22,6 +22,10 @@ type Question = Readonly<{ kind: string; look: string; script: Suspicion["script
 /** The kinds of suspicions about liveness begin with one of these words. */
 const STALLS = ["stall", "livelock"];
 
+function isAboutStall({ kind }: Question): boolean {
+  return STALLS.some((word) => kind.startsWith(word));
+}
+
 /** The search view by view: the one loop that chooses, keeps and confirms the runs of every target. */
 export class GuidedSearch<State = unknown, Played extends Target<State> = Target<State>> implements Search {
   readonly target: Played;
@@ -38,6 +42,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #schedule: Schedule<State> | undefined;
   readonly #routed: RoutedTries<State> | undefined;
   readonly #repeats: SampleOptions["repeats"];
+  readonly #judging: SampleOptions["judging"];
   readonly #onUnconfirmed: SampleOptions["onUnconfirmed"];
   readonly #confirmations = new Confirmations();
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
@@ -49,6 +54,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     const random = new Random(seed, "view by view");
     this.#random = random;
     this.#repeats = options.repeats;
+    this.#judging = options.judging;
     this.#onUnconfirmed = options.onUnconfirmed;
     this.#swarm = new Swarm(seed, withoutIdeas);
     const { common } = this.#swarm;
@@ -76,7 +82,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   next(): Finding | null {
-    const confirmed = this.#confirmations.takeTurn();
+    const mayResume = !this.#confirmations.isEmpty && this.#mayJudge();
+    const confirmed = this.#confirmations.takeTurn(mayResume);
     if (confirmed !== null) return confirmed;
     try {
       if (this.#routed !== undefined) return this.#routed.next();
@@ -146,8 +153,14 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   #examine(question: Question, confirm: Confirm): Finding | null {
-    const ask = () => this.#confirm(question, confirm);
-    return this.#repeats === undefined ? ask() : this.#repeats.examine(question.look, ask);
+    const hasTime = !isAboutStall(question) || this.#mayJudge();
+    // One paused suspicion is enough to use the next credit, and to keep the test from passing without a verdict.
+    const ask = () => (hasTime || this.stalling === null ? this.#confirm(question, confirm) : null);
+    return this.#repeats === undefined ? ask() : this.#repeats.examine(question.look, ask, hasTime);
+  }
+
+  #mayJudge(): boolean {
+    return this.#judging?.hasCredit !== false;
   }
 
   #confirm(question: Question, confirm: Confirm): Finding | null {
@@ -171,15 +184,19 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     }
   }
 
-  #begin({ kind, look, script, route }: Question, work: Confirmation): Finding | null {
-    const isStall = STALLS.some((word) => kind.startsWith(word));
+  #begin(question: Question, work: Confirmation): Finding | null {
+    const { kind, look, script, route } = question;
+    const isStall = isAboutStall(question);
+    const judging = this.#judging;
+    const paid = (piece: () => Finding | null) => (judging === undefined ? piece() : judging.spend(piece));
     const watched = (piece: () => Finding | null) => (script === null ? piece() : workingOn({ script, isStall }, piece));
     const begun: Case = {
       work,
       look,
       script,
       resume: (piece) => {
-        const found = watched(() => (this.#repeats === undefined ? piece() : this.#repeats.count(look, piece)));
+        // Whatever was suspected, only a run that doesn't recover is long enough to be paused.
+        const found = paid(() => watched(() => (this.#repeats === undefined ? piece() : this.#repeats.count(look, piece))));
         return found && { ...found, route };
       },
       fail: () => {
@@ -193,7 +210,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
         leaveUnjudged({ script, isStall, why: "too many other long runs were waiting for their verdicts" });
       },
     };
-    return watched(() => this.#confirmations.begin(begun));
+    const begin = () => watched(() => this.#confirmations.begin(begun, () => !isStall || this.#mayJudge()));
+    return isStall ? paid(begin) : begin();
   }
 }
 

@@ -4,6 +4,7 @@ import type { Pins, Plan } from "@bft/sim";
 import type { Idea } from "../tuning/ideas.js";
 import type { ErrorListener } from "./errors.js";
 import type { Route } from "./finding.js";
+import type { JudgingShare } from "./judging-share.js";
 import { planFor } from "./plan.js";
 import type { Repeats } from "./repeats.js";
 import type { StallShare } from "./stall-share.js";
@@ -22,6 +23,7 @@ export interface SampleOptions {
   /** Set if the search goes on after its findings. */
   readonly repeats?: Repeats;
   readonly stalls?: StallShare;
+  readonly judging?: JudgingShare | undefined;
   /** Gets each run that looked wrong, but in which the simulator has found no violation. */
   readonly onUnconfirmed?: (plan: Plan, suspicion: string) => void;
   /** If set, an error ends only the search that has thrown it, and the others go on. */

@@ -12,8 +12,9 @@ export class Repeats {
   #creditMs = 0;
   #hasRepeated = false;
 
-  examine(look: string, confirm: () => Finding | null): Finding | null {
-    if (this.#confirmed.has(look) && this.#creditMs < 0) {
+  /** @param hasTime false if there is no time for a repetition anyway */
+  examine(look: string, confirm: () => Finding | null, hasTime = true): Finding | null {
+    if (this.#confirmed.has(look) && (this.#creditMs < 0 || !hasTime)) {
       this.skipped += 1;
       return null;
     }

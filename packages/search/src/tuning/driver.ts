@@ -109,7 +109,10 @@ export const stale = {
 export const campaign = {
   /** repeats.ts: the time for suspicions that look like a finding, for each second of searching. They can differ. */
   repeats: 0.5,
-  /** stall-share.ts: the share of a program's search that goes to stalls once the first one is confirmed. */
+  /** judging-share.ts: enough to confirm a stall of a template. Beyond that, suspected stalls get this share. */
+  stallsAtOnceMs: 6_000,
+  suspectedStalls: 0.5,
+  /** The share of the search that goes to stalls once the first one is confirmed. */
   furtherStalls: 0.2,
   shares: {
     /** The search that has begun. It keeps all that it has learnt. */

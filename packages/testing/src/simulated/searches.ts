@@ -66,7 +66,7 @@ export interface CampaignProgress extends ThreadProgress {
   readonly unexamined: number;
   /** The parts of the search that have ended with an error. */
   readonly errors?: readonly string[];
-  /** For a program: the shares of the time for suspected stalls, and for runs that could not wait for a recovery. */
+  /** The shares of the time for suspected stalls, and for a program's runs that could not wait for a recovery. */
   readonly shares?: Readonly<Record<"onStalls" | "hurried", number>>;
 }
 
@@ -108,7 +108,10 @@ export function campaignOf(
       statistics: campaign.survey,
       unusedCode: unusedIn(fixed.protocol),
       unexamined: campaign.repeats.skipped + stalls.dropped,
-      shares: { onStalls: stalls.spentMs / Math.max(1, now()), hurried: stalls.hurriedMs / Math.max(1, now()) },
+      shares: {
+        onStalls: (stalls.spentMs + (campaign.judging?.spentMs ?? 0)) / Math.max(1, now()),
+        hurried: stalls.hurriedMs / Math.max(1, now()),
+      },
     }),
     isOver: () => campaign.isOver,
     stalling: () => campaign.stalling,
