@@ -145,9 +145,9 @@ describe("the story of a protocol with votes outside its phases", () => {
   it("shows the split votes of a stall, and adds up neither copies nor votes for different blocks", async () => {
     expect(await told("sim", "replay", `${FINDINGS}/stall.txt`))
       .to.include(
-        'Each of 1 and 2 has sent notar for "set x a" (block a) in slot 0, and lacks a quorum: it has got those of 1 and 2',
+        'Each of 1 and 2 has sent notar for "set x a" (block a) in slot 0, and lacks a quorum: it holds those of 1 and 2',
       )
-      .and.include(`Replica 3 has sent notar for "set x a" (block a') in slot 0, and lacks a quorum: it has got only its own`)
+      .and.include(`Replica 3 has sent notar for "set x a" (block a') in slot 0, and lacks a quorum: it holds only its own`)
       .and.include("only its own, besides different ones from 1 and 2")
       .and.include("apart from repeating notar and copy")
       .and.not.match(/sent copy|hears 1,2,3|wait for each other/);

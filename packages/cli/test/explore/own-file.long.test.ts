@@ -137,7 +137,7 @@ describe("a search of a user's own file", () => {
   it("quotes the size of a certificate that is too small, which stands far from the line that acts", async () => {
     const { found } = await searched("small.js", sourceWith(REMEMBERED, "2 * faults + 1"), { replicas: "5" });
     const text = told(found?.plan);
-    expect(text).to.match(/^A fork [\s\S]*5 replicas, a quorum is 4, but "quorum" takes 3 votes/);
+    expect(text).to.match(/^A fork [\s\S]*5 replicas, "quorum" takes 3 votes/);
     expect(text).to.include(" 2 | const votes = ({ faults, replicas }) => 2 * faults + 1;  → 3");
     expect(text).to.not.include("seq > 100");
   });

@@ -53,7 +53,7 @@ describe("the story of a run that a search has found", () => {
       'round-change from 0, 3 and 4. But replica 2 executes after commit for "set x a" from 0, 1 and 2 in round 1. The two groups share only the liar 0',
     );
     expect(cells(3, "round 2")).to.include("proposes b; ^ the cause");
-    expect(cells(4, "round 0")).to.include("commits b; no quorum");
+    expect(cells(4, "round 0")).to.include("commits b; too few");
   });
 
   it("says whose votes a liar's certificate consists of", () => {

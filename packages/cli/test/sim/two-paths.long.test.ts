@@ -125,8 +125,8 @@ describe("a protocol with two paths", () => {
   });
 
   it("has its fork told by the proofs, also if the file doesn't declare what decides", () => {
-    const { title, violation } = symptomOf(planOf(fileOf([SHORT_WAIT, ...UNDECLARED]), saved("short-wait"))) ?? expect.fail();
-    expect(title).to.equal('both batches are decided by certificates "fastCommit", of different views');
+    const { titleOf, violation } = symptomOf(planOf(fileOf([SHORT_WAIT, ...UNDECLARED]), saved("short-wait"))) ?? expect.fail();
+    expect(titleOf?.()).to.equal('both batches are decided by certificates "fastCommit", of different views');
     expect(violation.what).to.include("The deciding certificates {0,1,2,3,4} and {0,1,3,4,5} (votes of views 0 and 2)");
   });
 

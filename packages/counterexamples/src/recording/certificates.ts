@@ -1,4 +1,4 @@
-import { Certified, distinct, groupBy, isObject, listed, viewInEpoch } from "@bft/core";
+import { Certified, distinct, groupBy, isObject, listed, truthy, viewInEpoch } from "@bft/core";
 import type { MessageFields } from "./notes.js";
 import type { Saying } from "./reading.js";
 import type { SliceMessage, TraceSlice } from "./trace-slice.js";
@@ -45,7 +45,7 @@ export function certificatesIn(value: unknown, depth = 0): readonly CertificateV
 
 /** What all votes of a certificate say. Its view is counted within the epoch. */
 export function sayingIn({ reader }: TraceSlice, { kind, fields }: CertificateVotes): Saying {
-  const digest = typeof fields["digest"] === "string" ? fields["digest"] : null;
+  const digest = reader.digestIn(kind, fields);
   return { kind, phase: null, view: reader.viewIn(fields), seq: reader.seqIn(fields), digest, details: fields };
 }
 
@@ -75,14 +75,37 @@ function quorumOf({ quorum, isProposalVote }: TraceSlice, phase: number | null):
   return quorum - (phase === 1 && isProposalVote ? 1 : 0);
 }
 
-/** The least stake of such votes that counts, and its name: a quorum, or the size of another certificate. */
-export function thresholdOf(slice: TraceSlice, { kind, phase }: Saying): Readonly<{ stake: number; name: string }> {
-  const quorum = quorumOf(slice, phase);
-  const [smallest] = slice.certificates.filter(({ of }) => of === kind).sort((a, b) => a.needs - b.needs);
+/** The least stake of some votes that counts. `name` is like `a quorum`, and `lack` like `no quorum`. */
+export type VoteThreshold = Readonly<{ stake: number; isQuorum: boolean; name: string; lack: string }>;
+
+/** A quorum, or the size of another certificate. Null if the file counts such messages by a rule of its own. */
+export function thresholdOf(slice: TraceSlice, saying: Saying): VoteThreshold | null {
+  const { kind, phase } = saying;
+  const quorum = { stake: quorumOf(slice, phase), isQuorum: true, name: "a quorum", lack: "no quorum" };
+  const [smallest] = slice.tallies.filter(({ of }) => of === kind).sort((a, b) => a.needs - b.needs);
+  if (smallest === undefined) return slice.readsQuorum && !hasUnknownPlace(slice, saying) ? quorum : null;
   const needed = phase === null ? slice.quorum : phase === 1 ? slice.needed.first : slice.needed.last;
-  const isQuorumEnough = needed <= slice.quorum;
-  if (smallest === undefined || (smallest.needs >= quorum && isQuorumEnough)) return { stake: quorum, name: "a quorum" };
-  return { stake: smallest.needs, name: `enough for "${smallest.name}"` };
+  // Beside a larger certificate, such as a fast path, the rules can count a quorum themselves.
+  const countsQuorum = smallest.needs === quorum.stake || (smallest.needs > quorum.stake && slice.readsQuorum);
+  if (countsQuorum && needed <= slice.quorum) return quorum;
+  return {
+    stake: smallest.needs,
+    isQuorum: false,
+    name: `enough for "${smallest.name}"`,
+    lack: `too few for "${smallest.name}"`,
+  };
+}
+
+/** False if the threshold is unknown. */
+export function isEnough(slice: TraceSlice, vote: Saying, stake: number): boolean {
+  const threshold = thresholdOf(slice, vote);
+  return threshold !== null && stake >= threshold.stake;
+}
+
+/** Without a view, one of the message's other fields might count rounds. Then nobody knows which of them add up. */
+export function hasUnknownPlace({ protocol }: TraceSlice, saying: Saying | SliceMessage): boolean {
+  const namesView = "namesView" in saying ? saying.namesView : saying.view !== null;
+  return protocol.usesRuntime === true && !namesView && Object.values(saying.details).some((value) => typeof value === "number");
 }
 
 /** Such as `"fastCommit" or "finals" decides`. Empty unless the file declares that. */
@@ -92,14 +115,14 @@ export function pathsText({ paths, protocol }: TraceSlice): string {
   return texts.length === 0 ? "" : `${texts.join(" or ")} ${isConditional ? "can decide" : "decides"}`;
 }
 
-/** Such as `a quorum is 5, but "notarization" takes 4 votes`. */
+/** Such as `a quorum is 5, but "notarization" takes 4 votes`. It names only what the protocol uses. */
 export function sizesText(slice: TraceSlice): string {
   const { protocol, plan, quorum } = slice;
   const phaseOf = (kind: string) => protocol.words.phases.findIndex(({ name }) => name === kind);
-  const others = slice.certificates.filter(({ of, needs }) => needs !== quorumOf(slice, phaseOf(of)));
+  const others = slice.tallies.filter(({ of, needs }) => needs !== quorumOf(slice, phaseOf(of)));
   const sizes = [...groupBy(others, ({ needs }) => needs)].map(([votes, some]) => {
     const size = plan.stakes ? `stake ${votes}` : `${votes} vote${votes > 1 ? "s" : ""}`;
     return `${listed(some.map(({ name }) => `"${name}"`))} ${some.length > 1 ? "take" : "takes"} ${size}`;
   });
-  return `a quorum is ${quorum}${sizes.length === 0 ? "" : `, but ${sizes.join(", and ")}`}`;
+  return truthy([slice.usesQuorum && `a quorum is ${quorum}`, sizes.join(", and ")]).join(", but ");
 }

@@ -20,6 +20,8 @@ export interface RecordedReaction extends RecordedMoment {
   readonly isCopy: boolean;
   /** A message from a replica, the name of a timer, or null for anything else. */
   readonly cause: Letter | string | null;
+  /** If the cause is a timer: how long it was to run, and how long it has run. A script can fire it early. */
+  readonly timer: Readonly<{ ms: number; ranMs: number }> | undefined;
   /** The messages that the machine wanted to send. A liar sends other ones. */
   readonly honest: readonly Signed[];
   /** The replica's memory after the step, if the protocol shows it. */
@@ -91,6 +93,9 @@ export interface ToldMove extends RecordedMoment {
   readonly letter: Letter;
   readonly receiver: number;
 }
+
+/** The first and the last step in which a replica's rules have asked for one batch in vain. */
+export type BatchMiss = Readonly<{ replica: number; digest: string; first: number; last: number }>;
 
 export type Noted = TraceEvent & RecordedMoment;
 

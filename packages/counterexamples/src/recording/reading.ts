@@ -51,9 +51,37 @@ export class MessageReader {
   readonly #protocol: Protocol;
   readonly #replicas: number;
 
-  constructor(protocol: Protocol, replicas: number) {
+  readonly #knowsOwnFields: boolean;
+
+  /** @param knowsOwnFields whether a message without a field `digest` can name its batch in another field */
+  constructor(protocol: Protocol, replicas: number, knowsOwnFields = false) {
     this.#protocol = protocol;
     this.#replicas = replicas;
+    this.#knowsOwnFields = knowsOwnFields;
+  }
+
+  /** The batch that these fields of a message or certificate are about. */
+  digestIn(kind: string, fields: MessageFields): string | null {
+    if (typeof fields["digest"] === "string") return fields["digest"];
+    const value = fields[this.#batchFieldOf(kind) ?? ""];
+    const digest = isObject(value) ? value["digest"] : value;
+    // The field can also hold the hash of a block.
+    return typeof digest === "string" && this.batches.has(digest) ? digest : null;
+  }
+
+  /** For a kind without a field `digest`: the batch that it always has, or else its only digest. */
+  #batchFieldOf(kind: string): string | undefined {
+    const fields = this.#knowsOwnFields ? this.#protocol.plain?.table?.get(kind)?.fields : undefined;
+    // A message with a certificate usually reports that certificate, and only brings the batch along.
+    const certificates = Object.keys(this.#protocol.plain?.certificates ?? {});
+    const isReport = certificates.some((name) => fields?.has(name)) && kind !== this.#protocol.words.phases[0]?.name;
+    if (fields === undefined || fields.has("digest") || isReport) return undefined;
+    if (fields.has("batch")) return fields.get("batch")?.is === "batch" ? "batch" : undefined;
+    const digests = [...fields].filter(([, type]) => {
+      const inner = type.is === "nullable" ? type.of : type;
+      return inner.is === "simple" && inner.name === "digest";
+    });
+    return digests.length === 1 ? digests[0]?.[0] : undefined;
   }
 
   viewIn(fields: MessageFields): number | null {
@@ -108,8 +136,15 @@ export class MessageReader {
     const named = usesRuntime ? words.phases.findIndex(({ name }) => name === own.name) : -1;
     const phase = named >= 0 ? named : placeInRound(statement.kind);
     const none = phase === null ? null : statement.kind === "other" ? NIL : EMPTY_DIGEST;
-    const digest = typeof fields["digest"] === "string" ? fields["digest"] : fields["digest"] === null ? none : null;
-    const told = [words.view, words.seq, "view", "seq", "digest", ...(digest === null ? [] : ["batch"])];
+    const digest = this.digestIn(own.name, fields) ?? (fields["digest"] === null ? none : null);
+    const told = [
+      words.view,
+      words.seq,
+      "view",
+      "seq",
+      "digest",
+      ...(digest === null ? [] : ["batch", this.#batchFieldOf(own.name)]),
+    ];
     const details = Object.fromEntries(Object.entries(fields).filter(([name]) => !told.includes(name)));
     return {
       kind: own.name,

@@ -3,6 +3,7 @@ import type { Action, Flight, RunningTimer, Step, Watcher, World } from "@bft/si
 import type { ExchangeListener } from "@bft/sim/program";
 import { AfterFaults } from "./after-faults.js";
 import type {
+  BatchMiss,
   Letter,
   Noted,
   RecordedExchange,
@@ -34,6 +35,8 @@ export class RunRecording implements Watcher {
   readonly lastSteps = new Map<number, RecordedReaction>();
   /** The ticks of the steps in which each replica has started. */
   readonly starts = new Map<number, number[]>();
+  /** Whether the rules of a user's file have read `replica.quorum`. Null for any other protocol. */
+  readsQuorum: boolean | null = null;
   readonly reports = new ProgramReports();
   /** Empty without `withExchanges`. */
   readonly exchanges: RecordedExchange[] = [];
@@ -45,6 +48,9 @@ export class RunRecording implements Watcher {
   readonly #broadcast = new WeakSet<Signed>();
   /** The trace reports an execution only once it is on disk. This finds its step. */
   readonly #executing = new WeakMap<object, Pick<RecordedExecution, "reaction" | "proof">>();
+  readonly #misses = new Map<string, BatchMiss>();
+  /** The latest start of each timer of each process. */
+  readonly #timers = new Map<string, Readonly<{ at: number; ms: number }>>();
   #world: World | null = null;
   #latest: RecordedReaction | null = null;
   /** The time of each step. */
@@ -80,6 +86,10 @@ export class RunRecording implements Watcher {
 
   get moves(): readonly ToldMove[] {
     return this.#afterFaults?.moves ?? [];
+  }
+
+  get misses(): readonly BatchMiss[] {
+    return [...this.#misses.values()];
   }
 
   get restarts(): readonly Restart[] {
@@ -122,7 +132,10 @@ export class RunRecording implements Watcher {
     this.#afterFaults?.onStep(this.#now, replica, cause, effects);
     const remembered = isKept ? (machine.remembered?.() ?? this.reports.memoryOf(process)) : undefined;
     const place = isKept && this.#world?.protocol.placeOf === undefined ? placeOf(machine) : undefined;
-    const reaction = { ...this.#now, replica, isCopy: process !== replica, cause, honest: news, remembered, place };
+    const started = typeof cause === "string" ? this.#timers.get(`${process} ${cause}`) : undefined;
+    const timer = started && { ms: started.ms, ranMs: this.#now.at - started.at };
+    const reaction = { ...this.#now, replica, isCopy: process !== replica, cause, timer, honest: news, remembered, place };
+    this.#noteAsked(replica, machine);
     this.#latest = reaction;
     this.lastSteps.set(replica, reaction);
     this.reports.noteDecisions(reaction, effects);
@@ -134,9 +147,20 @@ export class RunRecording implements Watcher {
     for (const effect of effects) {
       if (effect.kind === "executed") this.#executing.set(effect.requests, { reaction, proof: machine.proofOf?.(effect.seq) });
       if (effect.kind === "broadcast") this.#broadcast.add(effect.signed);
+      if (effect.kind === "start-timer") this.#timers.set(`${process} ${effect.timer}`, { at: this.#now.at, ms: effect.delayMs });
     }
     for (const signed of own) this.#letterOf(signed, reaction)?.to.add(replica);
   };
+
+  #noteAsked(replica: number, machine: Step["machine"]): void {
+    const asked = machine.askedByRules?.();
+    if (asked === undefined) return;
+    this.readsQuorum ||= asked.quorum;
+    for (const digest of asked.batches) {
+      const key = `${replica} ${digest}`;
+      this.#misses.set(key, { replica, digest, first: this.#misses.get(key)?.first ?? this.#tick, last: this.#tick });
+    }
+  }
 
   #noteTaken({ taken, takings }: Letter, replica: number): void {
     if (!taken.has(replica)) taken.set(replica, this.#tick);

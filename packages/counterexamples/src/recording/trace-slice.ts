@@ -10,15 +10,16 @@ import {
   stakeOf,
   thresholdsOf,
   type VotesToDecide,
+  viewInEpoch,
   without,
 } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { rulesOf } from "@bft/observe/account";
 import { type Plan, simProtocolNamed } from "@bft/sim";
 import { declaredThresholds, type Threshold } from "./declaration.js";
 import { ownersOf } from "./evidence.js";
-import type { Letter, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
+import type { BatchMiss, Letter, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
+import { withOwnWords } from "./own-words.js";
 import { isChainedProgram, sayingsOf } from "./program-reports.js";
 import { MessageReader, operationsOf, type Saying } from "./reading.js";
 import type { RunRecording } from "./recording.js";
@@ -31,6 +32,12 @@ const RELAYS: readonly string[] = [ADDED.forward, ADDED.wanted, ADDED.blocks];
 
 /** Traces round their times. */
 const ROUNDING_MS = 0.001;
+
+/** A report draws the messages about at most so many numbers after its own. */
+const NUMBERS_AHEAD = 4;
+
+/** The ids of findings depend on the messages of a slice, so a slice for an id selects them as it always has. */
+export type SlicePurpose = "report" | "id";
 
 /** The part of a run that its report is about: one sequence number, up to the violation. */
 export class TraceSlice {
@@ -45,6 +52,8 @@ export class TraceSlice {
   readonly replicas: number;
   /** The certificates that the protocol declares, with their sizes in this cluster. */
   readonly certificates: readonly Threshold[];
+  /** Those that count votes. A certificate of one vote only lets others pass on a signed message. */
+  readonly tallies: readonly Threshold[];
   /** The kinds of messages that `bft` sends on the file's behalf. */
   readonly addedKinds: readonly string[];
   /** For each way to decide that the file declares, the names of its certificates. */
@@ -53,6 +62,12 @@ export class TraceSlice {
   readonly decidesByProof: boolean;
   /** The same as `replica.quorum`. A certificate can have another size. */
   readonly quorum: number;
+  /** False for a user's file whose rules never read that number. */
+  readonly readsQuorum: boolean;
+  /** Whether the rules read it, or a certificate has that size. Otherwise, a report must not speak of a quorum. */
+  readonly usesQuorum: boolean;
+  /** False if no message names a view. All messages then have the view 0, which a report must not mention. */
+  readonly hasViews: boolean;
   readonly needed: VotesToDecide;
   /** True if a leader casts no first vote, because its proposal counts as one. */
   readonly isProposalVote: boolean;
@@ -75,15 +90,22 @@ export class TraceSlice {
   /** What they say, if they have a part in any decision. */
   readonly sayings = new Map<Letter, Saying>();
   readonly lastSteps: ReadonlyMap<number, RecordedReaction>;
+  /** Of the whole run, even if the slice ends earlier. */
+  readonly whole: Readonly<{ end: number; reactions: readonly RecordedReaction[]; misses: readonly BatchMiss[] }>;
   /** The executions of `seq` by correct replicas. */
   readonly executions: readonly RecordedExecution[];
   /**
-   * In the order in which they were sent. In a chain, they include those about later blocks.
-   * The ids of findings depend on which messages these are (signature.ts).
+   * In the order in which they were sent. In a chain, they include those about later blocks. For a report, they
+   * also include those about other numbers that have had a part in this one.
    */
   readonly messages: readonly SliceMessage[];
+  /** The highest number about which a report draws messages, if replicas that work ahead have got further. */
+  readonly drawnUpTo: number | null = null;
   /** The views with a proposal for any number. */
   readonly #proposed = new Set<number>();
+  readonly #isForReport: boolean;
+  /** False if the rules never set `replica.view`. */
+  readonly #setsView: boolean;
   readonly #places: ReadonlyMap<number | undefined, readonly RecordedReaction[]>;
   readonly #byLetter = new Map<Letter["signed"], SliceMessage>();
   readonly #evidence = new Map<Letter["signed"], Letter>();
@@ -93,17 +115,25 @@ export class TraceSlice {
   readonly #left = new Map<string, SliceMessage | undefined>();
 
   /** @param endsAt for a loop, whose later turns say nothing new */
-  constructor(plan: Plan, recording: RunRecording, violation: Violation, endsAt = Number.POSITIVE_INFINITY) {
+  constructor(
+    plan: Plan,
+    recording: RunRecording,
+    violation: Violation,
+    endsAt = Number.POSITIVE_INFINITY,
+    purpose: SlicePurpose = "report",
+  ) {
     const until = <T extends { readonly at: number }>(all: readonly T[]) => all.filter(({ at }) => at <= this.endsAt);
     this.plan = plan;
     const { decisions, hasRounds } = recording.reports;
-    const protocol = protocolNamed(plan.protocol);
+    this.#isForReport = purpose === "report";
+    this.index = new RunIndex(plan, recording);
+    this.liars = this.index.liars;
+    const ofCorrect = recording.letters.filter(({ from }) => !this.lies(from));
+    const protocol = this.#isForReport ? withOwnWords(this.index.protocol, ofCorrect) : this.index.protocol;
     this.protocol = hasRounds
       ? { ...protocol, words: { ...protocol.words, view: "round", seq: "height", noOp: "block without new requests" } }
       : protocol;
     this.violation = violation;
-    this.index = new RunIndex(plan, recording);
-    this.liars = this.index.liars;
     // The checkers judge an execution only once it is durable. By then, its rival can have come, too.
     const isDeferred =
       stakeOf(plan, this.liars) > (this.protocol.toleratesLies ? plan.faults : 0) && violation.checker !== "agreement";
@@ -114,7 +144,8 @@ export class TraceSlice {
     const executions = until(decisions.length > 0 ? decisions : recording.executions).filter(
       ({ replica }) => !this.liars.includes(replica),
     );
-    this.seq = violation.seq ?? violation.height ?? this.#stuckHeight(decisions) ?? this.#seqAfter(executions);
+    this.seq =
+      violation.seq ?? violation.height ?? this.#stuckHeight(decisions) ?? this.#lowestOpen() ?? this.#seqAfter(executions);
     this.executions = executions.filter(({ seq }) => seq === this.seq);
     const entered = this.events.findLast((each) => each.kind === "cluster-entered" && each.seq < this.seq);
     const { replicas, faults } = entered?.kind === "cluster-entered" ? entered : plan;
@@ -122,7 +153,11 @@ export class TraceSlice {
     const { quorum, needed, proposalIsVote } = rulesOf(plan.protocol, replicas, faults, "ordered", plan.stakes);
     const cluster = { replicas, faults, quorum, stakes: plan.stakes };
     this.certificates = declaredThresholds({ ...plan, replicas, faults });
+    this.tallies = this.certificates.filter(({ needs, countsProposal }) => needs > 1 || needs >= quorum || countsProposal);
     this.quorum = quorum;
+    this.readsQuorum = recording.readsQuorum !== false;
+    this.usesQuorum =
+      this.readsQuorum || this.tallies.some(({ needs, countsProposal }) => needs + Number(countsProposal) === quorum);
     this.needed = needed;
     const module = protocol.plain?.module;
     this.addedKinds = module?.addedKinds ?? [];
@@ -131,13 +166,26 @@ export class TraceSlice {
     this.correct = without(range(replicas), ...this.liars);
     const here = this.reactions.filter(({ place, replica }) => place?.seq === this.seq && !this.lies(replica));
     this.#places = groupBy(here, ({ place }) => place?.view);
-    this.reader = new MessageReader(this.protocol, replicas);
+    this.#setsView = this.reactions.some(({ place }) => place !== undefined && viewInEpoch(place.view) > 0);
+    this.whole = {
+      end: recording.lastTickAt(Number.POSITIVE_INFINITY),
+      reactions: recording.reactions,
+      misses: recording.misses,
+    };
+    this.reader = new MessageReader(this.protocol, replicas, this.#isOfFile);
     const before = executions.find(({ seq }) => seq === this.seq - 1)?.tick ?? 0;
     this.letters = until(recording.letters);
     this.isChainedProgram = isChainedProgram(this.letters, decisions);
     this.lastSteps = recording.lastSteps;
+    const placed = this.#placed(until(this.index.sent));
     // Any block of a DAG can have a part in any later decision.
-    this.messages = this.#joined(this.#select(until(this.index.sent), protocol.hasLinks ? 0 : before));
+    const usual = this.#select(placed, protocol.hasLinks ? 0 : before);
+    const further = this.#isForReport ? this.#ofOtherNumbers(placed, usual) : [];
+    const drawn = further.filter(({ seq }) => (seq ?? 0) <= this.seq + NUMBERS_AHEAD);
+    if (drawn.length < further.length) this.drawnUpTo = this.seq + NUMBERS_AHEAD;
+    const chosen = new Set([...usual, ...drawn]);
+    this.messages = this.#joined(placed.filter((each) => chosen.has(each)));
+    this.hasViews = protocol.usesRuntime !== true || placed.some(({ namesView }) => namesView);
     for (const { digest, requests } of executions)
       if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
     const truths = [...this.sayings].flatMap(([{ from }, saying]) => (this.lies(from) ? [] : saying));
@@ -169,30 +217,85 @@ export class TraceSlice {
     return decisions.find(({ seq }) => stakeOf(plan, past(seq)) < quorum)?.seq;
   }
 
+  /** If only some replicas execute a batch, and the others never learn of it, the stall begins with those others. */
+  #lowestOpen(): number | undefined {
+    if (this.violation.checker !== "liveness" || !this.#isOfFile) return undefined;
+    const core = this.plan.heal.core.filter((id) => !this.lies(id));
+    const numbers = core.flatMap((id) => this.reactions.findLast(({ replica }) => replica === id)?.place?.seq ?? []);
+    const isStillDeciding = this.violation.witness?.kind === "none" && this.violation.witness.isDeciding === true;
+    return distinct(numbers).length > 1 && !isStillDeciding ? Math.min(...numbers) : undefined;
+  }
+
   /** A stall is about the first number that nobody has executed. Other violations are about the latest executed one. */
   #seqAfter(executions: readonly RecordedExecution[]): number {
     const highest = executions.reduce((most, { seq }) => Math.max(most, seq), 0);
     return this.violation.checker === "liveness" ? highest + 1 : Math.max(1, highest);
   }
 
-  /**
-   * The ids of findings depend on this selection, so it must not change.
-   * @param before the tick at which the previous number was first executed
-   */
-  #select(letters: readonly Letter[], before: number): readonly SliceMessage[] {
-    const latest = new Map<number, number>();
+  /** Reads the messages, and gives each a view. */
+  #placed(letters: readonly Letter[]): readonly SliceMessage[] {
     const ofProgram = sayingsOf(simProtocolNamed(this.plan.protocol), this.letters, this.seq);
     const read = ({ program, signed, from, to }: Letter) =>
       program ? ofProgram(program, from) : this.reader.read(signed, this.seq, [...to][0]);
-    const all = letters.flatMap((letter): SliceMessage[] => {
+    for (const letter of letters) {
       const said = letter.from < this.replicas && read(letter);
       if (said) this.sayings.set(letter, said);
-      if (!said || this.#isProof(letter, said) || (said.view === null && said.seq === null)) return [];
-      const view = said.view ?? latest.get(letter.from) ?? 0;
+    }
+    const isPlaced = ({ view, seq }: Saying) => view !== null || seq !== null;
+    const placesNone = ![...this.sayings.values()].some(isPlaced);
+    // A file can have its own words for views and numbers without declaring them.
+    const isOwnStep = (letter: Letter, { kind, digest }: Saying) =>
+      this.#isOfFile && !this.addedKinds.includes(kind) && (placesNone || digest !== null || hasBatch(letter));
+    const latest = new Map<number, number>();
+    // A scripted liar follows no views, so its message belongs where its correct receivers are.
+    const latestOf = ({ from, to }: Letter) => {
+      const receivers = this.#isOfFile && this.lies(from) ? this.correct.filter((id) => to.has(id)) : [];
+      return Math.max(...(receivers.length > 0 ? receivers : [from]).map((id) => latest.get(id) ?? 0));
+    };
+    return [...this.sayings].flatMap(([letter, said]): SliceMessage[] => {
+      if (this.#isProof(letter, said) || !(isPlaced(said) || isOwnStep(letter, said))) return [];
+      const view = said.view ?? latestOf(letter);
       latest.set(letter.from, view);
       if (said.phase === 0) this.#proposed.add(view);
       return [{ ...letter, ...said, view, namesView: said.view !== null }];
     });
+  }
+
+  /** True in the report of a one-file protocol without links. */
+  get #isOfFile(): boolean {
+    return this.#isForReport && this.protocol.usesRuntime === true && this.protocol.hasLinks !== true;
+  }
+
+  /**
+   * The messages about other numbers that correct replicas have sent, or that have changed their memory or made them
+   * execute, while they were at this number. With a window, each number is decided by its own messages.
+   */
+  #ofOtherNumbers(all: readonly SliceMessage[], usual: readonly SliceMessage[]): readonly SliceMessage[] {
+    const isElsewhere = ({ seq }: SliceMessage) => seq !== null && seq !== this.seq;
+    if (!this.#isOfFile || this.protocol.plain?.module.window === true || usual.some(isElsewhere)) return [];
+    const changes = this.correct.flatMap((replica) => {
+      const steps = this.reactions.filter((each) => each.replica === replica);
+      const isChange = (step: RecordedReaction, before: RecordedReaction | undefined) =>
+        before?.place?.seq === this.seq && step.place?.seq === this.seq && !isSameMemory(before, step);
+      return steps.filter((step, index) => isChange(step, steps[index - 1]));
+    });
+    const steps = [...changes, ...this.executions.flatMap(({ reaction }) => reaction ?? [])];
+    const causes = new Set(steps.flatMap(({ cause }) => (cause instanceof Object ? cause.signed : [])));
+    const isAhead = ({ from, seq, reaction }: SliceMessage) =>
+      !this.lies(from) && (seq ?? 0) > this.seq && reaction?.place?.seq === this.seq;
+    const found = all.filter((each) => isElsewhere(each) && (isAhead(each) || causes.has(each.signed)));
+    // In a chain, a replica's own block can be the one that makes it execute.
+    const isChain = found.some(({ seq }) => (seq ?? 0) > this.seq);
+    const isDeciding = (each: SliceMessage) =>
+      isElsewhere(each) && this.executions.some(({ reaction }) => reaction === each.reaction);
+    return isChain ? distinct([...found, ...all.filter(isDeciding)]) : found;
+  }
+
+  /**
+   * The ids of findings depend on this selection, so it must not change.
+   * @param before the tick at which the previous number was first executed
+   */
+  #select(all: readonly SliceMessage[], before: number): readonly SliceMessage[] {
     const ofCorrect = all.filter(({ from }) => !this.liars.includes(from));
     const about = all.filter(({ seq }) => seq === this.seq);
     const first = Math.min(before, about[0]?.tick ?? before);
@@ -258,7 +361,7 @@ export class TraceSlice {
 
   /** A vote is a later phase than the proposal, or what a certificate consists of. */
   isVote({ kind, phase }: Saying): boolean {
-    return phase === null ? this.certificates.some(({ of }) => of === kind) : phase > 0;
+    return phase === null ? this.tallies.some(({ of }) => of === kind) : phase > 0;
   }
 
   isVoteOrProposal(saying: Saying): boolean {
@@ -316,14 +419,26 @@ export class TraceSlice {
 
   /** The view in which a replica is at the end. Its messages can name later ones. */
   standingOf(replica: number): number {
-    return this.reactions.findLast((each) => each.replica === replica)?.place?.view ?? 0;
+    const reported = this.reactions.findLast((each) => each.replica === replica)?.place?.view ?? 0;
+    // The rules need not set `replica.view`. Then the replica's last message about a batch has to tell.
+    const last = this.#setsView ? undefined : this.sentBy(replica).findLast(({ digest }) => digest !== null);
+    return Math.max(reported, last?.view ?? 0);
   }
 
   /** The same for messages of one kind, view and batch, if they also agree in what a certificate needs. */
-  ballotOf({ kind, view, seq, digest, details }: Saying): string {
+  ballotOf(message: SliceMessage): string {
+    const { kind, view, seq, digest, details } = message;
     const rules = this.certificates.filter(({ of }) => of === kind);
-    const fields = rules[0]?.same.filter((field) => rules.every(({ same }) => same.includes(field))) ?? [];
-    return JSON.stringify([kind, view, seq, digest, ...fields.map((field) => details[field])]);
+    const isViewless = this.#isViewless(message);
+    // Without a view and a certificate, any field might be the one that tells rounds or blocks apart.
+    const unruled = isViewless ? Object.keys(details) : [];
+    const fields = rules[0]?.same.filter((field) => rules.every(({ same }) => same.includes(field))) ?? unruled;
+    return JSON.stringify([kind, isViewless ? null : view, seq, digest, ...fields.map((field) => details[field])]);
+  }
+
+  /** Whether the message's `view` only says where a report puts it. */
+  #isViewless({ namesView }: SliceMessage): boolean {
+    return this.#isOfFile && !namesView;
   }
 
   /** The messages with the same ballot. They include `message`. */
@@ -350,6 +465,7 @@ export class TraceSlice {
   /** Whether `replica` got the message before it spoke of a later view, or while it still acted in this one. */
   isInTime(message: SliceMessage, replica: number): boolean {
     const { view } = message;
+    if (this.#isViewless(message)) return (this.index.arrival(message, replica) ?? Number.POSITIVE_INFINITY) <= this.end;
     const deadline = getOrCreate(this.#deadlines, `${replica} ${view}`, () => {
       const vote = this.sentBy(replica).findLast((each) => each.view === view && this.isVoteOrProposal(each));
       const execution = this.executions.findLast(
@@ -359,6 +475,14 @@ export class TraceSlice {
     });
     return (this.index.arrival(message, replica) ?? Number.POSITIVE_INFINITY) <= deadline;
   }
+}
+
+export function hasBatch({ signed: { message } }: Letter): boolean {
+  return "batches" in message && Array.isArray(message.batches) && message.batches.length > 0;
+}
+
+function isSameMemory({ remembered: before = {} }: RecordedReaction, { remembered: after = {} }: RecordedReaction): boolean {
+  return Object.keys(after).every((field) => after[field] === before[field]);
 }
 
 /** Timeouts can double, so views still go on if one has begun after this share of the time limit. */

@@ -2,10 +2,13 @@ import { bytesEqual, distinct, getOrCreate, groupBy, viewInEpoch } from "@bft/co
 import { chainKindOf } from "../recording/declaration.js";
 import type { MessageFields } from "../recording/notes.js";
 import type { Saying } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import { hasBatch, type SliceMessage, type TraceSlice } from "../recording/trace-slice.js";
 
 /** A message, a certificate or a part of a memory that names a batch. Its `details` can have the id of a block. */
 export type BlockMention = Pick<Saying, "digest" | "view" | "seq"> & Readonly<{ details?: MessageFields }>;
+
+/** Nobody can count more primes. */
+const RIVALS_MAX = 3;
 
 /**
  * The blocks of a report, and their ancestors. In a declared chain, `id` names a block, and `parent` its parent. In any
@@ -20,6 +23,7 @@ export class ReportBlocks {
   readonly #byPlace: ReadonlyMap<string, readonly SliceMessage[]>;
   readonly #byId: ReadonlyMap<unknown, readonly SliceMessage[]>;
   readonly #mentionsIn: (details: MessageFields) => readonly BlockMention[];
+  readonly #rivals = new Map<number, readonly SliceMessage[]>();
   readonly #roots = new Map<SliceMessage, string | null>();
 
   constructor(slice: TraceSlice, mentionsIn: (details: MessageFields) => readonly BlockMention[]) {
@@ -67,6 +71,26 @@ export class ReportBlocks {
     return digests.length > 1 && digests.includes(digest) ? digests.indexOf(digest) : null;
   }
 
+  /**
+   * The same for blocks of another number whose ancestors are unknown, but from 1. Such a block is a message with a
+   * batch. Null also if the mention fits several of them.
+   */
+  rivalIndexOf(about: BlockMention): number | null {
+    const { seq, digest, details = {} } = about;
+    if (seq === null || seq === this.#slice.seq || this.rootOf(about) !== null) return null;
+    const rivals = getOrCreate(this.#rivals, seq, () => this.#blocksAt(seq));
+    const agrees = ([field, value]: readonly [string, unknown]) => !(field in details) || isEqual(details[field], value);
+    const [only, other] = rivals.filter((each) => each.digest === digest && Object.entries(each.details).every(agrees));
+    return rivals.length > 1 && only !== undefined && other === undefined ? 1 + rivals.indexOf(only) : null;
+  }
+
+  #blocksAt(seq: number): readonly SliceMessage[] {
+    const carriers = this.#slice.messages.filter((each) => each.seq === seq && hasBatch(each));
+    const blocks = carriers.filter(({ kind }) => kind === carriers[0]?.kind);
+    const versions = groupBy(blocks, ({ digest, details }) => JSON.stringify([digest, details]));
+    return versions.size > RIVALS_MAX ? [] : [...versions.values()].map(([first]) => first);
+  }
+
   /** Whether this proposal only passes on an equal one that its sender has got. */
   isEcho(message: SliceMessage): boolean {
     const { from, tick, phase, signed } = message;
@@ -86,6 +110,10 @@ export class ReportBlocks {
     const parents = named.filter((each) => each.seq === Number(seq) - 1);
     return onlyOf(parents.map((each) => this.rootOf(each)));
   }
+}
+
+function isEqual(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 function onlyOf(roots: readonly (string | null)[]): string | null {

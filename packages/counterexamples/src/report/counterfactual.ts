@@ -1,7 +1,7 @@
 import { bytesEqual, distinct, type Input } from "@bft/core";
 import { Checks, harmOf, isLead } from "@bft/observe";
 import { factsOf, hasRandomNetwork, invariantsOf, type Plan, simulate, type Watcher, type World } from "@bft/sim";
-import type { Letter } from "../recording/notes.js";
+import type { Letter, RecordedReaction } from "../recording/notes.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import type { Pointer } from "./drafts.js";
 
@@ -16,6 +16,8 @@ const IN_LOOP = { spareSteps: 500, runs: 2 };
 /** After the faults, a cluster that stores nothing and enters no round in so many steps has come to rest. */
 const RESTING_STEPS = 1_000;
 const stepsSpent = new WeakMap<TraceSlice, number>();
+/** The steps of each changed run so far. */
+const ticks = new WeakMap<World, number>();
 
 /** Any change shifts the later draws of a random network. But one that duplicates every message draws nothing. */
 export function dependsOnChance({ plan }: TraceSlice): boolean {
@@ -52,6 +54,7 @@ export function isHarmless(slice: TraceSlice, plan: Plan, watcher: Omit<Watcher,
       if (honest.some((each) => each.kind === "decided" && each.height > slice.seq)) behind.delete(replica);
       const isChange = honest.some(({ kind }) => kind === "persist" || kind === "round-entered");
       if (isChange || world.scheduler.now <= plan.heal.at) lastChange = steps;
+      ticks.set(world, (ticks.get(world) ?? 0) + 1);
       if (++steps === lastStep) world.end();
     };
   };
@@ -87,6 +90,28 @@ function among(letters: readonly Letter[]): (input: Input) => boolean {
 export function needsMessages(slice: TraceSlice, letters: readonly Letter[]): boolean {
   const isWithheld = among(letters);
   return isHarmlessWithout(slice, (_, input) => isWithheld(input));
+}
+
+/** Whether the violation goes away if the replica gets these messages just before the timer of this step fires. */
+export function isHarmlessIfFirst(
+  slice: TraceSlice,
+  letters: readonly Letter[],
+  { replica, cause, at, tick }: RecordedReaction,
+): boolean {
+  return isHarmless(slice, slice.plan, {
+    onWorld(world) {
+      let hasDelivered = false;
+      world.withholds = (id, input) => {
+        const isTheStep = input.kind === "timer-fired" && id === replica && input.timer === cause && world.scheduler.now === at;
+        const member = world.replicas[id];
+        if (!isTheStep || hasDelivered || member === undefined || (ticks.get(world) ?? 0) < tick - 1) return false;
+        hasDelivered = true;
+        for (const { signed } of letters) member.take({ kind: "message", signed, via: signed.signer });
+        // A message can start the timer anew.
+        return member.timers.dueAt(input.timer) !== null;
+      };
+    },
+  });
 }
 
 /** Whether the violation goes away if the replicas don't get the inputs of these steps, and nobody their messages. */

@@ -37,7 +37,7 @@ export function dagScenesOf(
   const wanted = [...picture.rounds.filter((each) => each >= round), ...picture.rounds.filter((each) => each < round).reverse()];
   const { rounds, ...grid } = picture.grid(wanted, { liars, width: WIDTH, gap: 2 });
   const opening = [
-    `${protocol.title}: ${replicas} replicas${plan.stakes ? ` with stakes ${plan.stakes}` : ""}, ${sizesText(slice)}.`,
+    `${truthy([`${protocol.title}: ${replicas} replicas${plan.stakes ? ` with stakes ${plan.stakes}` : ""}`, sizesText(slice)]).join(", ")}.`,
     liars.length === 0 ? "Nobody lies." : `The ${liars.length > 1 ? "liars are" : "liar is"} ${replicaList(liars)}.`,
     "2@5 is the block of replica 2 in round 5.",
   ];
@@ -96,7 +96,8 @@ function stallIn(slice: TraceSlice, picture: DagPicture): Focus {
     round: open[0] ?? top,
     texts: [
       `No leader is committed${since}, and the blocks reach round ${viewName(top)}.`,
-      stakeOf(plan, authors) < quorum && `That round has blocks only from ${ids(authors)}, which is no quorum.`,
+      stakeOf(plan, authors) < quorum &&
+        `That round has blocks only from ${ids(authors)}${slice.usesQuorum ? ", which is no quorum" : ""}.`,
       leader !== undefined &&
         next.length > 0 &&
         `Replica ${leader.author} leads round ${viewName(leader.round)} with a block; ${supportText(slice, picture, next, leader.round, [leader.block])}`,

@@ -14,13 +14,13 @@ import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
 import { ids, type ReportNames, sendersOf } from "./names.js";
 import { whyAccepted, whyExecuted } from "./questions.js";
-import { executionFact, groundsOf, hasOtherProof } from "./views.js";
+import { executionFact, groundsOf, hasOtherProof, timerText } from "./views.js";
 
 // The two decisions of a fork, and the votes behind them.
 
-/** Whether these votes reach their threshold if the liars add theirs. */
+/** Whether these votes reach their threshold if the liars add theirs. With an unknown threshold, they might. */
 export function canBeEnough(slice: TraceSlice, vote: SliceMessage): boolean {
-  return stakeOf(slice.plan, [...sendersOf(slice.alike(vote)), ...slice.liars]) >= thresholdOf(slice, vote).stake;
+  return stakeOf(slice.plan, [...sendersOf(slice.alike(vote)), ...slice.liars]) >= (thresholdOf(slice, vote)?.stake ?? 0);
 }
 
 /** The last view in which the batch got votes before its execution, and those of the votes that have decided it. */
@@ -44,10 +44,10 @@ export function chainsOf(slice: TraceSlice, names: ReportNames, rivals: readonly
   // A block whose parent is unknown would be missing in its chain.
   if (later === undefined || votes.some((each) => each.digest !== NIL && names.root(each) === null)) return null;
   const threshold = thresholdOf(slice, later);
+  if (threshold === null) return null;
   const needsLiars = (vote: SliceMessage) => stakeOf(slice.plan, sendersOf(slice.alike(vote))) < threshold.stake;
   const blockText = (vote: SliceMessage) => {
-    const { digest, view } = vote;
-    return `${names.sign({ ...vote, digest: digest ?? NIL })} in ${names.view(view)}${needsLiars(vote) ? "*" : ""}`;
+    return `${names.dated(vote, names.sign({ ...vote, digest: vote.digest ?? NIL }))}${needsLiars(vote) ? "*" : ""}`;
   };
   const chains = rivals.map((rival) => {
     const blocks = distinct(votes.filter((each) => names.root(each) === rival).map(blockText));
@@ -106,14 +106,17 @@ export function executionDraft(slice: TraceSlice, names: ReportNames, execution:
   const grounds = groundsOf(slice, execution);
   const [first] = grounds;
   const what = first?.digest === digest && first.seq === slice.seq ? first.kind : first && names.kindFor(first);
-  const after = first && `, after ${names.dated(first, `${what} from ${ids(sendersOf(grounds))}`)}`;
+  const messages = first && `after ${names.dated(first, `${what} from ${ids(sendersOf(grounds))}`)}`;
+  const after = truthy([timerText(execution), messages])
+    .map((text) => `, ${text}`)
+    .join("");
   const certificates = distinct(certificatesIn(execution.proof).map((votes) => certificateText(slice, names, votes)));
   const proof = hasOtherProof(slice, execution) ? ` Its proof has ${certificates.slice(0, BLOCKS_MAX).join("; ")}.` : "";
   // If the last message is a vote in the proof, the proof says it all.
   const isInProof =
     proof !== "" && first !== undefined && certificatesIn(execution.proof).some((votes) => isMadeOf(slice, votes, first));
   const by = decidedByText(slice, names, execution);
-  const rest = by === null ? `${isInProof ? "" : (after ?? "")}.${proof}` : `${by}.`;
+  const rest = by === null ? `${isInProof ? "" : after}.${proof}` : `${by}.`;
   const text = `Replica ${replica} executes ${names.batch({ digest, view: null, seq: null })}${rest}`;
   const arrows = arrowsOf(slice, names, grounds).filter(({ to }) => to === replica);
   return {
@@ -128,7 +131,10 @@ export function overlapOf(slice: TraceSlice, names: ReportNames, executions: rea
   const grounds = executions.map((each) => groundsOf(slice, each));
   const [first = [], second = []] = grounds.map((messages) => sendersOf(messages));
   const both = first.filter((id) => second.includes(id));
-  const areVotes = grounds.flat().every(({ phase }) => phase) && !executions.some((each) => hasOtherProof(slice, each));
+  // A file without phases can still count messages for the executed batch.
+  const isCounted = (some: readonly SliceMessage[], index: number) =>
+    some.every(({ phase, digest }) => phase || (phase === null && some.length > 1 && digest === executions[index]?.digest));
+  const areVotes = grounds.every(isCounted) && !executions.some((each) => hasOtherProof(slice, each));
   if (first.length === 0 || second.length === 0 || !areVotes || !both.every((id) => slice.lies(id))) return null;
   const shared = both.length === 0 ? "no replica" : `only the liar${both.length > 1 ? "s" : ""} ${ids(both)}`;
   const text = `One execution follows messages from ${ids(first)}, the other from ${ids(second)}: they have ${shared} in common.`;

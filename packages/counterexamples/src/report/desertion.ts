@@ -25,11 +25,12 @@ export function desertionOf(slice: TraceSlice, names: ReportNames, settled: Slic
   const earlier = first && backingOf(first);
   if (first === undefined || earlier === undefined) return null;
   const alike = all.filter(({ kind }) => kind === first.kind);
-  const { from, view, tick } = first;
-  const step = `In ${names.view(view)}, ${names.replica(from, view)} sends ${names.kindFor(first)}`;
+  const { from, view, tick, namesView } = first;
+  const step = `${names.actor(from, first)} sends ${names.kindFor(first)}`;
+  const when = namesView ? ` in that ${slice.protocol.words.view}` : "";
   const others = without(sendersOf(alike), from);
   const too = others.length === 0 ? "" : ` So ${others.length > 1 ? "do" : "does"} ${ids(others)}.`;
-  const text = `${step}, although it has sent ${names.kindFor(earlier)} in that ${slice.protocol.words.view}.${too}${effectText(slice, names, alike)}`;
+  const text = `${step}, although it has sent ${names.kindFor(earlier)}${when}.${too}${effectText(slice, names, alike)}`;
   const candidates = alike.length > 1 ? [[first], alike] : [alike];
   return {
     drafts: [draft(text, "fatal", WEIGHTS.vital, tick, arrowsOf(slice, names, alike))],
@@ -44,7 +45,9 @@ function effectText(slice: TraceSlice, names: ReportNames, seconds: readonly Sli
   const [first] = seconds as readonly [SliceMessage];
   const voters = sendersOf(slice.alike(first));
   const rest = without([...voters, ...slice.liars], ...sendersOf(seconds));
-  const { stake, name } = thresholdOf(slice, first);
+  const threshold = thresholdOf(slice, first);
+  if (threshold === null) return "";
+  const { stake, name } = threshold;
   if (stakeOf(slice.plan, voters) < stake || stakeOf(slice.plan, new Set(rest)) >= stake) return "";
   return ` Without such second votes, ${names.kindFor(first)} would not have ${name}.`;
 }

@@ -112,7 +112,7 @@ export function supportText(
       return stakeOf(slice.plan, voters) >= slice.quorum;
     });
   const first = `of those in round ${viewName(round + 1)}, ${votesText(picture, next, targets)}.`;
-  if (slice.certificates.length > 0 || after.length === 0 || votes.length === 0) return first;
+  if (slice.certificates.length > 0 || !slice.usesQuorum || after.length === 0 || votes.length === 0) return first;
   return `${first} In round ${viewName(round + 2)}, linked to a quorum of these votes${targets.length > 1 ? " for one block" : ""}: ${namesOf(picture, after.filter(isCertificate))}.`;
 }
 

@@ -5,6 +5,7 @@ import { certificatesIn, sayingIn } from "../recording/certificates.js";
 import { chainKindOf } from "../recording/declaration.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
+import { earlyTimerOf } from "./early-timer.js";
 import type { ReportNames } from "./names.js";
 import { inventedLiesOf } from "./odd/invented.js";
 import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
@@ -28,6 +29,7 @@ export function completed(slice: TraceSlice, names: ReportNames, ending: LastSec
     brokenInvariantOf(slice, names),
     crashOf(slice, names),
     ...ending.drafts,
+    earlyTimerOf(slice, names),
     ...last,
   ]);
   const questions = ending.questions.toSpliced(lie?.causes === undefined ? 2 : 0, 0, ...(lie?.questions ?? []));

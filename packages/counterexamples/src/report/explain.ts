@@ -110,8 +110,12 @@ export function verdictOf(plan: Plan, recording: RunRecording, violation: Violat
 
 function subjectOf(plan: Plan, recording: RunRecording, violation: Violation) {
   // The picture of a DAG has the rounds up to the last one.
-  const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
-  const slice = new TraceSlice(plan, recording, atEarlierFork(plan, recording, violation), lasso?.endsAt);
+  const loop = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
+  const sliceUntil = (endsAt?: number) => new TraceSlice(plan, recording, atEarlierFork(plan, recording, violation), endsAt);
+  const ofLoop = sliceUntil(loop?.endsAt);
+  // If the messages name no views, a report can't say which of them belong to one turn.
+  const lasso = loop?.kind === "views" && !ofLoop.hasViews ? null : loop;
+  const slice = lasso === loop ? ofLoop : sliceUntil();
   const forked = forkedChainOf(slice);
   const chain = forked && new ChainReport(slice, forked, recording.reports);
   return { lasso, slice, chain, names: chain?.names ?? new ReportNames(slice) };
@@ -280,7 +284,7 @@ function shortened(
   const sceneOf = (run: readonly [ViewChapter, ...ViewChapter[]]): Drafted => {
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
-      first === last ? names.view(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
+      first === last ? names.chapter(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
     const section = { kind: "views", label, view: first.view } as const;
     if (!folded.has(first)) return { ...section, drafts: first.drafts };
     const drafts = getOrCreate(summaries, label, () => summaryOf(slice, names, run));
@@ -332,7 +336,9 @@ function cardOf(slice: TraceSlice, names: ReportNames, replica: number, { tick, 
   const isShown = !slice.lies(replica) && execution === undefined;
   return {
     view:
-      view < 0 ? null : truthy([names.view(view), slice.leaderOf(view) === replica && slice.protocol.words.primary]).join(", "),
+      view < 0 || !slice.hasViews
+        ? null
+        : truthy([names.view(view), slice.leaderOf(view) === replica && slice.protocol.words.primary]).join(", "),
     // A card has room for only one of several fields with the same value.
     remembers: isShown ? names.claimTexts(names.claimsIn(names.memory(replica, tick)), 1) : [],
     executed: names.batches.get(execution?.digest ?? "") ?? null,

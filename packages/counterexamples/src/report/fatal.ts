@@ -1,6 +1,6 @@
 import { capital, distinct, groupBy, listed, sameResults, stakeOf, truthy } from "@bft/core";
 import { answerText, operationsName } from "@bft/observe/account";
-import { type CertificateVotes, isMadeOf, thresholdOf } from "../recording/certificates.js";
+import { type CertificateVotes, hasUnknownPlace, isMadeOf, thresholdOf } from "../recording/certificates.js";
 import { countsEach } from "../recording/declaration.js";
 import type { RecordedReaction } from "../recording/notes.js";
 import { NIL, UNKNOWN } from "../recording/reading.js";
@@ -126,9 +126,9 @@ function forkOf(slice: TraceSlice, names: ReportNames, locks: Locks): LastSectio
 
 /** A correct replica has sent the same kind of message for two batches in one view, the second one for a rival. */
 function doubleVoteOf(slice: TraceSlice, names: ReportNames, locks: Locks, rivals: readonly string[]): ViolationCause | null {
-  const votes = slice.messages.filter(
-    ({ from, phase, digest }) => !slice.lies(from) && phase !== null && digest !== null && digest !== UNKNOWN,
-  );
+  const votes = slice.messages
+    .filter(({ from, phase, digest }) => !slice.lies(from) && phase !== null && digest !== null && digest !== UNKNOWN)
+    .filter((each) => !hasUnknownPlace(slice, each));
   const ballots = [...groupBy(votes, ({ from, kind, view, seq }) => `${from} ${kind} ${view} ${seq}`).values()];
   const mightBackRival = (each: SliceMessage) => [null, ...rivals].includes(names.root(each));
   const pairs = ballots.flatMap(([earlier, ...later]) => {
@@ -147,10 +147,11 @@ function firstVoteLike(slice: TraceSlice, { view, seq, digest }: SliceMessage): 
 
 /** Says that these votes are a quorum. The checkers count liars as voters for everything. */
 function quorumText(slice: TraceSlice, names: ReportNames, vote: SliceMessage | undefined): string | false {
-  if (vote === undefined) return false;
+  const threshold = vote && thresholdOf(slice, vote);
+  if (vote === undefined || !threshold) return false;
   const voters = sendersOf(slice.alike(vote));
-  const { stake, name } = thresholdOf(slice, vote);
-  const quorum = `${name} in ${names.view(vote.view)}: ${ids(voters)}`;
+  const { stake, name } = threshold;
+  const quorum = `${names.dated(vote, name)}: ${ids(voters)}`;
   if (stakeOf(slice.plan, voters) >= stake) return `${names.kindFor(vote)} has ${quorum}`;
   const liars = slice.liars.filter((id) => !voters.includes(id));
   return (
@@ -162,10 +163,8 @@ function quorumText(slice: TraceSlice, names: ReportNames, vote: SliceMessage | 
 function causeOfTurn(slice: TraceSlice, names: ReportNames, locks: Locks, turn: Turn): ViolationCause {
   const { message, earlier } = turn;
   const { from, view, tick, reaction } = message;
-  const although = earlier && `although it has sent ${names.kindFor(earlier)} in ${names.view(earlier.view)}`;
-  const text = truthy([`In ${names.view(view)}, ${names.replica(from, view)} sends ${names.kindFor(message)}`, although]).join(
-    ", ",
-  );
+  const although = earlier && `although it has sent ${names.dated(earlier)}`;
+  const text = truthy([`${names.actor(from, message)} sends ${names.kindFor(message)}`, although]).join(", ");
   const claims = names.claims(names.memory(from, tick - 1));
   const cause = causeText(slice, names, reaction);
   const acts = truthy([cause && `acts ${cause}`, claims.length > 0 && `remembers ${listed(claims)}`]);
@@ -212,11 +211,11 @@ function leaderBehind(slice: TraceSlice, names: ReportNames, turn: Turn) {
   );
   if (proposal === undefined || proposal === message || names.blocks.isEcho(proposal) || proposal.view === settled.view)
     return null;
-  const { from, view, tick } = proposal;
+  const { from, tick } = proposal;
   const hasKnown = evidenceOf(slice, names, proposal).some(
     (each) => names.haveOneRoot(each, settled) && (each.view ?? -1) >= settled.view,
   );
-  const sends = `In ${names.view(view)}, ${names.replica(from, view)} sends ${names.kindFor(proposal)}.`;
+  const sends = `${names.actor(from, proposal)} sends ${names.kindFor(proposal)}.`;
   const text = truthy([sends, evidenceText(slice, names, { ...turn, message: proposal })]).join(" ");
   const sentence = draft(text, hasKnown ? "fatal" : "plain", WEIGHTS.vital, tick - 0.25, arrowsOf(slice, names, [proposal]));
   return { proposal, hasKnown, draft: { ...sentence, ...(text === sends && !hasKnown && { fact: talkFact(proposal) }) } };

@@ -82,7 +82,7 @@ const ONE_TURN = "The loop, one turn:";
 
 function inOneView(names: ReportNames, turn: DrawnTurn | undefined): readonly Step[] {
   if (turn === undefined) return [];
-  const steps = turn.steps.map(({ view, text, tone, marks = null }) => ({ label: names.view(view), view, text, tone, marks }));
+  const steps = turn.steps.map(({ view, text, tone, marks = null }) => ({ label: names.chapter(view), view, text, tone, marks }));
   return [note(ONE_TURN, "decision"), ...steps, note(turn.same)];
 }
 
@@ -103,7 +103,7 @@ function stepsOf(
   changes: readonly BeatDraft[],
   { causes = [], label: end, voted = [], turn }: LastSection,
 ): readonly Step[] {
-  const label = names.view(view);
+  const label = names.chapter(view);
   // A mere timeout only shows that the view begins. But a stall can consist of just these.
   const isBare = ({ sent }: BeatDraft) =>
     sent?.every((one) => one.digest === null && one.phase === null) && !showsMemory(slice, names, sent);
@@ -174,7 +174,7 @@ function shortened(
   return runsOf(chapters, ([first], each) => !shown.has(first) && !shown.has(each)).flatMap((run): readonly Step[] => {
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
-      first === last ? names.view(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
+      first === last ? names.chapter(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
     const summary = () =>
       summaryOf(slice, names, run)
         .map(({ text }) => text)
@@ -243,6 +243,7 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
   }));
   const [[, letter = "a"] = []] = batches;
   const reports = distinct(steps.flatMap(({ marks, kind }) => (marks?.length && kind) || []));
+  const isElsewhere = cells.some(({ sent = [] }) => sent.some((each) => names.elsewhere(each) !== ""));
   const uses = (term: GridMark["term"]) => cells.some((each) => each.term === term);
   // A chain has many blocks, whose letters the opening already defines.
   const defined = slice.isChainedProgram && names.hasLetters ? [] : batches;
@@ -250,9 +251,12 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
     ...defined.map(([digest, sign]) => `${sign} = ${names.content(digest)}`).sort(),
     claims.some(({ view }) => view !== null) && `${letter}@2 = ${letter} of ${names.view(2)}`,
     later.some((each) => names.root(each) !== null) && `${letter}+1 = a block on top of ${letter}`,
-    later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
+    isElsewhere
+      ? `#5 = about ${names.seq(5)}`
+      : later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
     mentions.some((each) => names.blocks.twinIndexOf(each)) && `${letter}' = another block with the batch of ${letter}`,
     later.some((each) => names.blocks.siblingIndexOf(each)) && `${letter}+1' = a rival of ${letter}+1`,
+    later.some((each) => names.blocks.rivalIndexOf(each)) && "#5' and #5'' = two rival blocks",
     ...kinds.map(({ verb, kind }, phase) => cells.some((each) => each.phase === phase) && `${verb} = sends ${kind}`),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
     uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 ${slice.isChainedProgram ? "at some time" : "in time"}`,
@@ -264,6 +268,7 @@ function legendOf(slice: TraceSlice, names: ReportNames, steps: readonly Step[],
     uses("hears") &&
       slice.isProposalVote &&
       `${slice.protocol.hasSecretViews ? "in this picture, " : ""}a proposal counts as a vote`,
+    slice.drawnUpTo !== null && `not shown: what follows ${names.seq(slice.drawnUpTo)}`,
     hidden.length > 0 && `not shown: replica${hidden.length > 1 ? "s" : ""} ${idsText(hidden)}`,
   ]);
 }

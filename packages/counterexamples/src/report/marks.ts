@@ -112,7 +112,8 @@ function saidBy({ slice, names, collector }: Talk, own: readonly SliceMessage[])
     const { kind, phase, digest, details } = message;
     const verb = names.blocks.isEcho(message) ? "passes on" : (VERBS[phase ?? -1] ?? kind);
     const flags = Object.keys(details).filter((name) => details[name] === true);
-    return [digest === null ? verb : `${verb} ${names.sign({ ...message, digest })}`, ...flags];
+    const number = names.elsewhere(message) && `#${message.seq}`;
+    return [truthy([verb, digest !== null && names.sign({ ...message, digest }), number]).join(" "), ...flags];
   };
   const versions = [...groupBy(own, (each) => linesOf(each).join()).values()];
   return versions.slice(0, VERSIONS_MAX).flatMap((all) => {
@@ -123,7 +124,9 @@ function saidBy({ slice, names, collector }: Talk, own: readonly SliceMessage[])
     const isSelective =
       slice.lies(from) && slice.violation.checker === "liveness" && slice.correct.some((id) => !to.includes(id));
     const isTwoFaced =
-      to.length > 0 && to.length < slice.replicas - 1 && (versions.length > 1 || phase === 0 || (isSelective && phase !== null));
+      to.length > 0 &&
+      to.length < slice.replicas - 1 &&
+      (versions.length > 1 || phase === 0 || (isSelective && (phase !== null || all[0].digest !== null)));
     const isPassedOn = collector !== undefined && collector !== slice.leaderOf(view) && !slice.lies(from);
     return [isPassedOn ? `${what} to ${collector}` : isTwoFaced ? `${what} to ${idsText(to)}` : what, ...flags].map((text) => ({
       text,
@@ -209,11 +212,14 @@ function votesHeard({ slice, names, first, messages, inView, collector }: Talk, 
   const sample = best?.held[0];
   if (best === undefined || sample === undefined || (collector ?? replica) !== replica) return null;
   const [senders, { digest }] = [sendersOf(best.held), sample];
-  const enough = thresholdOf(slice, first).stake;
+  const threshold = thresholdOf(slice, first);
   const isOther = own?.digest !== digest && digest !== null && messages.some((each) => each.digest !== digest);
   const what = isOther && `${names.sign({ ...sample, digest })} from`;
   const hears: Line = { text: truthy([TERMS.hears, what, idsText(senders)]).join(" "), term: "hears" };
-  if (slice.isChainedProgram) return senders.some((id) => id !== replica) ? hears : null;
+  const hasMovedOn = slice.executions.some((each) => each.replica === replica && each.tick < first.tick);
+  if (threshold === null && (digest === null || hasMovedOn)) return null;
+  if (slice.isChainedProgram || threshold === null) return senders.some((id) => id !== replica) ? hears : null;
+  const enough = threshold.stake;
   if (best.stake >= enough) return hears;
   const isLate = messages.some((each) => each.digest !== NIL && slice.mostOf(each, replica) >= enough);
   if (isLate) return { text: `${TERMS.hears} ${TERMS.late}`, term: "late" };
@@ -223,5 +229,6 @@ function votesHeard({ slice, names, first, messages, inView, collector }: Talk, 
   const nil = slice.index.peak(forNil, replica);
   if (nil.stake >= enough) return { text: `${TERMS.hears} ${NIL} from ${idsText(nil.voters)}`, term: "hears" };
   // A run can end while the votes are on their way.
-  return (hasLeft && own !== undefined) || slice.stakeBehind(slice.alike(sample)) >= enough ? { text: "no quorum" } : null;
+  const isShort = (hasLeft && own !== undefined) || slice.stakeBehind(slice.alike(sample)) >= enough;
+  return isShort ? { text: threshold.isQuorum ? "no quorum" : "too few" } : null;
 }

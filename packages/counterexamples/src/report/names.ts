@@ -158,6 +158,17 @@ export class ReportNames {
     return `${this.#slice.protocol.words.view} ${this.viewNumber(view)}`;
   }
 
+  /** The label of a view's rows and sentences. */
+  chapter(view: number): string {
+    return this.#slice.hasViews ? this.view(view) : "the run";
+  }
+
+  /** The start of a sentence about a step, such as `In view 2, leader 1`, with a view only if the message has one. */
+  actor(replica: number, { view, namesView }: SliceMessage): string {
+    const who = this.replica(replica, view);
+    return namesView ? `In ${this.view(view)}, ${who}` : capital(who);
+  }
+
   /** A liar can name a view of an epoch that has never begun, and programs have no epochs. */
   viewNumber(view: number): string {
     const hasEpoch = epochOf(view) <= this.#slice.lastEpoch;
@@ -221,7 +232,7 @@ export class ReportNames {
 
   /** Null unless the block would share its name with another one. */
   #primesOf(about: Mention): number | null {
-    return this.blocks.twinIndexOf(about) ?? this.blocks.siblingIndexOf(about);
+    return this.blocks.twinIndexOf(about) ?? this.blocks.siblingIndexOf(about) ?? this.blocks.rivalIndexOf(about);
   }
 
   #batchSign(about: Mention): string {
@@ -239,7 +250,13 @@ export class ReportNames {
 
   /** Returns text such as `prepare for "set x 1"`. */
   kindFor(saying: Saying): string {
-    return saying.kind + this.forBatch(saying);
+    return saying.kind + this.forBatch(saying) + this.elsewhere(saying);
+  }
+
+  /** Such as ` at height 2`, for a message about another number, unless the name of its batch says that. */
+  elsewhere({ digest, seq }: Saying): string {
+    const isElsewhere = this.#slice.protocol.usesRuntime === true && seq !== null && seq !== this.#slice.seq;
+    return isElsewhere && (digest === null || digest === NIL) ? ` at ${this.seq(seq)}` : "";
   }
 
   /** Returns text such as `prepare for "set x 1" in view 2`. It has a view only if the message names one. */

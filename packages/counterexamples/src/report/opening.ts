@@ -21,10 +21,13 @@ export function opening(slice: TraceSlice, names: ReportNames, told: readonly Be
   const sizes = truthy([sizesText(slice), pathsText(slice)]).join("; ");
   // The rounds of a chain belong to no single height. The headline names that of a fork or stall.
   const subject = slice.isChainedProgram ? protocol.title : `${protocol.title}, ${names.seq()}`;
-  const cluster = `${subject}: ${replicas} replicas${stakes}, ${sizes}.`;
+  const cluster = `${subject}: ${replicas} replicas${stakes}${sizes && `, ${sizes}`}.`;
   const tick = slice.beginning - 1;
   const down = range(replicas).filter((id) => slice.index.isDown(id, tick));
-  const isUnknown = (digest: string) => protocol.plain !== undefined && !slice.reader.batches.has(digest);
+  // Outside the phases, a field `digest` can be the hash of anything.
+  const isOfBatch = (digest: string) =>
+    protocol.words.phases.length > 0 || slice.whole.misses.some((each) => each.digest === digest);
+  const isUnknown = (digest: string) => protocol.plain !== undefined && !slice.reader.batches.has(digest) && isOfBatch(digest);
   const isBacked = (digest: string) => slice.messages.some((each) => each.digest === digest && !slice.lies(each.from));
   const unknown = [...names.batches].flatMap(([digest, name]) => (isUnknown(digest) && isBacked(digest) ? name : []));
   const epoch = epochOf(slice.messages.findLast(({ from }) => !slice.lies(from))?.view ?? 0);

@@ -54,8 +54,7 @@ function reliancesIn(slice: TraceSlice, names: ReportNames, executions: readonly
 }
 
 function stepText(names: ReportNames, { did, sample, grounds, question }: Reliance): string {
-  const who = names.replica(question.replica, sample.view);
-  return `In ${names.view(sample.view)}, ${who} ${did} once it has ${names.kindFor(sample)} from ${ids(sendersOf(grounds))}.`;
+  return `${names.actor(question.replica, sample)} ${did} once it has ${names.kindFor(sample)} from ${ids(sendersOf(grounds))}.`;
 }
 
 function causeIn(slice: TraceSlice, names: ReportNames, step: Reliance, text: string): ViolationCause {
@@ -70,9 +69,9 @@ function shortOverlap(slice: TraceSlice, one: Reliance, other: Reliance): number
   return slice.protocol.toleratesLies && shared <= slice.plan.faults ? shared : null;
 }
 
-function stakeText({ plan, quorum }: TraceSlice, steps: readonly Reliance[]): string {
+function stakeText({ plan, quorum, usesQuorum }: TraceSlice, steps: readonly Reliance[]): string {
   const held = steps.map(({ group }) => stakeOf(plan, group)).join(" and ");
-  return `they hold stake ${held} of ${totalStake(plan)}, and a quorum is ${quorum}`;
+  return `they hold stake ${held} of ${totalStake(plan)}${usesQuorum ? `, and a quorum is ${quorum}` : ""}`;
 }
 
 /** A correct replica has acted on so few votes that two such groups need not share a correct replica. */
@@ -125,7 +124,7 @@ export function disjointQuorumsOf(
     const why = slice.plan.stakes
       ? stakeText(slice, [step, other])
       : `among ${countText(slice.replicas)} replicas, groups of ${sizes} need not share a correct one`;
-    const text = `${stepText(names, step)} But ${rival} in ${names.view(other.sample.view)}. The two groups share ${shared}: ${why}.`;
+    const text = `${stepText(names, step)} But ${names.dated(other.sample, rival)}. The two groups share ${shared}: ${why}.`;
     return { ...causeIn(slice, names, step, text), views: [first.sample.view, second.sample.view] };
   }
   return null;

@@ -59,7 +59,8 @@ function earlierText(slice: TraceSlice, names: ReportNames, message: SliceMessag
   const spoken = spokenBefore(slice, message, restart);
   const twin = spoken.findLast((each) => isRepeatOf(message, each));
   const texts = distinct(spoken.map((each) => names.dated(each))).slice(-2);
-  const earlier = twin === undefined ? listed(texts) : `a different ${names.kindFor(twin)} in that ${slice.protocol.words.view}`;
+  const when = message.namesView ? ` in that ${slice.protocol.words.view}` : "";
+  const earlier = twin === undefined ? listed(texts) : `a different ${names.kindFor(twin)}${when}`;
   return earlier && `, although it has sent ${earlier} before the restart`;
 }
 

@@ -14,7 +14,7 @@ import { countText, ids, idsDo, type ReportNames, sendersOf, votesWithin } from 
 const VERSIONS_MAX = 4;
 
 export function talkOf(slice: TraceSlice, names: ReportNames, inView: readonly SliceMessage[]): readonly BeatDraft[] {
-  return [...groupBy(inView, ({ kind }) => kind).values()].map((all) => {
+  return [...groupBy(inView, ({ kind, seq }) => `${kind} ${seq ?? slice.seq}`).values()].map((all) => {
     // What a liar has said in vain only matters if nothing else was said.
     const isInVain = ({ from, taken }: SliceMessage) => slice.lies(from) && !slice.correct.some((id) => taken.has(id));
     const effective = all.filter((each) => !isInVain(each) || (each.isHonest && each.phase !== 0));
@@ -30,7 +30,7 @@ export function talkOf(slice: TraceSlice, names: ReportNames, inView: readonly S
     const isLie = lying.length > 0;
     const hasClaims = messages.some(({ details }) => names.claims(details).length > 0);
     const stake = stakeIn(slice.plan, messages, ({ from }) => from) + stakeOf(slice.plan, slice.liars);
-    const isMany = first.phase !== null && stake >= thresholdOf(slice, first).stake;
+    const isMany = first.phase !== null && stake >= (thresholdOf(slice, first)?.stake ?? 0);
     const isTelling = isMany || isProposal || hasClaims || heard !== "" || (isLie && versions.length > 1);
     const weight = isTelling ? WEIGHTS.telling : first.digest === null ? WEIGHTS.routine : WEIGHTS.usual;
     // Liars can vote before there is anything to vote for. A scripted proposal has the tick of the first vote for it.
@@ -42,8 +42,8 @@ export function talkOf(slice: TraceSlice, names: ReportNames, inView: readonly S
   });
 }
 
-export function talkFact({ kind, view }: SliceMessage): string {
-  return `${kind} in ${view}`;
+export function talkFact({ kind, view, seq }: SliceMessage): string {
+  return `${kind} in ${view} at ${seq}`;
 }
 
 /** If a liar tells each replica something else about the past, what it tells the leader matters most. */
@@ -187,7 +187,7 @@ function saidText(slice: TraceSlice, names: ReportNames, versions: readonly Vers
   };
   const [only, second] = versions as [Version, ...Version[]];
   const [sample] = only.all;
-  const { kind, digest, phase, from, view } = sample;
+  const { kind, phase, from, view } = sample;
   const senders = sendersOf(versions.flatMap(({ all }) => all));
   const subject =
     phase === 0 && senders.length === 1 ? `${capital(names.replica(from, view))} sends` : names.subject(senders, "send");
@@ -210,7 +210,7 @@ function saidText(slice: TraceSlice, names: ReportNames, versions: readonly Vers
     return `${who}${content}${isSameTo || isToLeader ? "" : toText(version)}${version.note}`.trimStart();
   });
   const more = versions.length > VERSIONS_MAX ? [`${countText(versions.length - VERSIONS_MAX)} more of these messages`] : [];
-  const what = isSameBatch && digest !== null ? names.kindFor(sample) : kind;
+  const what = isSameBatch ? names.kindFor(sample) : kind;
   return `${subject} ${what}${isSameTo ? toText(only) : ""}: ${[...parts, ...more].join("; ")}`;
 }
 
@@ -263,7 +263,10 @@ function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
     const [first] = votes;
     if (!slice.isVote(first) || first.digest === NIL || (first.digest === null && first.phase === null)) return "";
     const sent = slice.stakeBehind(votes);
-    const { stake: enough, name: threshold } = thresholdOf(slice, first);
+    const needed = thresholdOf(slice, first);
+    // Votes that name no view can be spread over several rows.
+    if (needed === null || (!first.namesView && slice.alike(first).length > votes.length)) return "";
+    const { stake: enough, name: threshold, lack, isQuorum } = needed;
     const receivers = slice.correct.filter((id) => votes.some(({ to }) => to.has(id)) && !slice.index.isDown(id, first.tick));
     const timelyAt = (id: number) => votes.filter((each) => slice.isInTime(each, id));
     const countAt = (id: number) => slice.index.peak(timelyAt(id), id).stake;
@@ -271,7 +274,7 @@ function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
     const few = receivers.filter((id) => countAt(id) < enough);
     if (few.some((id) => hasCertificate(slice, first, id, slice.leaving(id, first.view)?.tick ?? slice.end))) return "";
     const which = `${ballots.length > 1 ? names.forBatch(first) : ""}${inTime(slice, votes, receivers)}`;
-    if (few.length === receivers.length) return `${idsDo(few, "get")} no quorum of them${which}`;
+    if (few.length === receivers.length) return `${idsDo(few, "get")} ${isQuorum ? "no quorum" : "too few"} of them${which}`;
     if (first.digest === null || receivers.length === 1) return "";
     const total = totalStake({ ...slice.plan, replicas: slice.replicas });
     const shareAt = (id: number) => (countAt(id) === total ? `all ${countText(slice.replicas)}` : threshold);
@@ -281,7 +284,7 @@ function tallyText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
     );
     const parts = [...groups].map(([share, some]) => `${idsDo(some, "get")} ${share}`);
     const rest = few.length > 0 && `${ids(few)} ${few.length > 1 ? "don't" : "doesn't"}`;
-    const lacking = groups.has(threshold) ? rest : few.length > 0 && `${idsDo(few, "get")} no quorum${inTime(slice, votes, few)}`;
+    const lacking = groups.has(threshold) ? rest : few.length > 0 && `${idsDo(few, "get")} ${lack}${inTime(slice, votes, few)}`;
     return truthy([`${parts.join(", ")}${which}`, lacking]).join(", but ");
   });
   return truthy(texts).join("; ");

@@ -1,5 +1,5 @@
-import { ascending, capital, distinct, getOrCreate, groupBy, listed, truthy } from "@bft/core";
-import { certificatesIn, isMadeOf, namedIn, sayingIn, thresholdOf } from "../recording/certificates.js";
+import { ascending, capital, distinct, getOrCreate, groupBy, isRuntimeTimer, listed, truthy } from "@bft/core";
+import { certificatesIn, isEnough, isMadeOf, namedIn, sayingIn } from "../recording/certificates.js";
 import type { RecordedExecution } from "../recording/notes.js";
 import { NIL, UNKNOWN } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
@@ -45,7 +45,10 @@ export function chaptersOf(slice: TraceSlice, names: ReportNames, vital: readonl
     for (const each of firsts) told.add(each);
     const backsExecution = votes.some((each) => slice.executions.some(({ digest }) => digest === names.root(each)));
     const isTelling = memories.length > 0 || firsts.length > 0 || cited.includes(view) || (isFork && backsExecution);
-    const isVital = vital.includes(view) || drafts.some(({ tone, weight }) => tone === "decision" && weight === WEIGHTS.vital);
+    const isVital =
+      !slice.hasViews ||
+      vital.includes(view) ||
+      drafts.some(({ tone, weight }) => tone === "decision" && weight === WEIGHTS.vital);
     const usual = votes.length > 0 || drafts.some(({ tone }) => tone === "lie") ? WEIGHTS.usual : WEIGHTS.routine;
     const weight = isVital ? WEIGHTS.vital : isTelling ? WEIGHTS.telling : usual;
     const holders = holdersText(slice, names, view);
@@ -71,7 +74,7 @@ function idleLeaderOf(slice: TraceSlice, names: ReportNames, view: number, talk:
 }
 
 /** The messages like the one that has led to the execution, as far as the replica had them then. */
-export function groundsOf(slice: TraceSlice, { replica, tick, reaction }: RecordedExecution): readonly SliceMessage[] {
+export function groundsOf(slice: TraceSlice, { replica, tick, reaction, digest }: RecordedExecution): readonly SliceMessage[] {
   const last = slice.causeOf(reaction);
   // A replica's own vote can be the last one that it needs.
   const own = slice
@@ -80,7 +83,17 @@ export function groundsOf(slice: TraceSlice, { replica, tick, reaction }: Record
       (each) => each.tick === tick && (each.phase ?? 0) > (last === undefined ? 0 : (last.phase ?? Number.POSITIVE_INFINITY)),
     );
   const had = (message: SliceMessage | undefined) => (message === undefined ? [] : slice.had(message, replica, tick));
-  return own !== undefined && slice.stakeBehind(had(own)) >= thresholdOf(slice, own).stake ? had(own) : had(last);
+  if (own !== undefined && isEnough(slice, own, slice.stakeBehind(had(own)))) return had(own);
+  if (last !== undefined) return had(last);
+  // Without a known threshold, the only sign of that is a message for the batch in the very step of a timer.
+  const like = had(slice.sentBy(replica).findLast((each) => each.tick === tick && each.digest === digest));
+  return like.length > 1 && typeof reaction?.cause === "string" ? like : [];
+}
+
+/** Such as `when its timer "commit" fires`. False unless a timer of the rules has caused the execution. */
+export function timerText({ reaction }: RecordedExecution): string | false {
+  const cause = reaction?.cause;
+  return typeof cause === "string" && !isRuntimeTimer(cause) && `when its timer "${cause}" fires`;
 }
 
 /** Whether the proof of an execution has other votes than its grounds. Then these have only been its occasion. */
@@ -104,7 +117,7 @@ function executionsOf(slice: TraceSlice, names: ReportNames): readonly PlacedDra
     const what = first?.digest === execution.digest && first.seq === slice.seq ? first.kind : first && names.kindFor(first);
     const occasion = first === undefined ? helper : `after ${what} from ${ids(sendersOf(grounds))}`;
     const named = slice.decidesByProof ? namedIn(slice, execution.proof).map(({ name }) => `"${name}"`) : [];
-    const after = truthy([named.length > 0 && `by ${listed(named)}`, occasion]).join(", ");
+    const after = truthy([named.length > 0 && `by ${listed(named)}`, timerText(execution), occasion]).join(", ");
     const view = Math.max(first?.view ?? 0, slice.viewAt(execution.tick, [execution.replica]));
     return {
       execution,
@@ -165,7 +178,7 @@ function proofMarks(
   grounds: readonly SliceMessage[],
 ): readonly GridMark[] {
   const [proof] = grounds;
-  if (proof?.phase !== null || proof.from === replica) return [];
+  if (proof?.phase !== null || grounds.some(({ from }) => from === replica)) return [];
   const lines = [
     { text: `gets ${proof.kind} from ${idsText(sendersOf(grounds))}` },
     ...signersIn(slice, names, proof, false).slice(0, 1),
@@ -236,7 +249,10 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   }));
   const neededIn = (phase: number | null) => (phase === 1 ? slice.needed.first : slice.needed.last);
   const { kind, most } = counts.find((each) => each.most < neededIn(each.phase)) ?? {};
-  if (most === undefined) return `In some of these ${slice.protocol.words.view}s, a quorum votes for the same batch.`;
+  const hasQuorum = slice.usesQuorum && counts.some((each) => each.most + Number(slice.isProposalVote) >= slice.quorum);
+  if (most === undefined && hasQuorum)
+    return `In some of these ${slice.protocol.words.view}s, a quorum votes for the same batch.`;
+  if (most === undefined) return `Correct replicas send ${listed(kinds)}.`;
   if (slice.plan.stakes)
     return `In each ${slice.protocol.words.view}, the correct replicas that send the same ${kind} for a batch hold at most stake ${most}.`;
   return `In each ${slice.protocol.words.view}, at most ${countText(most)} of the correct replicas ${most > 1 ? "send" : "sends"} the same ${kind} for a batch.`;

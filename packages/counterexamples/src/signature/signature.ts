@@ -3,7 +3,7 @@ import { harmOf, type Violation } from "@bft/observe";
 import { type Action, isSteered, isWithinFaults, outlastsFaults, type Plan, simulateVariation, withBriefLimit } from "@bft/sim";
 import { NIL } from "../recording/reading.js";
 import { RunRecording } from "../recording/recording.js";
-import { isStillActive, type SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import { isStillActive, type SliceMessage, type SlicePurpose, TraceSlice } from "../recording/trace-slice.js";
 import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.js";
 import { forkTitle, turningTitle, waitingTitle } from "./title.js";
 
@@ -14,7 +14,8 @@ import { forkTitle, turningTitle, waitingTitle } from "./title.js";
 export interface Symptom {
   readonly violation: Violation;
   readonly symptom: string;
-  readonly title?: string;
+  /** Reads the run once more, as its report does. */
+  readonly titleOf?: () => string | undefined;
   /** How many messages the run has delivered. */
   readonly delivered?: number;
   /** Only for a crash: its symptoms in earlier releases. */
@@ -29,7 +30,8 @@ export type LatestCrash = (protocol: string) => Crash | null;
 export const DOES_NOT_REPEAT = "the run does not repeat";
 
 /** What tells findings apart: the checker, the symptom, and the kinds of faults that the run needs. */
-export interface ViolationSignature extends Symptom {
+export interface ViolationSignature extends Omit<Symptom, "titleOf"> {
+  readonly title?: string;
   readonly needs: readonly string[];
 }
 
@@ -68,7 +70,10 @@ export function possibleNeeds(): readonly ViolationSignature["needs"][] {
 export function signatureOf(whole: Plan, violation: Violation, latestCrash?: LatestCrash): ViolationSignature {
   for (const plan of violation.checker === "liveness" ? distinct([withBriefLimit(whole), whole]) : [whole]) {
     const again = symptomOf(plan, latestCrash);
-    if (again?.violation.checker === violation.checker) return { ...again, violation, needs: needsOf(plan, again, latestCrash) };
+    if (again?.violation.checker !== violation.checker) continue;
+    const { titleOf, ...symptom } = again;
+    const title = titleOf?.();
+    return { ...symptom, ...(title !== undefined && { title }), violation, needs: needsOf(plan, again, latestCrash) };
   }
   return { violation, symptom: DOES_NOT_REPEAT, needs: [] };
 }
@@ -102,8 +107,13 @@ export function symptomOf(plan: Plan, latestCrash?: LatestCrash, original = Numb
 
 function symptomIn(plan: Plan, recording: RunRecording, violation: Violation, latestCrash?: LatestCrash): Symptom {
   const harm = harmOf(violation.checker);
-  if (harm === "stall") return { violation, ...stallIn(new TraceSlice(plan, recording, violation), recording) };
-  if (harm === "fork" && plan.inputs === undefined) return { violation, ...forkIn(new TraceSlice(plan, recording, violation)) };
+  if (harm === "stall" || (harm === "fork" && plan.inputs === undefined)) {
+    const wordsFor = (purpose: SlicePurpose) => {
+      const slice = new TraceSlice(plan, recording, violation, undefined, purpose);
+      return harm === "stall" ? stallIn(slice, recording) : forkIn(slice);
+    };
+    return { violation, symptom: wordsFor("id").symptom, titleOf: () => wordsFor("report").title };
+  }
   if (harm === "crash") return crashIn(violation, recording, latestCrash?.(plan.protocol) ?? null);
   return { violation, symptom: `${violation.checker} is violated` };
 }
@@ -139,7 +149,9 @@ function disputeIn(slice: TraceSlice): string {
   return "replicas commit the same leaders, but execute different batches";
 }
 
-function forkIn(slice: TraceSlice): Omit<Symptom, "violation"> {
+type Words = Pick<ViolationSignature, "symptom" | "title">;
+
+function forkIn(slice: TraceSlice): Words {
   return slice.protocol.hasLinks ? { symptom: disputeIn(slice) } : { symptom: votesText(slice), title: forkTitle(slice) };
 }
 
@@ -154,7 +166,7 @@ function votesText(slice: TraceSlice): string {
   return `two batches get final votes in ${one.some((view) => other.includes(view)) ? "the same view" : "different views"}`;
 }
 
-function stallIn(slice: TraceSlice, recording: RunRecording): Omit<Symptom, "violation"> {
+function stallIn(slice: TraceSlice, recording: RunRecording): Words {
   const correct = slice.violation.replicas.filter((id) => !slice.lies(id));
   const core = without(correct, ...slice.executions.map(({ replica }) => replica));
   const sent = slice.messages.filter(({ from }) => core.includes(from));

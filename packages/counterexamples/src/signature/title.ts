@@ -15,7 +15,14 @@ export function forkTitle(slice: TraceSlice): string {
   const kind = votes.toSorted((a, b) => (b.phase ?? 0) - (a.phase ?? 0))[0]?.kind;
   if (kind === undefined) return "replicas execute different batches";
   const [one = [], other = []] = digests.map((digest) => votes.filter((vote) => vote.digest === digest && vote.kind === kind));
+  // The votes can name a block by a hash of its own.
+  if (
+    votes.some(({ digest }) => digest !== NIL && !slice.reader.batches.has(digest ?? "")) &&
+    (one.length === 0 || other.length === 0)
+  )
+    return "replicas execute different batches";
   if (one.length === 0 || other.length === 0) return `no ${kind} of a correct replica is seen for an executed batch`;
+  if (!slice.hasViews) return `correct replicas send ${kind} for both batches`;
   const { view } = slice.protocol.words;
   if (!one.some((each) => other.some((vote) => vote.view === each.view)))
     return `correct replicas send ${kind} for both batches, in different ${view}s`;

@@ -189,6 +189,18 @@ export function claimsIn(
       each(`^Replicas? (${IDS}) stops?\\.`, (ids) =>
         idsIn(ids).every((id) => events.some((one) => one.kind === "crashed" && one.replica === id)),
       );
+      each(`^The ([\\w-]+)[^.]*? from (${IDS})(?:, with its [^,]*,)? reaches (${IDS}) without effect`, (kind, senders, ids) =>
+        idsIn(senders).every((from) =>
+          idsIn(ids).every((id) => sent.some((one) => one.from === from && one.kind === kind && hasGot(id, one))),
+        ),
+      );
+      each(`^Replica (\\d+)'s timer "([^"]*)".* before it has got ([\\w-]+) [^.]*?from (\\d+)`, (id, timer, kind, from) => {
+        const own = events.filter((one) => "replica" in one && one.replica === Number(id));
+        const isFiring = (one: TraceEvent) => one.kind === "timer-fired" && one.timer === timer;
+        const arrivalOf = (message: Sent) => own.findIndex((one) => one.kind === "took" && one.id === message.id);
+        const isLate = (message: Sent) => arrivalOf(message) < 0 || arrivalOf(message) > own.findIndex(isFiring);
+        return own.some(isFiring) && sent.some((one) => one.from === Number(from) && one.kind === kind && isLate(one));
+      });
       each(`^Liars? (${IDS})`, (ids) => idsIn(ids).every((id) => liars.includes(id)));
       each(`^Liar (\\d+) also sends ([\\w-]+)[^,]*? to (${IDS})(?=\\.$|, and)`, (liar, kind, ids) =>
         idsIn(ids).every((id) => sent.some((one) => one.from === Number(liar) && one.kind === kind && hasGot(id, one))),

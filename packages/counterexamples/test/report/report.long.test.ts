@@ -50,7 +50,7 @@ const CAUSES: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   "ibft-quorum": [
     /it runs as two copies with one key/,
-    /a quorum is 4, but .* takes? 3 votes/,
+    /5 replicas, "prepares", "seals" and "changes" take 3 votes/,
     /^fatal: .* commit once it has prepare for "set x a" from 0, 1 and 2\. Two groups of three/,
   ],
   zyzzyva: [
@@ -64,13 +64,13 @@ const CAUSES: Readonly<Record<string, readonly RegExp[]>> = {
   "chained-hotstuff": [
     /^stuck: View \d+: leader 3 proposes .*; 1, 2 and 3 send vote to 0, which is down/,
     /^stuck: View \d+: leader 0 is down/,
-    /^stuck: At most two views in a row bring a quorum of votes to a correct replica/,
+    /^stuck: Before view 15, at most two views in a row bring a quorum of votes to a correct replica/,
   ],
   fab: [/^stuck: View \d+: leader \d gets a quorum of report, but proposes nothing/],
   "fast-hotstuff": [/ sends block for a child of "set x b"/, /^fatal: Replica \d executes "set x a"/],
   "dbft-four": [
-    /^stuck: Each of 0 and 1 has sent change-view for view 2, and has got those of 0 and 1/,
-    /^stuck: Replica 2 has sent commit for "set x a" in view 0, and lacks a quorum: it has got only its own/,
+    /^stuck: Each of 0 and 1 has sent change-view for view 2, and holds those of 0 and 1/,
+    /^stuck: Replica 2 has sent commit for "set x a" in view 0, and lacks a quorum: it holds only its own/,
     /^stuck: Replica 3 has sent commit for "set x a" in view 1/,
   ],
   ibft: [

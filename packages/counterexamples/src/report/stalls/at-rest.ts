@@ -1,12 +1,13 @@
 import { ascending, capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
 import { timeText } from "@bft/sim";
 import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
-import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
+import { hasBatch, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../drafts.js";
 import { isStep, lastStepOf } from "../last-step.js";
 import { idsText } from "../marks.js";
 import { BARE, ids, type ReportNames, sendersOf } from "../names.js";
 import { holdersOf } from "./holders.js";
+import { lateKindsOf } from "./ruling.js";
 import { absenceOf } from "./turn.js";
 
 // A stall in which the replicas have fallen silent, told from their messages.
@@ -74,6 +75,8 @@ export function absentOf(slice: TraceSlice, core: readonly number[], leaderMatte
 
 /** For how long the replicas have sent nothing new about any number, and what they repeat in that time. */
 function silenceText(slice: TraceSlice, names: ReportNames, core: readonly number[]): string {
+  const news = lateKindsOf(slice, core);
+  if (news.length > 0) return `New ${listed(news)} messages are sent until the run ends.`;
   const sent = [...slice.sayings].filter(([{ from }]) => core.includes(from));
   const { tick = 0, at = 0 } = sent.at(-1)?.[0] ?? {};
   // A program whose last repetitions came at the beginning of a long wait is silent, and not in a loop.
@@ -83,12 +86,15 @@ function silenceText(slice: TraceSlice, names: ReportNames, core: readonly numbe
   return `${names.subject(core, "send")} nothing new in the last ${timeText(slice.violation.at - at)}${repeats}.`;
 }
 
-/** From whom a replica has got messages like its own. Null if it doesn't wait for them, or has their certificate. */
-function tallyOf(slice: TraceSlice, own: SliceMessage): Readonly<{ senders: readonly number[]; isShort: boolean }> | null {
+/** From whom a replica holds messages like its own. Null if it might not wait for them, or has their certificate. */
+function tallyOf(slice: TraceSlice, own: SliceMessage): Readonly<{ senders: readonly number[]; lacksQuorum: boolean }> | null {
   const senders = sendersOf(slice.had(own, own.from, slice.end));
   const isShared = own.phase !== 0 && senders.includes(own.from) && own.to.size > 1;
-  if (!isShared || hasCertificate(slice, own, own.from, slice.end)) return null;
-  return { senders, isShort: slice.isVote(own) && stakeOf(slice.plan, senders) < thresholdOf(slice, own).stake };
+  // Nobody expects others to send the same block.
+  const isCounted = slice.isVote(own) || senders.length > 1 || (own.namesView && own.digest === null && !hasBatch(own));
+  if (!isShared || !isCounted || hasCertificate(slice, own, own.from, slice.end)) return null;
+  const threshold = slice.isVote(own) ? thresholdOf(slice, own) : null;
+  return { senders, lacksQuorum: threshold?.isQuorum === true && stakeOf(slice.plan, senders) < threshold.stake };
 }
 
 /** The replica's last step, from whom it has got the like, and what it remembers. */
@@ -99,8 +105,10 @@ export function waitingText(slice: TraceSlice, names: ReportNames, replica: numb
   if (last === undefined) return memory;
   const tally = tallyOf(slice, last);
   const whose = tally?.senders.length === 1 ? "only its own" : `those of ${ids(tally?.senders ?? [])}`;
-  const got = tally && `and ${tally.isShort ? "lacks a quorum: it " : ""}has got ${whose}${dissentText(slice, last)}`;
-  const what = last.digest === null && last.namesView ? `${last.kind} for ${names.view(last.view)}` : names.dated(last);
+  const same = tally && `${tally.lacksQuorum ? "lacks a quorum: it " : ""}holds ${whose}`;
+  const dissent = dissentText(slice, last);
+  const got = same ? `and ${same}${dissent && `, besides ${dissent}`}` : dissent && `and holds ${dissent}`;
+  const what = last.digest === null && last.namesView ? `${names.kindFor(last)} for ${names.view(last.view)}` : names.dated(last);
   return truthy([truthy([`has sent ${what}`, got]).join(", "), remembers]).join("; ");
 }
 
@@ -113,14 +121,15 @@ export function memoryText(slice: TraceSlice, names: ReportNames, replica: numbe
   return remembered.length === 0 ? "" : `remembers ${listed(remembered)}`;
 }
 
-/** The messages of the same kind and view that the sender of `own` has got, but that don't match it. */
+/** The messages of the same kind and view that the sender of `own` holds from others, but that don't match it. */
 function dissentText(slice: TraceSlice, own: SliceMessage): string {
   const different = without(slice.messages, ...slice.alike(own)).filter(
-    (each) => each.kind === own.kind && each.view === own.view && each.seq === own.seq,
+    (each) =>
+      each.kind === own.kind && (!own.namesView || each.view === own.view) && each.seq === own.seq && each.from !== own.from,
   );
   const got = slice.index.count(different, own.from, slice.end).held;
   if (got.length === 0) return "";
-  return `, besides ${got.length === 1 ? "a different one" : "different ones"} from ${ids(sendersOf(got))}`;
+  return `${got.length === 1 ? "a different one" : "different ones"} from ${ids(sendersOf(got))}`;
 }
 
 export function lastMarksOf(slice: TraceSlice, replica: number, core: readonly number[]): readonly string[] {

@@ -9,6 +9,8 @@ import { ReplicaObstacles } from "../obstacles.js";
 import { type Tracer, trace } from "../tracer.js";
 import { absentOf, lastMarksOf, memoryText, positions, type StallSection, viewsAtRest, waitingText } from "./at-rest.js";
 import { holdersOf } from "./holders.js";
+import { ignoredDraft, ignoredIn } from "./ignored.js";
+import { missingBatchesOf } from "./missing-batches.js";
 import { absenceOf } from "./turn.js";
 import { fits, type ReadLetter, type ReplicaWait, type ShortBallot, saidIn, waitsOf } from "./waits.js";
 
@@ -30,11 +32,15 @@ export function deadEndOf(
   tracer: Tracer | undefined,
 ): StallSection {
   const said = saidIn(slice);
-  const all = range(slice.replicas).map(() => new ReplicaObstacles());
-  const isTraced = tracer !== undefined && trace(slice, tracer, (replica, _, calls) => all[replica]?.note(calls));
+  const blank = () => range(slice.replicas).map(() => new ReplicaObstacles());
+  const traced = blank();
+  const isTraced = tracer !== undefined && trace(slice, tracer, (replica, _, calls) => traced[replica]?.note(calls));
+  // A trace that is given up has not reached the dead end.
+  const all = isTraced ? traced : blank();
   const waiters = all.map((obstacles, replica): Waiter => {
     const lacks = core.includes(replica) ? obstacles.lacks : [];
-    const batch = lacks.find(({ did }) => did === "fetch")?.name ?? null;
+    const [missed] = core.includes(replica) ? missingBatchesOf(slice, replica) : [];
+    const batch = lacks.find(({ did }) => did === "fetch")?.name ?? missed ?? null;
     return { replica, waits: core.includes(replica) ? waitsOf(slice, said, replica, obstacles) : [], batch, obstacles };
   });
   const textOf = ({ replica, batch, waits: [wait] }: Waiter) => {
@@ -57,10 +63,12 @@ export function deadEndOf(
     !isTraced || (all[replica]?.lacks ?? []).some(({ shortage }) => shortage?.needs === name);
   const unshared = unsharedOf(slice, names, core, asksFor);
   const holders = unshared.length > 0 ? [] : holdersOf(slice, names, core);
+  const ignored = ignoredIn(slice, core);
   const asides = [furtherText, ({ replica, waits }: Waiter) => (waits.length === 0 ? "" : memoryText(slice, names, replica))];
   const drafts = truthy([
     ...positions(slice, core, about(textOf), arrows),
     ...unshared,
+    ignoredDraft(slice, names, ignored),
     // With a vote that a liar has never sent, a certificate can exist although the sent votes are split.
     ...(holders.length > 0 ? holders : splitsOf(slice, names, said, core, firsts)),
     absentOf(
@@ -99,7 +107,7 @@ function waitText(slice: TraceSlice, names: ReportNames, said: readonly ReadLett
     slice.plan.stakes ? `stake ${has} of ${needs}` : `${countText(has)} of ${countText(needs)}`;
   const fromOf = ({ senders }: ShortBallot) => `from ${ids(senders)}`;
   const whose = first.senders.join() === `${wait.replica}` ? "its own" : fromOf(first);
-  const leader = slice.leaderOf(wait.view ?? 0);
+  const leader = slice.leaderOf(wait.view ?? slice.standingOf(wait.replica));
   const proposer = leader === null ? "" : ` from ${names.replica(leader, wait.view ?? 0)}`;
   if (wait.isProposal) return [subjectOf(names, wait) + proposer, ...excuses].join("; ");
   if (second === undefined)
@@ -134,11 +142,19 @@ function excusesOf(slice: TraceSlice, names: ReportNames, said: readonly ReadLet
     const reached = slice.standingOf(sender);
     if (other === undefined && view !== null && reached > view)
       return [{ sender, text: `gone on to ${names.view(reached)} without one`, withholds: false }];
+    const isExpected = view === null || reached >= view || !isSentWithin(slice, said, wait);
+    if (other === undefined && !isExpected) return [{ sender, text: `stayed in ${names.view(reached)}`, withholds: false }];
     if (other === undefined) return [{ sender, text: "sent none", withholds: true }];
     const batch = names.forBatch(other);
     const isNamed = batch !== "" && ballots.every((ballot) => forText(names, ballot) !== batch);
     return [{ sender, text: isNamed ? `sent one${batch} instead` : "sent a different one", withholds: true }];
   });
+}
+
+/** Whether the waiting replica has sent another kind of message in that view first. Otherwise, this kind opens it. */
+function isSentWithin(slice: TraceSlice, said: readonly ReadLetter[], { replica, kind, view }: ReplicaWait): boolean {
+  const first = said.find((each) => each.from === replica && each.view === view && !slice.isRelay(each));
+  return first !== undefined && first.kind !== kind;
 }
 
 function fateText(slice: TraceSlice, message: ReadLetter, replica: number): string {
@@ -163,7 +179,7 @@ function splitsOf(
 ): readonly BeatDraft[] {
   return [...groupBy(waits, (wait) => subjectOf(names, wait))].flatMap(([subject, [{ kind, view, ballots }]]) => {
     const votes = said.filter((each) => each.kind === kind && each.view === view && each.seq === ballots[0]?.seq);
-    const rules = slice.certificates.filter(({ of }) => of === kind);
+    const rules = slice.tallies.filter(({ of }) => of === kind);
     const isSplit = rules.every(({ same, needs }) => {
       const sides = [...groupBy(votes, ({ fields }) => JSON.stringify(same.map((field) => fields[field]))).values()];
       return sides.length > 1 && sides.every((side) => stakeOf(slice.plan, sendersOf(side)) < needs);

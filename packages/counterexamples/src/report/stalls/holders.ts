@@ -1,5 +1,5 @@
-import { groupBy, viewInEpoch, without } from "@bft/core";
-import { certificatesIn, hasCertificate, isMadeOf, thresholdOf } from "../../recording/certificates.js";
+import { groupBy, truthy, viewInEpoch, without } from "@bft/core";
+import { certificatesIn, hasCertificate, isEnough, isMadeOf } from "../../recording/certificates.js";
 import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
 import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
 import { ids, idsDo, type ReportNames } from "../names.js";
@@ -13,11 +13,13 @@ export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly 
   const holds = (vote: SliceMessage, id: number) => {
     const proofs = slice.executions.flatMap(({ replica, proof }) => (replica === id ? [proof] : []));
     const kept = [index.memoryAt(id, end), ...proofs].flatMap((each) => certificatesIn(each));
-    const isEnough = index.count(slice.alike(vote), id, end).stake >= thresholdOf(slice, vote).stake;
-    return isEnough || kept.some((votes) => isMadeOf(slice, votes, vote));
+    return (
+      isEnough(slice, vote, index.count(slice.alike(vote), id, end).stake) || kept.some((votes) => isMadeOf(slice, votes, vote))
+    );
   };
-  const isCurrent = ({ view }: SliceMessage, id: number) => viewInEpoch(slice.standingOf(id)) === viewInEpoch(view);
-  const isCounted = ({ kind, isBroadcast }: SliceMessage) => isBroadcast && slice.certificates.some(({ of }) => of === kind);
+  const isCurrent = ({ view, namesView }: SliceMessage, id: number) =>
+    !namesView || viewInEpoch(slice.standingOf(id)) === viewInEpoch(view);
+  const isCounted = ({ kind, isBroadcast }: SliceMessage) => isBroadcast && slice.tallies.some(({ of }) => of === kind);
   const votes = slice.messages.filter((each) => isCounted(each) && core.some((id) => isCurrent(each, id)));
   for (const [vote] of groupBy(votes.toReversed(), (each) => slice.ballotOf(each)).values()) {
     const holders = slice.correct.filter((id) => !index.isDown(id, end) && holds(vote, id));
@@ -26,8 +28,12 @@ export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly 
     const informed = lacking.filter((id) => hasCertificate(slice, vote, id, end));
     const gap = `${names.subject(lacking, "hold")} too few ${names.dated(vote, `${vote.kind} messages${names.forBatch(vote)}`)}, but ${idsDo(holders, "hold")} enough.`;
     const unused = `A message has brought that certificate to ${ids(informed)}.`;
-    const rule = informed.length > 0 ? unused : `No message has brought that certificate to ${ids(lacking)}.`;
-    return [draft(`${gap} ${rule}`, "fatal", WEIGHTS.vital, end)];
+    // Such a vote can arrive inside another certificate, where a report doesn't look.
+    const isInVote = slice.messages.some(
+      (each) => slice.isVote(each) && certificatesIn(each.details).some((votes) => isMadeOf(slice, votes, vote)),
+    );
+    const unsent = !isInVote && `No message has brought that certificate to ${ids(lacking)}.`;
+    return [draft(truthy([gap, informed.length > 0 ? unused : unsent]).join(" "), "fatal", WEIGHTS.vital, end)];
   }
   return [];
 }

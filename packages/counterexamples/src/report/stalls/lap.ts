@@ -1,4 +1,4 @@
-import { capital, groupBy, range, truthy } from "@bft/core";
+import { capital, groupBy, listed, range, truthy } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { draft, type LeaderLoop, WEIGHTS } from "../drafts.js";
 import type { Locks } from "../locks.js";
@@ -16,10 +16,9 @@ export function lapOf(slice: TraceSlice, names: ReportNames, locks: Locks, core:
   const { first, next, turns } = lap;
   const likeness = likenessOf(names, locks, core, first, next - first);
   const loop: LeaderLoop = { core, views: range(next - first, first), next, likeness: likeness === "split" ? null : likeness };
-  const { view } = slice.protocol.words;
   const same =
     likenessText(slice, names, locks, loop) ??
-    `${capital(names.view(next))} begins like ${names.view(first)}: the replicas remember the same, apart from the numbers of ${view}s.`;
+    `${capital(names.view(next))} begins like ${names.view(first)}: the replicas remember the same, apart from ${overlookedText(slice, core, lap)}.`;
   const departures = departuresIn(slice, loop);
   const moves = [...movesIn(slice, names, lap), ...skipsOf(slice, names, departures)];
   const held = core.flatMap((replica) => heldBy(slice, names, locks, replica, first));
@@ -30,12 +29,40 @@ export function lapOf(slice: TraceSlice, names: ReportNames, locks: Locks, core:
   const drafts = truthy([
     ...drawn.map((each) => ({ ...each, isDrawn: true as const })),
     absentOf(slice, core, false),
-    streakOf(slice),
+    streakOf(slice, names),
     draft(count, "fatal", WEIGHTS.vital, slice.end),
   ]);
   const questions = withDeparture(slice, names, departures, failuresIn(slice, names, loop));
   const views = held.map(({ setIn }) => setIn);
   return { drafts, views, loop, turn: { wayIn, steps: moves, same }, questions };
+}
+
+/** What the judge overlooks when it compares two memories (sim/src/run/stalls/loop.ts), as far as that differs here. */
+function overlookedText(slice: TraceSlice, core: readonly number[], { first, next }: Lap): string {
+  const [before, after] = [first, next].map((view) => {
+    const memories = core.map((id) => slice.index.memoryAt(id, (slice.leaving(id, view - 1)?.tick ?? slice.end + 1) - 1));
+    return contentsOf(memories);
+  }) as [Contents, Contents];
+  const hasNewHashes = [...after.hashes].some((hash) => !before.hashes.has(hash));
+  const parts = [
+    `the numbers of ${slice.protocol.words.view}s`,
+    hasNewHashes && "new batches or hashes",
+    after.items > before.items && "longer lists",
+  ];
+  return listed(truthy(parts));
+}
+
+type Contents = Readonly<{ hashes: ReadonlySet<string>; items: number }>;
+
+function contentsOf(memories: unknown): Contents {
+  const contents = { hashes: new Set<string>(), items: 0 };
+  JSON.stringify(memories, (field, value: unknown) => {
+    if (typeof value === "string" && /^[0-9a-f]{64}$/.test(value)) contents.hashes.add(value);
+    if (field === "votes" || field === "commands" || ArrayBuffer.isView(value)) return null;
+    if (Array.isArray(value)) contents.items += value.length;
+    return value;
+  });
+  return contents;
 }
 
 /** Of the fields that name the same batch, this takes a lock, or else the last one. */

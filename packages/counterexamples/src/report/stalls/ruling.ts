@@ -1,4 +1,4 @@
-import { capital, truthy } from "@bft/core";
+import { capital, distinct, listed, truthy } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
 import { HORIZON_MS, limitsOf, ONLY_REPEATS, shortTimeoutText, timeText } from "@bft/sim";
 import type { RunRecording } from "../../recording/recording.js";
@@ -12,8 +12,13 @@ import { turnIn } from "./lasso.js";
 const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
 
 /** The headline's second sentence. */
-export function witnessText({ plan, protocol, violation }: TraceSlice, witness: Witness): string {
+export function witnessText(slice: TraceSlice, witness: Witness): string {
+  const { plan, protocol, violation } = slice;
   const { view } = protocol.words;
+  const news = witness.kind === "dead-end" ? lateKindsOf(slice, slice.correct) : [];
+  // The replicas might count rounds of their own, which the judge doesn't see.
+  if (news.length > 0)
+    return `It is a dead end: all messages arrive, and replicas go on sending new ${listed(news)} messages, but none executes a batch or changes replica.view.`;
   if (witness.kind === "dead-end") return "It is a dead end: all messages arrive and the timers fire, but no replica advances.";
   if (witness.kind === "none") {
     const first = capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "");
@@ -22,6 +27,18 @@ export function witnessText({ plan, protocol, violation }: TraceSlice, witness: 
   if (witness.views === 0) return `It is a loop within one ${view}: messages restart a timer again and again.`;
   const { length } = turnIn(plan, witness);
   return `It is a loop of ${countText(length)} ${view}${length > 1 ? "s, none of which decides" : ", which doesn't decide"}.`;
+}
+
+/** So many new messages show that their senders have not come to rest. */
+const LATE_MESSAGES_MIN = 20;
+
+/** The kinds of a file's messages that these replicas still make anew in the last quarter of a stall's steps. */
+export function lateKindsOf({ sayings, healed, end, protocol }: TraceSlice, replicas: readonly number[]): readonly string[] {
+  const since = end - (end - (healed?.tick ?? 0)) / 4;
+  const late = [...sayings].filter(
+    ([{ from, tick }]) => protocol.usesRuntime === true && tick > since && replicas.includes(from),
+  );
+  return late.length < LATE_MESSAGES_MIN ? [] : distinct(late.map(([, { kind }]) => kind));
 }
 
 /** True if the replicas go on executing batches, only not the one that matters. */

@@ -6,12 +6,14 @@ import { draft, type LastSection, WEIGHTS } from "../drafts.js";
 import type { Locks } from "../locks.js";
 import type { Claim, ReportNames } from "../names.js";
 import type { Tracer } from "../tracer.js";
-import { positions, SHOWN_MAX, type StallSection, silent } from "./at-rest.js";
+import { absentOf, positions, SHOWN_MAX, type StallSection, silent } from "./at-rest.js";
 import { deadEndOf } from "./dead-end.js";
+import { ignoredDraft, ignoredIn } from "./ignored.js";
 import { lapOf } from "./lap.js";
 import type { Lasso } from "./lasso.js";
 import { likenessText, loopOf } from "./loop.js";
-import { isStillDeciding } from "./ruling.js";
+import { missingBatchDrafts } from "./missing-batches.js";
+import { isStillDeciding, lateKindsOf } from "./ruling.js";
 import { standstillOf } from "./standstill.js";
 import { failuresIn, streakOf, turnOf } from "./turn.js";
 
@@ -22,8 +24,19 @@ export type StallEvidence = Readonly<{ lasso: Lasso | null; tracer: Tracer | und
 export function stuckOf(slice: TraceSlice, names: ReportNames, locks: Locks, evidence: StallEvidence): LastSection {
   const correct = slice.violation.replicas.filter((id) => !slice.lies(id));
   const behind = without(correct, ...slice.executions.map(({ replica }) => replica));
-  const part = partOf(slice, names, locks, behind.length > 0 ? behind : correct, evidence);
-  return { ...part, label: "stuck", views: distinct(part.views).slice(0, SHOWN_MAX) };
+  const core = behind.length > 0 ? behind : correct;
+  const part = partOf(slice, names, locks, core, evidence);
+  // A dead end tells these among what its replicas wait for.
+  const isDeadEnd = isAtRest(slice, core) || evidence.lasso?.kind === "timer";
+  const unheeded = isDeadEnd
+    ? []
+    : [...missingBatchDrafts(slice, names, core), ignoredDraft(slice, names, ignoredIn(slice, core))];
+  return {
+    ...part,
+    drafts: truthy([...unheeded, ...part.drafts]),
+    label: "stuck",
+    views: distinct(part.views).slice(0, SHOWN_MAX),
+  };
 }
 
 function partOf(
@@ -33,13 +46,28 @@ function partOf(
   core: readonly number[],
   { lasso, tracer }: StallEvidence,
 ): StallSection {
-  if (slice.violation.witness?.kind === "dead-end") return deadEndOf(slice, names, core, tracer);
+  if (isAtRest(slice, core)) return deadEndOf(slice, names, core, tracer);
   if (lasso?.kind === "views") return lapOf(slice, names, locks, core, lasso);
   if (lasso?.kind === "timer") return standstillOf(slice, names, core, lasso, tracer);
   if (isStillDeciding(slice.violation)) return deciding(slice, names);
-  const since = slice.messages.filter(({ tick, from }) => tick > (slice.healed?.tick ?? 0) && core.includes(from));
-  const isTurning = distinct(since.map(({ view }) => view)).length >= slice.replicas && isStillActive(slice, since);
+  const since = sentAfterFaults(slice, core);
+  const isActive = slice.violation.witness?.kind === "dead-end" || isStillActive(slice, since);
+  const isTurning = hasManyViews(slice, since) && isActive;
   return isTurning ? turning(slice, names, locks, core, since) : silent(slice, names, core);
+}
+
+function sentAfterFaults(slice: TraceSlice, core: readonly number[]): readonly SliceMessage[] {
+  return slice.messages.filter(({ tick, from }) => tick > (slice.healed?.tick ?? 0) && core.includes(from));
+}
+
+function hasManyViews({ replicas }: TraceSlice, messages: readonly SliceMessage[]): boolean {
+  return distinct(messages.map(({ view }) => view)).length >= replicas;
+}
+
+/** If the rules don't set `replica.view`, the judge sees a dead end even while their rounds go on. */
+function isAtRest(slice: TraceSlice, core: readonly number[]): boolean {
+  const goesOn = lateKindsOf(slice, core).length > 0 && hasManyViews(slice, sentAfterFaults(slice, core));
+  return slice.violation.witness?.kind === "dead-end" && !goesOn;
 }
 
 function deciding(slice: TraceSlice, names: ReportNames): StallSection {
@@ -70,7 +98,8 @@ function turning(
   const drafts = truthy([
     ...(isRenewed ? [] : lasting),
     ...turnOf(slice, names, locks, loop),
-    streakOf(slice),
+    slice.executions.length > 0 && absentOf(slice, core, false),
+    streakOf(slice, names),
     likeness !== null && draft(likeness, "fatal", WEIGHTS.vital, slice.end),
     isSteered(slice.plan) &&
       draft(`The network loses nothing now, but an adversary orders the messages${liars}.`, "fault", WEIGHTS.vital, slice.end),

@@ -1,5 +1,5 @@
 import { capital, groupBy, truthy, without } from "@bft/core";
-import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
+import { hasCertificate, isEnough, thresholdOf } from "../../recording/certificates.js";
 import { NIL } from "../../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
 import { arrowsOf, type BeatDraft, draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.js";
@@ -85,7 +85,7 @@ function unconfirmedAt(slice: TraceSlice, inView: readonly SliceMessage[], repli
   if (vote === undefined || inView.some(({ phase, from }) => phase === 2 && from === replica)) return null;
   const timely = slice.alike(vote).filter((each) => slice.isInTime(each, replica));
   const since = Math.max(...timely.map((each) => slice.index.arrival(each, replica) ?? 0));
-  return slice.index.peak(timely, replica).stake >= thresholdOf(slice, vote).stake ? { replica, since } : null;
+  return isEnough(slice, vote, slice.index.peak(timely, replica).stake) ? { replica, since } : null;
 }
 
 function idleText(slice: TraceSlice, names: ReportNames, view: number, inView: readonly SliceMessage[]): string | false {
@@ -96,6 +96,7 @@ function idleText(slice: TraceSlice, names: ReportNames, view: number, inView: r
   if (!slice.lacksProposal(view)) return false;
   const call = inView
     .filter((each) => slice.isVote(each) || (slice.certificates.length === 0 && isReport(names, each)))
+    .filter((each) => thresholdOf(slice, each)?.isQuorum === true)
     .find((each) => slice.mostOf(each, leader) >= slice.quorum && slice.isInTime(each, leader));
   return `${names.replica(leader, view)} ${call === undefined ? "" : `gets a quorum of ${call.kind}, but `}proposes nothing`;
 }
@@ -109,10 +110,12 @@ function proposalText(
   inView: readonly SliceMessage[],
 ): string {
   const { from, view, seq, digest, details } = proposal;
-  const what = seq !== slice.seq ? "a later block" : digest === null ? "something" : names.batch({ view, seq, digest });
+  const what = (seq ?? 0) > slice.seq ? "a later block" : digest === null ? "something" : names.batch({ view, seq, digest });
   const proof = names.claimsIn(details).find((each) => each.view !== null);
   const basis = proof?.view == null ? "" : ` with ${proof.name} of ${names.view(proof.view)}`;
-  const votes = inView.filter((each) => each.phase === 1 && each.digest !== NIL && (digest === null || each.digest === digest));
+  // A file can name its blocks in another field than `digest`.
+  const mightBeForIt = (each: SliceMessage) => each.digest !== NIL && (digest === null || (each.digest ?? digest) === digest);
+  const votes = inView.filter((each) => each.phase === 1 && mightBeForIt(each));
   const proposes = `${names.replica(from, view)} proposes ${what}${basis}${basisText(slice, proposal, inView)}`;
   const [vote] = votes;
   if (vote === undefined) return `${proposes}; nobody votes for it`;
@@ -130,18 +133,21 @@ function proposalText(
 }
 
 /** A chain decides only after some certified blocks in a row. This counts the views in a row that can certify one. */
-export function streakOf(slice: TraceSlice): BeatDraft | null {
+export function streakOf(slice: TraceSlice, names: ReportNames): BeatDraft | null {
   if (slice.messages.every(({ seq }) => seq === null || seq === slice.seq)) return null;
   const has = (id: number, vote: SliceMessage) =>
-    slice.mostOf(vote, id) >= thresholdOf(slice, vote).stake || hasCertificate(slice, vote, id, slice.end);
+    isEnough(slice, vote, slice.mostOf(vote, id)) || hasCertificate(slice, vote, id, slice.end);
   const hasQuorum = (vote: SliceMessage) => vote.phase === 1 && slice.correct.some((id) => has(id, vote));
   const streaks = new Map<number, number>();
   for (const [view, all] of [...groupBy(slice.messages, ({ view }) => view)].sort(([a], [b]) => a - b))
     if (all.some(hasQuorum)) streaks.set(view, (streaks.get(view - 1) ?? 0) + 1);
   const most = Math.max(0, ...streaks.values());
-  const text = `At most ${countText(most)} ${slice.protocol.words.view}s in a row bring a quorum of votes to a correct replica.`;
   // The report of a loop ends after its first turns, and the run can prolong a streak that lasts until then.
   const lastView = slice.viewAt(slice.end + 1);
   const hasEnded = [...streaks].some(([view, length]) => length === most && view < lastView - 1);
-  return most > 1 && hasEnded ? draft(text, "fatal", WEIGHTS.vital, slice.end) : null;
+  const vote = slice.messages.find(hasQuorum);
+  if (most <= 1 || !hasEnded || vote === undefined) return null;
+  const votes = thresholdOf(slice, vote)?.isQuorum === true ? "a quorum of votes" : "enough votes";
+  const text = `Before ${names.view(lastView - 1)}, at most ${countText(most)} ${slice.protocol.words.view}s in a row bring ${votes} to a correct replica.`;
+  return draft(text, "fatal", WEIGHTS.vital, slice.end);
 }

@@ -114,8 +114,8 @@ function lastVoteOf(slice: TraceSlice, said: readonly ReadLetter[], replica: num
   if (vote === undefined || own === undefined || !slice.isVote(vote) || hasCertificate(slice, vote, replica, slice.end))
     return [];
   const senders = sendersOf(slice.had(vote, replica, slice.end));
-  const [has, needs] = [stakeOf(slice.plan, senders), thresholdOf(slice, vote).stake];
-  const same = slice.certificates.find(({ of }) => of === vote.kind)?.same;
+  const [has, needs] = [stakeOf(slice.plan, senders), thresholdOf(slice, vote)?.stake ?? 0];
+  const same = slice.tallies.find(({ of }) => of === vote.kind)?.same;
   if (same === undefined || has >= needs || !senders.includes(replica) || vote.to.size < 2) return [];
   const fields = Object.fromEntries(["kind", ...same].map((field) => [field, own.fields[field]]));
   return [{ ...own, fields, senders, has, needs, call: null }];

@@ -13,10 +13,8 @@ export function wayInText(slice: TraceSlice, names: ReportNames, held: readonly 
   const healed = slice.healed?.tick ?? 0;
   const early = held.filter(({ tick }) => tick <= healed);
   const late = held.filter(({ tick }) => tick > healed);
-  const end =
-    healed < slice.beginning
-      ? `the faults end before ${names.seq()} begins`
-      : `the faults end in ${names.view(slice.viewAt(healed + 1))}`;
+  const when = slice.hasViews ? ` in ${names.view(slice.viewAt(healed + 1))}` : "";
+  const end = healed < slice.beginning ? `the faults end before ${names.seq()} begins` : `the faults end${when}`;
   const sentences = early.length > 0 ? [locksText(names, early), capital(end)] : [end];
   if (late.length > 0) sentences.push(`After that, ${locksText(names, late)}`);
   return `The way in: ${sentences.join(". ")}.`;

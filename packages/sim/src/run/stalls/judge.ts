@@ -327,7 +327,9 @@ export class StallJudge implements LivenessJudge, Watched {
     const ticking = timers.filter(({ replica, name }) => still.of(replica, timerKind(name)).ticks >= ticksMax);
     const namesOf = (id: number) => ticking.flatMap(({ replica, name }) => (replica === id ? name : []));
     const counting = this.core.find((replica) => this.#wouldActLater(replica, still.memories, namesOf(replica)));
-    if (counting !== undefined) return this.#giveUp(`replica ${counting} counts ticks or heartbeats, and would act after more`);
+    const hint = this.wait.count === 0 ? "; if it counts rounds, let it set replica.view" : "";
+    if (counting !== undefined)
+      return this.#giveUp(`replica ${counting} counts ticks or heartbeats, and would act after more${hint}`);
     const endless = timers.find(({ due }) => due >= HORIZON_MS);
     const isPutOff = timers.some((timer) => this.#isPutOff(timer));
     this.#rule(standstill(this.wait, { isPutOff, endless }, this.#words, this.#limits));
