@@ -12,11 +12,11 @@ import { attackLines } from "./classic-lines.js";
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
 export function describeFinding(
   found: Finding,
-  showsAll = false,
+  { showsAll = false, hasSuspects = true } = {},
 ): Readonly<{ counterexample: readonly Line[]; suspects?: readonly Suspect[] | undefined }> {
   const classic = classicNamed(found.plan.protocol);
   if (classic !== null) return { counterexample: attackLines(classic, found, outputWidth(120)) };
-  const story = storyFor(changeablePlan(found.plan, found.violation));
+  const story = storyFor(changeablePlan(found.plan, found.violation), hasSuspects);
   const counterexample = [
     ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
     ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),

@@ -26,8 +26,8 @@ const COLUMNS_USUAL = 100;
 const LINES_USUAL = 60;
 
 /** Runs the plan. Null if it has no violation. */
-export function storyFor(plan: Plan): Counterexample | null {
-  return explainPlan(plan, tracerFor(plan.protocol));
+export function storyFor(plan: Plan, hasSuspects = true): Counterexample | null {
+  return explainPlan(plan, hasSuspects ? tracerFor(plan.protocol) : undefined);
 }
 
 export function storyWidth(): number {

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { shellWord } from "@bft/basics/errors";
 import { counted, timeSpan } from "@bft/basics/format";
-import { groupBy, listed, truthy } from "@bft/core";
+import { distinct, groupBy, listed, truthy } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
@@ -10,7 +10,7 @@ import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
 import { untriedFieldsText } from "@bft/testing/report/untried-fields";
-import { type AbsentFinding, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
+import { type AbsentFinding, firstOfEachKind, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { debugRows } from "../sim/saved-inputs.js";
@@ -98,14 +98,16 @@ function withTones(lines: CounterexampleLines): readonly Line[] {
   return lines.map((line) => line.map(({ text, tone }) => span(text, isTone(tone) ? tone : "plain")));
 }
 
-/** Further new findings get only their line in the summary, and the command that prints their report. */
+/** Further new findings of the same kinds get only a line in the summary, and the command that prints the report. */
 const REPORTS_MAX = 3;
 
 /** The counterexamples of the first new findings, and last the summary, which is what people see of a log. */
 export function verdictLines(verdict: TestVerdict, width: number): readonly Line[] {
   const fresh = verdict.findings.filter(({ known }) => known === null);
-  const counterexamples = fresh.flatMap((entry, index) => {
-    const lines = index < REPORTS_MAX ? entryLines(verdict, entry) : briefLines(verdict, entry);
+  const firsts = firstOfEachKind(fresh);
+  const reported = distinct([...firsts, ...fresh]).slice(0, Math.max(REPORTS_MAX, firsts.length));
+  const counterexamples = fresh.flatMap((entry) => {
+    const lines = reported.includes(entry) ? entryLines(verdict, entry) : briefLines(verdict, entry);
     return [[span(`--- ${entry.id}`, "bad")], ...lines, []];
   });
   return [...counterexamples, ...summaryLines(verdict, width)];

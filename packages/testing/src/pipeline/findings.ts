@@ -7,6 +7,7 @@ import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../f
 import { whyKnown } from "../folder/known.js";
 import { fileNameFor, readSaved } from "../folder/saved.js";
 import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
+import { firstOfEachKind, inListedOrder } from "../report/verdict.js";
 import { hasRoomFor } from "../runner/unconfirmed.js";
 import type { FindingGroup, FindingSink, SavingContext, SubjectReplay, TestFinding, TestSubject } from "./subject.js";
 
@@ -142,10 +143,18 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
     return true;
   }
 
-  /** Asks for the counterexample of each finding that known.txt doesn't mark. `left` counts that finding, too. */
-  describeNew(describe: (finding: F, left: number) => FindingDescription | undefined): void {
-    const fresh = this.#listed.filter(({ isKnown }) => !isKnown);
-    for (const [index, group] of fresh.entries()) group.description = describe(group.finding, fresh.length - index);
+  /**
+   * Asks for the counterexample of each finding that known.txt doesn't mark, beginning with the first of each kind.
+   * `left` counts that finding, too.
+   */
+  describeNew(
+    describe: (finding: F, turn: Readonly<{ left: number; isFirstOfKind: boolean }>) => FindingDescription | null,
+  ): void {
+    const fresh = this.#listed.filter(({ isKnown }) => !isKnown).sort((a, b) => inListedOrder(a.finding, b.finding));
+    const firsts = firstOfEachKind(fresh.map(({ finding }) => finding));
+    const isFirst = ({ finding }: Group<F>) => firsts.includes(finding);
+    for (const [index, group] of fresh.toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a))).entries())
+      group.description = describe(group.finding, { left: fresh.length - index, isFirstOfKind: isFirst(group) }) ?? undefined;
   }
 
   has(id: string): boolean {

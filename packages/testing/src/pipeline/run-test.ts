@@ -20,7 +20,7 @@ import type { SearchBudget } from "../runner/clock.js";
 import { GRACE_MS } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
 import { FindingStore } from "./findings.js";
-import type { FindingSink, SavingContext, TestContext, TestFinding, TestSubject } from "./subject.js";
+import type { FindingSink, SavingContext, TestContext, TestFinding, TestSubject, TimeToDescribe } from "./subject.js";
 
 /** The folder of a subject, and the reason for each mark in its known.txt. */
 export type TestFolder = Readonly<{ path: string; known: ReadonlyMap<string, string> }>;
@@ -91,12 +91,15 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   await withinBudget(GRACE_MS, async () => {
     findings.saveAll();
     const isHurried = signal.aborted && !options.isInteractive;
-    findings.describeNew((finding, left) => {
+    findings.describeNew((finding, { left, isFirstOfKind }) => {
       context.onProgress(() => `describing ${finding.id}`);
-      const describe = () => failedParts.attempt(`explaining ${finding.id}`, () => subject.describe?.(finding, isHurried));
+      const describe = (time: TimeToDescribe) => () =>
+        failedParts.attempt(`explaining ${finding.id}`, () => subject.describe?.(finding, isHurried ? "seconds" : time));
       // To explain a saved finding belongs to its replay, which is all that a test without a budget does.
-      if (budget.ms === 0) return timetable.within("replaying", describe) ?? undefined;
-      return timetable.within("reporting", describe, timetable.endOfTurn("reporting", left)) ?? undefined;
+      if (budget.ms === 0) return timetable.within("replaying", describe("enough")) ?? null;
+      const whole = timetable.within("reporting", describe("enough"), timetable.endOfTurn("reporting", left));
+      // The first finding of its kind is worth more than the deadline.
+      return whole ?? (isFirstOfKind ? timetable.within("replaying", describe("little")) : null) ?? null;
     });
   });
 

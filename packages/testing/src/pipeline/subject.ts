@@ -45,15 +45,15 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
   /** Saves further evidence, just before the finding's file is written, and after a replay that has failed. */
   saveLogs?(finding: F, folder: string): void;
 
-  /**
-   * The counterexample of a finding that is not known. If `isHurried`, the process has only seconds left.
-   * The timetable can cut this short.
-   */
-  describe?(finding: F, isHurried: boolean): FindingDescription;
+  /** The counterexample of a finding that is not known. The timetable can cut this short. */
+  describe?(finding: F, time: TimeToDescribe): FindingDescription;
 
   /** What the subject has tried so far. A shard also asks in the middle of the test, which counts as interrupted. */
   coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;
 }
+
+/** With `little`, a description leaves out what takes longest. With `seconds`, the process is about to be killed. */
+export type TimeToDescribe = "enough" | "little" | "seconds";
 
 /** One run that has failed, as far as the pipeline must know it. */
 export interface TestFinding extends FindingSignature {

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { counted } from "@bft/basics/format";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
+import { harmOf } from "@bft/observe";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "../folder/known.js";
@@ -178,6 +179,11 @@ function formerIdNotes({ id, formerIds }: ReportedFinding, known: ReadonlyMap<st
 
 export function inListedOrder(a: Pick<ReportedFinding, "id">, b: Pick<ReportedFinding, "id">): number {
   return a.id.localeCompare(b.id, "en");
+}
+
+/** The first fork, the first stall, and so on. These always get their counterexamples. */
+export function firstOfEachKind<F extends Pick<ReportedFinding, "checker">>(findings: readonly F[]): readonly F[] {
+  return [...groupBy(findings, ({ checker }) => harmOf(checker)).values()].map(([first]) => first);
 }
 
 /** One finding for each id, with the runs of all shards. */

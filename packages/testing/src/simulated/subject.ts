@@ -2,7 +2,7 @@ import { getOrCreate } from "@bft/core";
 import type { Finding } from "@bft/search";
 import { hasRandomNetwork, type Plan } from "@bft/sim";
 import { nameInTranscript, placesShortener, titleOf } from "../folder/places.js";
-import type { SavingContext, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { SavingContext, SubjectReplay, TestContext, TestSubject, TimeToDescribe } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
 import type { UnconfirmedRun } from "../runner/unconfirmed.js";
@@ -13,7 +13,7 @@ import type { StaleFinding } from "./searches.js";
 import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.js";
 
 /** Explains a run to people. The command line supplies this, because it depends on the screen. */
-export type CounterexampleWriter = (finding: Finding) => FindingDescription;
+export type CounterexampleWriter = (finding: Finding, options: Readonly<{ hasSuspects: boolean }>) => FindingDescription;
 
 /** What all subjects in the simulator have in common: their findings are transcripts, which replay exactly. */
 export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> {
@@ -91,9 +91,9 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     return this.#serialized.get(finding)?.tookMs ?? 0;
   }
 
-  describe(finding: SimulatedFinding, _isHurried: boolean): FindingDescription {
+  describe(finding: SimulatedFinding, time: TimeToDescribe): FindingDescription {
     const shortened = placesShortener(this.name);
-    const { counterexample, suspects = [] } = this.#writeCounterexample(finding);
+    const { counterexample, suspects = [] } = this.#writeCounterexample(finding, { hasSuspects: time === "enough" });
     // An editor needs the whole path of a suspect.
     const textOf = (text: string) => (suspects.some(({ file, line }) => text === `${file}:${line}`) ? text : shortened(text));
     return { suspects, counterexample: counterexample.map((line) => line.map((part) => ({ ...part, text: textOf(part.text) }))) };

@@ -2,10 +2,11 @@ import { asMisuse } from "@bft/basics/cli-error";
 import { listed, range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
+import { harmOf } from "@bft/observe";
 import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { isAboutToStop } from "../base/signals.js";
-import type { FindingGroup, TestContext } from "../pipeline/subject.js";
+import type { FindingGroup, TestContext, TimeToDescribe } from "../pipeline/subject.js";
 import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
@@ -32,8 +33,9 @@ import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subjec
 /**
  * The time for shrinking, in shares of the budget. People read the first new finding, so it gets most: `duringSearch`
  * as soon as it is found, and `first` after the search. The other findings get equal parts of `others`.
+ * Each run of a stall is long, and the search might still find a fork. So a stall gets only `stallDuringSearch`.
  */
-const SHRINKING = { duringSearch: 0.75, first: 1, others: 0.25, othersMsMax: 60_000 };
+const SHRINKING = { duringSearch: 0.75, stallDuringSearch: 0.2, first: 1, others: 0.25, othersMsMax: 60_000 };
 /** To explain a finding takes about so many times as long as to write it down. Shrinking leaves that time over. */
 const EXPLAINING_FACTOR = 4;
 
@@ -138,12 +140,13 @@ export class ProtocolSubject extends SimulatedSubject {
    */
   async #shrinkFirstAtOnce(context: Context): Promise<void> {
     const { budget, findings, timetable } = context;
-    const triesMs = SHRINKING.duringSearch * budget.ms - this.#interruptedMs;
     // A later finding can take the place of a preliminary one.
     const first = firstNewIn(findings.searched.filter(({ finding }) => finding.isPreliminary !== true));
-    if (budget.unit === "work" || triesMs <= 0 || first === undefined) return;
+    if (budget.unit === "work" || first === undefined) return;
     const { finding } = first;
-    if (this.#minimal.has(finding) || this.#triedAtOnce.has(finding)) return;
+    const share = harmOf(finding.checker) === "stall" ? SHRINKING.stallDuringSearch : SHRINKING.duringSearch;
+    const triesMs = share * budget.ms - this.#interruptedMs;
+    if (triesMs <= 0 || this.#minimal.has(finding) || this.#triedAtOnce.has(finding)) return;
     this.#triedAtOnce.add(finding);
     const beganMs = timetable.elapsedMs;
     await this.#shrinkOne(finding, { triesMs, sharedBy: 1, endMs: this.#endOfShrinking([first], context) }, context);
@@ -199,8 +202,8 @@ export class ProtocolSubject extends SimulatedSubject {
   }
 
   /** A counterexample takes many runs, so it is left out in a hurry. */
-  override describe(finding: SimulatedFinding, isHurried: boolean): FindingDescription {
-    return isHurried ? { counterexample: [] } : super.describe(finding, isHurried);
+  override describe(finding: SimulatedFinding, time: TimeToDescribe): FindingDescription {
+    return time === "seconds" ? { counterexample: [] } : super.describe(finding, time);
   }
 
   coverage(_findings: readonly ReportedFinding[], _isInterrupted: boolean): TestCoverage {

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { misuse } from "@bft/basics/cli-error";
+import { countWork } from "@bft/sim/work";
 import { expect } from "chai";
 import { idOf } from "../../src/folder/ids.js";
 import type { FindingGroup, SubjectReplay, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.js";
@@ -191,6 +192,15 @@ describe("the pipeline of bft test, with a toy as its subject", () => {
     expect(await testIn(folder, failingAt(new Toy(10), 3, error)).catch((thrown) => thrown)).to.equal(error);
     const { outcome, obstacles } = await testIn(folder, failingAt(new Toy(10), 90, error));
     expect([outcome, obstacles]).to.deep.equal(["failed", ["the search has ended with an error: raise the limit"]]);
+  });
+
+  it("describes the first finding of its kind briefly if the whole description is cut short", async () => {
+    const toy: TestSubject<ToyFinding> = new Toy(10);
+    toy.describe = (_finding, time) => {
+      while (time === "enough") countWork("new world");
+      return { counterexample: [[{ text: `with ${time} time`, tone: "bad" }]] };
+    };
+    expect(verdictJson(await testIn(folder, toy)).findings[0]?.story).to.deep.equal(["with little time"]);
   });
 
   it("keeps a finding that it can neither shrink nor explain", async () => {

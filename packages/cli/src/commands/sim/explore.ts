@@ -153,7 +153,7 @@ function summaryOf({ statistics, plan, neverRan, found, isComplete, isInterrupte
 function findingLines(result: SearchResult, file: string, hasStory: boolean, showsAll: boolean): readonly (Line | string)[] {
   const { found } = result;
   if (found === null) return [];
-  const story = () => result.timetable.within("reporting", () => describeFinding(found, showsAll).counterexample);
+  const story = () => result.timetable.within("reporting", () => describeFinding(found, { showsAll }).counterexample);
   const isShortest = found.by === "complete";
   return truthy([
     ...(hasStory ? (story() ?? [verdictLine(found.violation)]) : []),
