@@ -15,13 +15,19 @@ THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR IMPLI
 
 const textOf = (/** @type {string} */ tool) => readFileSync(inRoot("node_modules", tool, "LICENSE"), "utf8").trim();
 
+/** The comment with which a file begins. */
+const headerOf = (/** @type {string} */ file) =>
+  (/^(\/\/.*\n)+/.exec(readFileSync(file, "utf8"))?.[0] ?? "").replace(/^\/\/ ?/gm, "");
+
 /** These packages leave out the text that their license requires. The texts are read late, because nothing is installed in a new clone. */
-const missing = /** @type {Record<string, () => string>} */ ({
+const missing = /** @type {Record<string, (folder: string) => string>} */ ({
   "yoga-layout": () => mit("Facebook, Inc. and its affiliates."),
   "@docsearch/css": () => mit("Algolia, Inc. and contributors"),
   // These tools have the same licenses.
   "@humanwhocodes/momoa": () => textOf("typescript"),
   "@resvg/resvg-wasm": () => textOf("axe-core"),
+  // One of its files is Google's, under a second license.
+  "@bufbuild/protobuf": (folder) => `${headerOf(path.join(folder, "dist/esm/wire/varint.js"))}\n${textOf("typescript")}`,
 });
 
 /**
@@ -36,7 +42,7 @@ export function licensesOf(files) {
     /** @type {{ name: string, version: string, license: string }} */
     const { name, version, license } = JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"));
     const own = readdirSync(folder).filter((each) => /^(?:licen[cs]e|copying|notice)/i.test(each));
-    const text = own.map((each) => readFileSync(path.join(folder, each), "utf8").trim()).join("\n\n") || missing[name]?.();
+    const text = own.map((each) => readFileSync(path.join(folder, each), "utf8").trim()).join("\n\n") || missing[name]?.(folder);
     if (text === undefined) throw new Error(`${name} has no license text; add it to scripts/lib/licenses.mjs`);
     packages.set(text, new Set([...(packages.get(text) ?? []), `${name} ${version} (${license})`]));
   }

@@ -3,7 +3,7 @@
 //   bft up --node ./cosmos.mjs --app simd
 //   bft test --node ./cosmos.mjs --app simd
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import cometbft, { configure, flagsOf } from "./cometbft.ts";
+import cometbft, { configure, engineFor, flagsOf } from "./cometbft.ts";
 
 const DENOM = "stake";
 const TOKENS_PER_STAKE = 100_000_000n;
@@ -65,8 +65,12 @@ export default {
 
   commands(node, { app }) {
     // The REST interface is two ports above the address that bft shows, and gRPC three.
-    const [rest, grpc] = node.sparePorts;
+    const [rest, grpc, abci] = node.sparePorts;
     const servers = ["--api.enable", "--api.address", `tcp://127.0.0.1:${rest}`, "--grpc.address", `127.0.0.1:${grpc}`];
-    return [{ words: [app, "start", ...flagsOf(node), ...servers, ...SNAPSHOTS, "--minimum-gas-prices", `0${DENOM}`] }];
+    const words = [app, "start", ...flagsOf(node), ...servers, ...SNAPSHOTS, "--minimum-gas-prices", `0${DENOM}`];
+    if (node.relayPort === undefined) return [{ words }];
+    // While a validator lies, the chain's program runs only the application, and `cometbft` continues on the same data.
+    const alone = ["--with-comet=false", "--transport", "socket", "--address", `tcp://127.0.0.1:${abci}`, "--grpc.enable=false"];
+    return [{ words: [...words, ...alone], opens: abci }, engineFor(node, abci)];
   },
 };

@@ -27,6 +27,7 @@ export type ClusterErrorCode =
   | "bad-protocol"
   | "bad-service"
   | "bad-node"
+  | "bad-lie"
   | "no-program"
   | "not-for-nodes"
   | "no-log"

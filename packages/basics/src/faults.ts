@@ -54,8 +54,8 @@ export type Fault<R = readonly number[]> = Readonly<
   | ({ kind: "restart"; replicas: R } & RestartOptions)
   /** With `pause`, a process keeps its memory and its connections, but sends nothing. */
   | { kind: "pause" | "resume"; replicas: R }
-  /** A `behaviour` of null makes the replicas honest again. */
-  | { kind: "byzantine"; replicas: R; behaviour: string | null }
+  /** A `behaviour` of null makes the replicas honest again. Only a node's lie to its application has a `seed`. */
+  | { kind: "byzantine"; replicas: R; behaviour: string | null; seed?: number }
   /** With `oneWay`, only messages from the first group to the second are lost. */
   | { kind: "partition"; groups: readonly R[]; oneWay?: boolean }
   /** An `impairment` of null repairs the link. */
@@ -115,13 +115,23 @@ export function parseFaultWith<R>(text: string, replicas: ReplicaWords<R>): Pars
   return PARSERS[kind](all, replicas);
 }
 
-/** Also reads the options of `kill` and `restart`. They can name programs, so no text from a browser may get here. */
+/** Also reads the options of faults. They can name programs, so no text from a browser may get here. */
 export function parseFaultWithOptions<R>(text: string, replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+  const [, lie, seed] = /^(\s*byzantine\b.*?)\s--seed\b(.*)$/s.exec(text) ?? [];
+  if (lie !== undefined) return withSeed(parseFaultWith(lie, replicas), seed?.trim() ?? "");
   const [, head = text, tail = ""] = /^(\s*(?:kill|restart)\b.*?)\s(--.*)$/s.exec(text) ?? [];
   const fault = parseFaultWith(head, replicas);
   if (!fault.ok || tail === "") return fault;
   const options = fault.value.kind === "kill" ? parseKillOptions(tail) : parseRestartOptions(tail);
   return options.ok ? accept({ ...fault.value, ...options.value }) : options;
+}
+
+export const LIE_SEED_MAX = 999_999_999;
+
+function withSeed<R>(fault: Parsed<Fault<R>>, text: string): Parsed<Fault<R>> {
+  if (!fault.ok || fault.value.kind !== "byzantine") return fault;
+  const isSeed = /^\d+$/.test(text) && Number(text) <= LIE_SEED_MAX;
+  return isSeed ? accept({ ...fault.value, seed: Number(text) }) : refuse(`--seed needs a whole number up to ${LIE_SEED_MAX}`);
 }
 
 function unknownOption(kind: Fault["kind"], words: readonly string[]): Parsed<never> | null {
@@ -248,7 +258,7 @@ export function faultText(fault: Fault): string {
   const oneWay = "oneWay" in fault && fault.oneWay ? " --one-way" : "";
   switch (fault.kind) {
     case "byzantine":
-      return `byzantine ${fault.replicas.join()} ${fault.behaviour ?? "off"}`;
+      return `byzantine ${fault.replicas.join()} ${fault.behaviour ?? "off"}${fault.seed === undefined ? "" : ` --seed ${fault.seed}`}`;
     case "partition":
       return `partition ${fault.groups.join(" ")}${oneWay}`;
     case "link":

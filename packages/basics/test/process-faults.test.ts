@@ -36,6 +36,7 @@ describe("the options of kill and restart", () => {
     "kill 2 --only app --power-failure": "--power-failure ends the whole node",
     "restart 2 --only app --track-writes": "--track-writes restarts the whole node",
     "restart 2 --only app --wipe": "--wipe restarts the whole node",
+    "byzantine 1 tx-omit --seed x": "--seed needs a whole number",
     "kill 2 --wipe": "kill has no option",
     "restart --wipe": "needs the id of a replica",
     "restart 2 --wipe=false": "--wipe takes no value",

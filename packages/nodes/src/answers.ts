@@ -40,7 +40,7 @@ export function answerSchemas(replicas: number) {
     unset: v.exactOptional(v.instance(RegExp)),
     env: v.exactOptional(v.record(v.string(), v.string())),
     cwd: v.exactOptional(v.string()),
-    opens: v.exactOptional(v.pipe(natural, v.maxValue(65_535))),
+    ...v.entriesFromList(["opens", "relayTo"], v.exactOptional(v.pipe(natural, v.maxValue(65_535)))),
   });
   const block = v.object({
     hash: word(200),
@@ -64,6 +64,7 @@ export function answerSchemas(replicas: number) {
     setUpTwin: v.unknown(),
     setUpWiped: v.unknown(),
     hasSnapshot: v.boolean(),
+    lastDecision: v.object({ height: natural, voters: atMost(replicas, replica) }),
     height: natural,
     isReady: v.boolean(),
     load: v.pipe(v.string(), v.nonEmpty(), v.maxLength(VALUE_MAX)),

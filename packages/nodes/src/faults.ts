@@ -2,8 +2,11 @@
 export { type Discarded, discardUnsynced } from "./discard.js";
 export { killAt, writePoints } from "./kill-at.js";
 export { layoutOf } from "./layout.js";
-export { whyNoParts, whyNoRestart, whyNoTwins } from "./limits.js";
+export { APP_LIES } from "./lies/catalogue.js";
+export { countVariants } from "./lies/lie.js";
+export { whyNoAppLies, whyNoParts, whyNoRestart, whyNoTwins } from "./limits.js";
 export { filesBelow, requireOwnFolder } from "./own-folder.js";
+export { loadOwnLie } from "./own-lie.js";
 export { SPARING_REASONS } from "./power/fate.js";
 export { whyNoPowerFailure } from "./power-self-test.js";
 export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";

@@ -3,6 +3,7 @@ import { ascending, range } from "@bft/core";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import type { Answers } from "./answers.js";
+import { LiarStanding, lieFactSchemas } from "./lies/standing.js";
 import { acknowledgedSchema, type Request, Requests } from "./requests.js";
 import { amnesiaSchema, Wipes, wipeSchema } from "./wipes.js";
 
@@ -18,6 +19,7 @@ const side = v.object({ replica: natural, hash: v.string() });
 
 export const factSchema = v.variant("kind", [
   v.object({ kind: v.literal("twin"), replica: natural }),
+  ...lieFactSchemas,
   wipeSchema,
   amnesiaSchema,
   /** A wiped replica has passed the height of its wipe. */
@@ -99,6 +101,7 @@ export class History {
   /** The first end of each kind, for each replica. */
   readonly ends: Fact<"ended">[] = [];
   readonly wipes = new Wipes();
+  readonly standing = new LiarStanding();
   readonly programs = new Map<number, Fact<"programs">>();
   /** The latest overdue request, unless another one was acknowledged since. */
   overdue: Fact<"overdue"> | null = null;
@@ -107,7 +110,7 @@ export class History {
   prunes = false;
   /** The first loss that is excused, and the first one that is not. */
   readonly #losses = new Map<boolean, Loss>();
-  readonly #liars = new Set<number>();
+  readonly #twinned = new Set<number>();
   /** The lowest conflict of each pair of replicas. */
   readonly #conflicts = new Map<string, Fact<"conflict">>();
   readonly #hashes: readonly Map<number, string>[];
@@ -131,7 +134,16 @@ export class History {
   }
 
   get liars(): readonly number[] {
-    return ascending(this.#liars);
+    return ascending(new Set([...this.#twinned, ...this.standing.liars]));
+  }
+
+  #isLiar(replica: number): boolean {
+    return this.#twinned.has(replica) || this.standing.liars.has(replica);
+  }
+
+  /** Whether the replica is a liar only because of a relay. Its failure is then no verdict, but must be noticed. */
+  #hasOnlyFalsified(replica: number): boolean {
+    return this.standing.liars.has(replica) && !this.#twinned.has(replica);
   }
 
   /** A conflict between honest replicas stays a fork, even if one of them gets a twin later. */
@@ -162,9 +174,9 @@ export class History {
     const hashes = this.#hashes[replica];
     hashes?.set(height, hash);
     if (hashes && hashes.size > HEIGHTS_MAX) hashes.delete(hashes.keys().next().value ?? 0);
-    if (this.#liars.has(replica)) return [];
+    if (this.#isLiar(replica)) return [];
     const conflicts = known.flatMap((other, id): Fact[] => {
-      if (other === null || other === hash || this.#liars.has(id)) return [];
+      if (other === null || other === hash || this.#isLiar(id)) return [];
       const [earlier, later] = [
         { replica: id, hash: other },
         { replica, hash },
@@ -177,7 +189,7 @@ export class History {
 
   /** A twin or a wipe that comes later must not excuse the accused replica. */
   #standingOf({ replica, height }: Answers["blockAt"]["evidence"][number]): Pick<Fact<"evidence">, "hadNoTwin" | "hadForgotten"> {
-    if (this.#liars.has(replica)) return {};
+    if (this.#isLiar(replica)) return {};
     return this.wipes.excuses(replica, height) ? { hadForgotten: true } : { hadNoTwin: true };
   }
 
@@ -193,7 +205,7 @@ export class History {
     const request = this.acknowledged.find(fact);
     const isPresent = fact.kind === "found" && fact.isPresent;
     if (request === undefined || !this.acknowledged.noteFound(request, fact.replica, isPresent)) return false;
-    if (!isPresent && !this.#liars.has(fact.replica)) this.#addLoss(request, fact.replica, fact.kind === "vanished");
+    if (!isPresent && !this.#isLiar(fact.replica)) this.#addLoss(request, fact.replica, fact.kind === "vanished");
     return true;
   }
 
@@ -212,8 +224,9 @@ export class History {
   }
 
   #addEnd(end: Fact<"ended">): boolean {
+    if (this.#hasOnlyFalsified(end.replica) && !end.wasKilled) return this.standing.noteFailure(end);
     const isKnown = this.ends.some(({ replica, wasKilled }) => replica === end.replica && wasKilled === end.wasKilled);
-    if (isKnown || this.#liars.has(end.replica)) return false;
+    if (isKnown || this.#isLiar(end.replica)) return false;
     this.ends.push(end);
     return true;
   }
@@ -222,11 +235,21 @@ export class History {
   add(fact: Fact): boolean {
     switch (fact.kind) {
       case "twin":
-        this.#liars.add(fact.replica);
+        this.#twinned.add(fact.replica);
         return true;
+      case "falsifies":
+        this.standing.liars.add(fact.replica);
+        return true;
+      case "refusal":
+        return !this.#isLiar(fact.replica) && !this.#isLiar(fact.proposer) && this.standing.noteRefusal(fact);
+      case "unrefused":
+        return this.standing.noteUnrefused(fact);
+      case "challenged":
+        return this.standing.noteChallenge(fact.lie);
       case "wiped":
       case "amnesia":
         if (fact.kind === "wiped") this.acknowledged.noteWipe(fact.replica);
+        if (fact.kind === "wiped") this.standing.noteWipe(fact.replica, fact.upTo);
         // A loss explains no fork that came before it.
         this.wipes.add({ ...fact, isTooMuch: fact.isTooMuch && this.fork === null });
         return true;
@@ -236,7 +259,7 @@ export class History {
         this.programs.set(fact.replica, fact);
         return true;
       case "acknowledged":
-        if (this.#liars.has(fact.replica)) return false;
+        if (this.#isLiar(fact.replica)) return false;
         this.acknowledged.add(fact);
         this.overdue = null;
         return true;
@@ -261,7 +284,8 @@ export class History {
       case "ended":
         return this.#addEnd(fact);
       case "failure":
-        if (this.#liars.has(fact.replica) || this.failures.some(({ replica }) => replica === fact.replica)) return false;
+        if (this.#hasOnlyFalsified(fact.replica)) return this.standing.noteFailure(fact);
+        if (this.#isLiar(fact.replica) || this.failures.some(({ replica }) => replica === fact.replica)) return false;
         this.failures.push(fact);
         return true;
       case "evidence":
@@ -286,4 +310,9 @@ export function forkText({ height, sides: [a, b] }: Fact<"conflict">): string {
   const [first, second] = [a, b].map(({ hash }) => (isClear ? hash.slice(0, 8) : hash));
   if (a.replica === b.replica) return `at height ${height}, replica ${a.replica} first had block ${first}, and later ${second}`;
   return `at height ${height}, replica ${a.replica} has block ${first}, but replica ${b.replica} has ${second}`;
+}
+
+export function refusalText({ replica, proposer, height, round }: Fact<"refusal">): string {
+  const whose = replica === proposer ? "its own proposal" : `the proposal of replica ${proposer}, which is honest too`;
+  return `at height ${height}, round ${round}, the application of replica ${replica} refused ${whose}`;
 }

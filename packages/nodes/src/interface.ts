@@ -63,6 +63,10 @@ export interface NodeSystem {
   setUpWiped?(node: Node, joining: Joining, cluster: Cluster): void | Promise<void>;
   /** Allows `--state-sync`. True if a wiped peer could fetch a snapshot from this node now. */
   hasSnapshot?(node: Node, cluster: Cluster): boolean | Promise<boolean>;
+  /** For CometBFT: the validator's address, in hexadecimal digits. With it, bft reads in the logs who refused whom. */
+  validatorAddress?(node: Node, cluster: Cluster): string;
+  /** For CometBFT: its latest decision. Lies to the application need this, `validatorAddress` and `relayTo`. */
+  lastDecision?(node: Node, cluster: Cluster): Promise<Decision>;
 }
 
 /** What a wipe leaves in a node's folder, and what the node then needs. Paths are relative to that folder. */
@@ -109,6 +113,8 @@ export interface Node {
   readonly peerPort: number;
   readonly clientPort: number;
   readonly sparePorts: readonly [number, number, number];
+  /** Only in `commands`, for a node that is to lie to its application: the port at which its engine must seek that. */
+  readonly relayPort?: number;
   /** Asks `clientPort` over HTTP, and parses the answer as JSON. With a `body`, this is a POST of that JSON. */
   http<Answer>(path: string, body?: unknown): Promise<Answer>;
   /** Like `http`, for an answer with one value of JSON in each line. Leaving the loop closes the connection. */
@@ -144,6 +150,8 @@ export interface Command {
   readonly cwd?: string;
   /** The next command starts only when this port is open. */
   readonly opens?: number;
+  /** For an engine that connects to `relayPort`: the port at which its application serves ABCI. */
+  readonly relayTo?: number;
 }
 
 /** What a node has decided at one height. */
@@ -210,4 +218,58 @@ export interface Position {
   readonly leader?: number | null;
   /** By phase, the vote that the node has from each replica: a hash, "nil", or null for none. At most 4 phases. */
   readonly votes?: Readonly<Record<string, readonly (string | null)[]>>;
+}
+
+/** The latest height that a node has decided. */
+export interface Decision {
+  readonly height: number;
+  /** The replicas whose votes it had at that moment. Empty if it has forgotten them. */
+  readonly voters: readonly number[];
+}
+
+/**
+ * A user's own lie of a validator on CometBFT (docs/nodes/lies.md). Each function gets the truth, and returns what to
+ * send instead, or undefined to be honest this time. A string stands for its bytes in UTF-8.
+ */
+export interface ValidatorLie {
+  /** Changes the transactions that the application's PrepareProposal has returned. */
+  proposal?(txs: Uint8Array[], liar: LyingValidator): readonly (Uint8Array | string)[] | undefined;
+  /** Changes the previous block's votes, which the application injects into its proposal. */
+  commit?(commit: ExtendedCommit, liar: LyingValidator): ExtendedCommit | undefined;
+  /** Changes what the application's ExtendVote has returned. CometBFT signs the result. */
+  extension?(extension: Uint8Array, liar: LyingValidator): Uint8Array | string | undefined;
+  /** If true, the extension comes only after the others have decided, so that they don't verify it. */
+  readonly isLate?: boolean;
+  /** If true, it is a violation that the false proposal is decided, or that a validator accepts the false extension. */
+  readonly mustBeRefused?: boolean;
+}
+
+/** What a validator knows when it lies. */
+export interface LyingValidator {
+  readonly height: number;
+  /** Its own address, as in `ExtendedVote`. */
+  readonly address: string;
+  /** The transactions that CometBFT has offered to PrepareProposal. */
+  readonly mempool: readonly Uint8Array[];
+  /** The transactions of up to four recent blocks, the newest last. */
+  readonly olderBlocks: readonly (readonly Uint8Array[])[];
+  /** A number from 0 to 1. The numbers are the same when a finding is repeated. */
+  random(): number;
+}
+
+/** The votes for a block, as in ABCI's `ExtendedCommitInfo`. */
+export interface ExtendedCommit {
+  readonly round: number;
+  readonly votes: readonly ExtendedVote[];
+}
+
+/** One validator's vote, as in ABCI's `ExtendedVoteInfo`. */
+export interface ExtendedVote {
+  /** In hexadecimal digits, with capital letters. */
+  readonly address: string;
+  readonly power: bigint;
+  readonly flag: "commit" | "nil" | "absent" | "unknown";
+  readonly extension: Uint8Array;
+  /** The signature of the extension. */
+  readonly signature: Uint8Array;
 }

@@ -1,8 +1,10 @@
+import { orNull } from "@bft/basics/errors";
 import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
 import type { Cluster, NodeSystem } from "./interface.js";
 import { whyNoPowerFailure } from "./power-self-test.js";
 import { whyNoSlowDisk } from "./slow-disk.js";
+import { canRun } from "./system.js";
 
 // Why a node's file, or this host, doesn't allow a fault. Null means that it does.
 
@@ -10,6 +12,22 @@ export function whyNoTwins({ title, tolerates, setUpTwin }: NodeSystem): string 
   if (setUpTwin !== undefined) return null;
   if (tolerates === "lies") return `the file for ${title} has no setUpTwin(); see ${manualPage("node-files")}`;
   return `${title} tolerates only crashes, so its nodes have no twins; try bft kill, pause or partition`;
+}
+
+export function whyNoAppLies(system: NodeSystem, layout: Cluster): string | null {
+  const { title, tolerates, validatorAddress, lastDecision } = system;
+  const see = `see ${manualPage("app-lies")}`;
+  if (tolerates === "crashes") return `${title} tolerates only crashes`;
+  const [node] = layout.replicas;
+  if (!node || !validatorAddress || !lastDecision) return `the file for ${title} has no relay for ABCI; ${see}`;
+  const engine = orNull(() => system.commands({ ...node, relayPort: 0 }, layout))?.at(-1);
+  const [program = ""] = engine?.words ?? [];
+  if (engine?.relayTo !== undefined)
+    return program.includes("/") || canRun(program) ? null : `a lying validator needs the program ${program} in the PATH`;
+  if (!engine?.words.includes("--proxy_app") || !engine.words.includes(layout.app))
+    return `commands() in the file for ${title} doesn't use relayPort; ${see}`;
+  const instead = "--app 'abci-cli kvstore --address $ABCI_ADDRESS', or your own application";
+  return `${layout.app} is built into cometbft, so it has no ABCI connection to lie on; use ${instead}`;
 }
 
 export function whyNoParts(system: NodeSystem, layout: Cluster): string | null {

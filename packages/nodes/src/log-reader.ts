@@ -17,6 +17,8 @@ export class LogReader {
   unfinished = "";
   /** Gets each complete line that is read. */
   onLine: (line: string) => void = () => undefined;
+  /** `onLine` can add a line here, which `find` then passes over. */
+  readonly harmless = new Set<string>();
   #offset: number;
 
   constructor(file: string, offset = sizeOfFile(file)) {
@@ -36,7 +38,7 @@ export class LogReader {
 
   /** Reads on, and returns the text from the first match of `pattern` to the end of its line. */
   find(pattern: RegExp | undefined): string | null {
-    const lines = [...this.read(), this.unfinished];
+    const lines = [...this.read(), this.unfinished].filter((line) => !this.harmless.delete(line));
     this.lastLine = oneLine(lines.findLast((line) => /^\S/.test(line)) ?? this.lastLine);
     if (pattern === undefined) return null;
     const found = lines.find((line) => line.search(pattern) >= 0);

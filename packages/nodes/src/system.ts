@@ -3,7 +3,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
-import { ClusterError, orNull, reasonOf, systemCode } from "@bft/basics/errors";
+import { ClusterError, type ClusterErrorCode, orNull, reasonOf, systemCode } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
 import { builtModule } from "@bft/modules";
@@ -41,7 +41,7 @@ const systemSchema = v.strictObject({
       retryAfter: v.optional(v.instance(RegExp)),
     }),
   ),
-  ...v.entriesFromList(["setUpWiped", "hasSnapshot"], v.optional(v.function())),
+  ...v.entriesFromList(["setUpWiped", "hasSnapshot", "validatorAddress", "lastDecision"], v.optional(v.function())),
   ...v.entriesFromList(
     ["acceptsStakes", "idles", "isStore", "votesInMemory", "survivesApp", "survivesPowerFailures"],
     v.optional(v.boolean()),
@@ -58,7 +58,7 @@ export function loadSystem(name: string): NodeSystem {
     const own = "describe another in a file, with: bft new node mine.ts";
     throw new ClusterError("bad-node", `unknown node "${oneLine(name)}"; bft knows ${listed(NODE_NAMES)}; ${own}`);
   }
-  const system = defaultExportIn(name);
+  const system = defaultExportIn(name, "bad-node", "the node's file");
   const { issues } = v.safeParse(systemSchema, system);
   if (issues === undefined) return system as NodeSystem;
   const problem = system === undefined ? "it has no default export" : problemOf(issues);
@@ -66,12 +66,12 @@ export function loadSystem(name: string): NodeSystem {
 }
 
 /** Unlike a protocol, the file needs Node.js itself, for its files, programs and connections. */
-function defaultExportIn(file: string): unknown {
+export function defaultExportIn(file: string, code: ClusterErrorCode, title: string): unknown {
   const module = { exports: {} as { default?: unknown } };
   try {
     compileFunction(builtModule(file), ["module", "exports", "require"])(module, module.exports, createRequire(resolve(file)));
   } catch (error) {
-    throw new ClusterError("bad-node", `the node's file cannot be loaded: ${oneLine(reasonOf(error))}`);
+    throw new ClusterError(code, `${title} cannot be loaded: ${oneLine(reasonOf(error))}`);
   }
   return module.exports.default;
 }
@@ -91,11 +91,15 @@ export async function requireProgram({ title, wiring, program }: NodeSystem): Pr
   throw new ClusterError("no-program", `${version[0]} has the wrong version (${found}); ${advice}`);
 }
 
-/** Throws unless `path` can take the place of the system's own program. */
-export async function requireOtherProgram(system: NodeSystem, path: string): Promise<void> {
+export function canRun(path: string): boolean {
   const folders = path.includes("/") ? ["."] : (process.env["PATH"] ?? "").split(delimiter);
   const isProgram = (file: string) => orNull(() => accessSync(file, constants.X_OK)) !== null && statSync(file).isFile();
-  if (!folders.some((folder) => isProgram(resolve(folder, path))))
+  return folders.some((folder) => isProgram(resolve(folder, path)));
+}
+
+/** Throws unless `path` can take the place of the system's own program. */
+export async function requireOtherProgram(system: NodeSystem, path: string): Promise<void> {
+  if (!canRun(path))
     throw new ClusterError("no-program", `${oneLine(path)} is no program that can be run; give its path, without arguments`);
   const { program } = system;
   if (program) await requireProgram({ ...system, program: { ...program, version: program.version.with(0, path) } });

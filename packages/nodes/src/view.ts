@@ -2,6 +2,8 @@ import { type QuorumSystem, type Staked, stakeOf } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import type { Answers } from "./answers.js";
 import type { Fact, Loss } from "./history.js";
+import type { HurtLiar } from "./lies/standing.js";
+import type { ToldLie } from "./lies/told.js";
 
 /** What was last read from a replica or a twin. */
 export interface NodeView {
@@ -53,6 +55,20 @@ export type NodeEvent = Readonly<{
   change?: Readonly<{ kind: "down" | "paused" | "resumed"; replica: number }>;
 }>;
 
+/** The lies on the ABCI connections. */
+export interface AppLiesView {
+  readonly arePossible: boolean;
+  /** The replicas that lie now. `count` is the number of their lies, and `whyNot` why a turn has had none. */
+  readonly lying: readonly Readonly<{
+    replica: number;
+    lie: string;
+    count: number;
+    latest: ToldLie | null;
+    whyNot: string | null;
+  }>[];
+  readonly hurt: readonly HurtLiar[];
+}
+
 /** Everything that the supervisor knows about a cluster of nodes at one moment. */
 export interface NodesView {
   /** False in the view that commands make up for a cluster without a supervisor. */
@@ -68,8 +84,9 @@ export interface NodesView {
   readonly links: readonly (LinkFault & Readonly<Record<"from" | "to", number>>)[];
   /** True while `bft byzantine` holds back messages. */
   readonly isArranging: boolean;
-  /** The replicas that have, or once had, a twin. */
+  /** The replicas that have ever had a twin, or have lied to the application since their latest wipe. */
   readonly liars: readonly number[];
+  readonly appLies?: AppLiesView;
   /** The replicas that count as faulty because they have lost their data (wipes.ts). */
   readonly wiped?: readonly number[];
   /** The hashes of the latest heights, or of those around the fork, by replica. Null if it has not been read. */
@@ -106,6 +123,10 @@ export interface NodesReading {
   /** Null if the node's file has no sample. */
   readonly probe?: ProbeResult | null;
   readonly readsLogs: boolean;
+  /** Only if the system tolerates lies: how many honest proposals the logs show, and the first that was refused. */
+  readonly proposals?: Readonly<{ count: number; refusal: Fact<"refusal"> | null }>;
+  /** Of the users' lies that must be refused: those that were, and the first that was not. */
+  readonly challenges?: Readonly<{ lies: readonly string[]; unrefused: Fact<"unrefused"> | null }>;
   /** For each replica, the heights whose hashes were read, and the height up to which they should have been. */
   readonly compared: readonly Readonly<Record<"from" | "to" | "wanted", number>>[];
   /** The latest acknowledged requests, and what each replica has at that height, or had before it pruned the block. */

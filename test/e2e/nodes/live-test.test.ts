@@ -97,6 +97,15 @@ describe("bft test on real processes", function () {
     expect([finding.harm, finding.symptom]).to.eql(["stall", "the cluster serves no requests"]);
   });
 
+  it("asks --invariant on any kind of node, and names it in the command that plays the finding", async () => {
+    keep("load: 1");
+    const invariant = ["--invariant", 'echo "7 coins are missing at $BFT_ADDRESS"; test $BFT_REPLICA != 2'];
+    const { findings, live } = await test(1, ...NODE, "--replay-only", ...invariant);
+    expect(findings[0].id).to.match(/^invariant-/);
+    expect(findings[0].what).to.match(/^at replica 2: 7 coins are missing at 127\.0\.0\.1:\d+$/);
+    expect(live.scenarioFlags).to.contain("--invariant");
+  });
+
   it("does not pass if no request gets through", async () => {
     const { obstacles } = await test(2, ...NODE, ...BRIEFLY, "--within", "6s", "--load", "echo no key >&2; exit 3");
     expect(obstacles.join()).to.contain("no request got through: the command of --load has ended with exit code 3: no key");
@@ -139,6 +148,8 @@ describe("bft test on real processes", function () {
     expect(await refusal("pbft", "--load", "true")).to.contain("--load needs real processes");
     keep("load: 1", "restart: 1 --app ./other");
     expect((await test(2, ...NODE, "--replay-only")).replays[0].reason).to.equal("step 2 needs --next-app");
+    keep("load: 1", "byzantine: 1 ./other.ts --seed 1");
+    expect((await test(2, ...NODE, "--replay-only")).replays[0].reason).to.equal("step 2 needs --behaviour ./other.ts");
     describeNode(":", "load: undefined");
     expect(await refusal(...NODE)).to.contain("has no load()");
   });

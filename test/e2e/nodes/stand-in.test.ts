@@ -44,7 +44,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await lab.ok("status")).to.match(/^1' +. twin/m);
     expect((await check()).stdout)
       .to.contain("1 acknowledged request")
-      .and.contain("holds: all 5 checks");
+      .and.contain("holds: 5 of 6 checks; not tested: honest-proposals");
     const [twin] = (await statusOf(lab)).twins;
     await lab.ok("byzantine", "1", "--off");
     expect(twin && isAlive(twin.pid)).to.equal(false);

@@ -1,7 +1,6 @@
-import { execFile, execFileSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { promisify } from "node:util";
 import { expect } from "chai";
 import { checkOf, clientOf, cometWith, doubleSignWith, statusOf } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
@@ -9,27 +8,7 @@ import { linkProgram } from "../../support/linked-program.js";
 import { inManual, inProject } from "../../support/project.js";
 import { nodesOnFreePorts, RELEASES, unpack } from "../../support/releases.js";
 import { followTutorial } from "../../support/tutorial.js";
-
-const VERSION = "v0.38.27";
-const FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);
-
-/** With BFT_NO_INSTALL=1, the programs must be in the PATH. */
-async function install(): Promise<void> {
-  if (
-    ["cometbft", "abci-cli"].every((name) => existsSync(join(FOLDER, name))) ||
-    !["", "0"].includes(process.env["BFT_NO_INSTALL"] ?? "")
-  )
-    return;
-  // The flags shorten the build.
-  const words = [
-    "install",
-    "-gcflags=all=-l -dwarf=false",
-    "-ldflags=-s -w",
-    `github.com/cometbft/cometbft/cmd/cometbft@${VERSION}`,
-    `github.com/cometbft/cometbft/abci/cmd/abci-cli@${VERSION}`,
-  ];
-  await promisify(execFile)("go", words, { env: { ...process.env, GOBIN: FOLDER } });
-}
+import { COMETBFT_FOLDER, installCometbft } from "./install.js";
 
 const SNAPSHOT_APP = `"${process.execPath}" "${inProject("docs", "examples", "nodes", "snapshot-app.mjs")}"`;
 const MISLEADING = ["CMTHOME", "TMHOME", "CMT_HOME", "CMT_DB_DIR", "CMTGENESIS_FILE", "CMT_CONSENSUS_WAL_FILE"];
@@ -42,10 +21,10 @@ describe("the published CometBFT", function () {
   const rpc = async (method: string, params = {}) =>
     JSON.stringify(await (await clientOf(lab, 0))("/", { jsonrpc: "2.0", id: 1, method, params }));
 
-  before(install);
+  before(installCometbft);
   beforeEach(async () => {
     lab = await Lab.open();
-    lab.env["PATH"] = `${FOLDER}${delimiter}${process.env["PATH"]}`;
+    lab.env["PATH"] = `${COMETBFT_FOLDER}${delimiter}${process.env["PATH"]}`;
     for (const name of MISLEADING) lab.env[name] = join(lab.dir, "real-validator");
     lab.reusesProcesses = false;
   });
@@ -70,7 +49,7 @@ describe("the published CometBFT", function () {
     await lab.ok("kill", "0");
     await lab.ok("restart", "0");
     expect(await lab.ok("byzantine", "1")).to.match(/replica 1 signed twice at height \d+; the evidence is in block \d+/);
-    expect(await lab.ok("check", "--within", "45s")).to.contain("holds: all 5 checks");
+    expect(await lab.ok("check", "--within", "45s")).to.contain("holds: all 6 checks");
     await lab.ok("down");
     expect(existsSync(join(lab.dir, "real-validator")), "the folder in CMTHOME was used").to.equal(false);
     await lab.ok("up", "--detach");

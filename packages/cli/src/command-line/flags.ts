@@ -207,3 +207,8 @@ export const settingFlags = {
   ),
   clients: numberFlag("number of clients that can connect at once (default: 32)", 32, CLIENTS_MAX),
 };
+
+export const invariantFlag = textFlag(
+  `for nodes: a command that checks the state of one node, and exits with 1 if that is wrong (${manualPage("app-lies")})`,
+  "<command>",
+);

@@ -1,5 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { LIE_SEED_MAX } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
@@ -40,14 +41,16 @@ export default folderCommand({
   description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
     `A node (bft up --node) gets a twin with the same key, which a kill or a restart ends. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (${manualPage("nodes")}).`,
+    `A validator of CometBFT can also lie to the application, with a false proposal, commit or vote extension. The command waits for its turn, and says what has become of the lie. If the lie has no chance, the exit code is 1 (${manualPage("app-lies")}).`,
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
-    "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
+    "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. A lie to the application adds lies: [{replica, lie, told, whyNot, ...}]. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
   ],
   examples: [
     "bft byzantine 0 # while replica 0 is the primary, it sends conflicting proposals",
     "bft byzantine 2 wrong-reply",
     "bft byzantine 2 --off",
     "bft byzantine 0,1 collude # two liars share a plan; if f = 1, that is one liar too many",
+    "bft byzantine 1 tx-invalid # a validator of CometBFT proposes garbage to your application",
     "bft byzantine client same-timestamp # a client lies, and the replicas stay honest",
     "bft byzantine --list # the lies to start with; --all adds the others",
     "bft byzantine --list --protocol raft # list the lies that break Raft",
@@ -65,6 +68,11 @@ export default folderCommand({
     all: switchFlag("with --list: list all lies, with their effects"),
     protocol: textFlag("with --list: show the lies for this protocol (default: the cluster's)", "<name|./file.js|command>"),
     requests: numberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
+    seed: numberFlag(
+      "for a node's lie to its application: always this variant (default: the next one at each turn)",
+      0,
+      LIE_SEED_MAX,
+    ),
   },
   strict: false,
   async run({ open, openAny, output, argv, ...typed }) {
@@ -72,7 +80,7 @@ export default folderCommand({
     const { args, flags } = withoutDashes(typed);
     if (flags.list) {
       const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await openAny() : null;
-      if (cluster !== null && isNodes(cluster)) return listNodeLies(output);
+      if (cluster !== null && isNodes(cluster)) return listNodeLies(running(cluster), output);
       const protocol = flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL;
       allowCustomModules();
       const program = allowProgram(protocol);
@@ -108,7 +116,12 @@ export default folderCommand({
       throw misuse("name the replica that should lie, such as: bft byzantine 0; to see all lies: bft byzantine --list");
     const opened = await openAny();
     const cluster = running(opened);
-    if (isNodes(opened)) return makeNodesLie(cluster, args.replica, flags.off ? null : (args.behaviour ?? "equivocate"), output);
+    const { seed } = flags;
+    if (isNodes(opened)) {
+      const behaviour = flags.off ? null : (args.behaviour ?? "equivocate");
+      return makeNodesLie(cluster, args.replica, { behaviour, ...(seed !== undefined && { seed }) }, output);
+    }
+    if (seed !== undefined) throw misuse("--seed works only for a node's lie to its application (bft up --node)");
     const { protocol } = opened.config;
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
     const replicas = await replicasIn(args.replica, cluster, flags.off ? isLying : ({ answers }) => answers);

@@ -1,12 +1,14 @@
+import { misuse } from "@bft/basics/cli-error";
 import { dirFlag } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
 import { isOfClassic } from "@bft/cluster/model/classic";
+import { checkInvariant, withInvariant } from "@bft/cluster/running/nodes/invariant";
 import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
 import { folderCommand } from "../command-line/command.js";
-import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
+import { durationFlag, fileFlag, invariantFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { authWarning } from "../status/unauthenticated.js";
@@ -27,6 +29,7 @@ export default folderCommand({
     "bft check",
     "bft check --all # every rule of the protocol, too",
     "bft check --within 30s # give a slow host more time",
+    "bft check --invariant 'node total.mjs' # for nodes: also run your own check of the application's state",
     `bft check --history history.json # check a client history in a file (${manualPage("history-format")})`,
     "bft check --history store/latest/history.edn # check a history of Jepsen",
   ],
@@ -37,6 +40,7 @@ export default folderCommand({
     initial: textFlag("the value with which the registers of a Jepsen history begin, such as nil or 0", "<value>", {
       dependsOn: ["history"],
     }),
+    invariant: { ...invariantFlag, exclusive: ["history"] },
     within: durationFlag(
       "time limit for a request, view change or election (default: 10s, or as long as bft submit waits)",
       undefined,
@@ -53,11 +57,14 @@ export default folderCommand({
       return checkExitCode(report);
     }
     const cluster = running(await openAny());
-    const report = await cluster.check(flags.within ?? cluster.answerTimeoutMs, {
+    const { invariant } = flags;
+    if (invariant !== undefined && !cluster.facts.hasNodes) throw misuse("--invariant works only for nodes (bft up --node)");
+    const usual = await cluster.check(flags.within ?? cluster.answerTimeoutMs, {
       onStep: output.progress,
       searchMs: flags.budget,
       onFailover: flags.within === undefined ? (why) => output.hint(why) : undefined,
     });
+    const report = invariant === undefined ? usual : withInvariant(usual, await checkInvariant(cluster, invariant));
     if (isOfClassic(cluster)) {
       // A liar of one instance is judged in the others.
       output.answer(report, checkLines({ ...report, liars: [] }, width));

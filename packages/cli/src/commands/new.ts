@@ -11,13 +11,14 @@ import { RULE_LESSONS } from "@bft/play";
 import { MISTAKE_NAMES, templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { Args } from "@oclif/core";
 import { command } from "../command-line/command.js";
-import { choiceFlag, requiredArg } from "../command-line/flags.js";
+import { choiceFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { FLAW_NAMES } from "../flaws/catalogue.js";
 import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
 import { newNode } from "../new/node.js";
 import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
+import { newValidatorLie } from "../new/validator-lie.js";
 import { PROGRAM } from "../terminal/commands.js";
 import { span } from "../terminal/line.js";
 
@@ -29,6 +30,7 @@ export default command({
   ],
   examples: [
     "bft new lie attack",
+    "bft new lie mine --node # a lie of a CometBFT validator to your application",
     "bft new service votes",
     "bft new protocol paxos",
     "bft new protocol mine.ts # in TypeScript",
@@ -77,6 +79,9 @@ export default command({
       },
     ),
     language: choiceFlag(ADAPTER_LANGUAGES, "for an adapter: the language of your engine (default: go)"),
+    node: switchFlag("for a lie: one that a validator of bft up --node tells to your application", {
+      exclusive: ["tolerates", "like", "language"],
+    }),
   },
   async run({ args, flags, output }) {
     const kind = args.kind as Kind;
@@ -84,6 +89,8 @@ export default command({
     const [, name = "", ending] = /^(?:\.\/)?(.*?)(?:\.(ts|js|yaml))?$/s.exec(args.name) ?? [];
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
       throw misuse(`"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
+    if (flags.node && kind !== "lie") throw misuse("--node is only for lies");
+    if (flags.node) return write(newValidatorLie(name, ending), output);
     if (ending !== undefined && !endingsOf(args.kind).includes(ending))
       throw misuse(`bft new ${kind} writes no .${ending} file; omit .${ending}`);
     if (flags.tolerates !== undefined && kind !== "protocol") throw misuse("--tolerates is only for protocols");

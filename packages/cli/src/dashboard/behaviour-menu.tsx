@@ -1,4 +1,5 @@
 import { charactersOf, fit, glyphs } from "@bft/basics/format";
+import { NODE_LIES } from "@bft/cluster/running/nodes/limits";
 import { trustsLeader } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import { instructiveFirst } from "../faults/behaviours.js";
@@ -10,13 +11,17 @@ type Choosing = Extract<Mode, { kind: "behaviours" }>;
 
 const HONEST: BehaviourInfo = { group: "no lie", name: "honest", summary: "follows the protocol", holds: "everything" };
 
+/** The menu acts on one replica, which cannot collude. */
+export const NODE_MENU: readonly BehaviourInfo[] = NODE_LIES.filter(({ name }) => name !== "collude");
+
 function menuEntries({ behaviours }: DashboardState, filter: string): readonly BehaviourInfo[] {
   const wanted = filter.toLowerCase();
   return [HONEST, ...instructiveFirst(behaviours)].filter(({ name, group }) => name.includes(wanted) || group.includes(wanted));
 }
 
 export function openBehaviours(state: DashboardState, replica: number): DashboardState {
-  const current = state.cluster.replicas[replica]?.status?.behaviour;
+  const { replicas, nodes } = state.cluster;
+  const current = replicas[replica]?.status?.behaviour ?? nodes?.appLies?.lying.find((each) => each.replica === replica)?.lie;
   const index = menuEntries(state, "").findIndex(({ name }) => name === current);
   return { ...state, mode: { kind: "behaviours", replica, chosen: Math.max(1, index), filter: "" } };
 }
@@ -66,6 +71,7 @@ export const BehaviourMenu = section<Height>((state, { rows }) => {
   const found = [span("find: ", "dim"), span(`${mode.filter}_`, "strong")];
   const question = span(`  How should replica ${mode.replica} behave?`, "strong");
   const explanation = (entry: BehaviourInfo): Line[] => {
+    if (cluster.facts.hasNodes) return [[], ...remarks([entry.summary], size.columns)];
     const word = trustsLeader(cluster.facts.protocol) && entry !== HONEST ? "breaks" : "must hold";
     return [[], ...remarks([entry.summary, `${word}: ${entry.holds}`], size.columns)];
   };

@@ -9,7 +9,7 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { without } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
 import { type Account, isComplete } from "@bft/observe/account";
-import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
+import { behaviourKey, NODE_MENU, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";
 import { afterKey, played, withNews } from "./figure/replay.js";
@@ -101,7 +101,7 @@ function afresh({ cluster, size, owned, page, history, replay, hasTraffic, mode 
     size,
     owned,
     page: pagesOf(cluster.facts).includes(page) ? page : "overview",
-    behaviours: cluster.facts.hasNodes ? [] : behavioursOf(cluster.facts.protocol),
+    behaviours: cluster.facts.hasNodes ? NODE_MENU : behavioursOf(cluster.facts.protocol),
   });
   const kept = {
     history,
@@ -226,8 +226,12 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   if (character === "P") return cause({ kind: isPaused ? "resume" : "pause", replicas });
   if (character === "X") return cause(isCutOff(replica, cluster) ? { kind: "heal" } : { kind: "partition", groups: [replicas] });
   if (character === "T") return next({ ...state, hasTraffic: !state.hasTraffic }, { kind: "traffic", isOn: !state.hasTraffic });
-  if (character === "L" && cluster.nodes !== undefined)
-    return cause({ kind: "byzantine", replicas, behaviour: twinnedIn(cluster.nodes).includes(replica) ? null : "equivocate" });
+  const { nodes } = cluster;
+  if (character === "L" && nodes && twinnedIn(nodes).includes(replica))
+    return cause({ kind: "byzantine", replicas, behaviour: null });
+  // Without lies to the application, a menu would have only the twin.
+  if (character === "L" && nodes && !nodes.appLies?.arePossible)
+    return cause({ kind: "byzantine", replicas, behaviour: "equivocate" });
   if (character === "L") return next(openBehaviours(state, replica));
   if (character === "k") return next(select(state, replica - 1));
   if (character === "j") return next(select(state, replica + 1));

@@ -9,6 +9,7 @@ import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
 import { running } from "../running/running.js";
 import { painter, wantsColour } from "../terminal/line.js";
 import { isUtf8, wantsAscii } from "../terminal/rows.js";
+import { NODE_MENU } from "./behaviour-menu.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
 import { followAccounts } from "./follow-accounts.js";
 import { Screen } from "./screen.js";
@@ -144,7 +145,7 @@ export function renderScreen(screen: ReactNode, onRender: (ms: number) => void =
 export async function runDashboard(cluster: AnyCluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
   const { stdout } = process;
   const size = () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 });
-  const behaviours = isNodes(cluster) ? [] : behavioursOf(cluster.config.protocol);
+  const behaviours = isNodes(cluster) ? NODE_MENU : behavioursOf(cluster.config.protocol);
   const initial = initialState({ cluster: newModel(running(cluster).facts), size: size(), owned, behaviours, ...firstView });
   const store = dashboardStore(initial, (command) => {
     if (command.kind === "quit") ink.unmount();

@@ -39,7 +39,7 @@ export const clusterFlags = {
   ),
   without: withoutFlag,
   behaviour: textFlag(
-    "for an engine: the only lie that its liars tell; with twin, they run twice, but falsify no message",
+    "for an engine: the only lie that its liars tell; with twin, they run twice, but falsify no message. With bft test --node: the only lie to the application, or your own file",
     "<name>",
   ),
   f: textFlag("number of faulty replicas that the cluster tolerates (default: 1, and some runs try a larger cluster)", "<0-5>"),

@@ -31,12 +31,14 @@ type PlayFlags = LoadFlags &
     keep?: boolean;
     node?: string | undefined;
     app?: string | undefined;
+    invariant?: string | undefined;
   }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, { output, signals }: Context, guest?: string) {
-  const { seed, honest, keep = false, node, app } = flags;
+  const { seed, honest, keep = false, node, app, invariant } = flags;
   if (node === undefined && app !== undefined) throw misuse("--app works only with --node");
+  if (node === undefined && invariant !== undefined) throw misuse("--invariant works only with --node");
   const nodes = node === undefined ? undefined : loadSystem(node);
   allowCustomModules();
   allowProgram(guest);
@@ -53,8 +55,8 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
       const started = await startTemporary(PROGRAMS, create, true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
       output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));
-      const stage = nodeStage(started, { keep, isStore }, (text) => output.warn(text));
-      return underLoad(stage, running(started.cluster), loadOptionsIn(flags));
+      const stage = nodeStage(started, { keep, isStore, invariant }, (text) => output.warn(text));
+      return underLoad(stage, running(started.cluster), loadOptionsIn(flags), invariant);
     }
     const steps = scenario.plays.flatMap((play) => (play.protocol === protocol ? play.steps : []));
     const linkSteps = steps.filter((step) => step.kind === "link");

@@ -9,11 +9,13 @@ import type { TemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { replicasOf } from "@bft/cluster/model/nodes";
 import type { FaultOf } from "@bft/cluster/running/interface";
 import { makeFault } from "@bft/cluster/running/make-fault";
+import { checkInvariant } from "@bft/cluster/running/nodes/invariant";
 import { whyNotForNodes } from "@bft/cluster/running/nodes/limits";
 import { truthy } from "@bft/core";
-import { evidenceText, type NodeCluster } from "@bft/nodes";
+import { evidenceText, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import type { HistoryOperation } from "@bft/observe";
 import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
+import { lieSentences } from "../faults/app-lies.js";
 import { twinsSentences } from "../faults/twins.js";
 import { running } from "../running/running.js";
 
@@ -56,7 +58,7 @@ export function whyNotOnNodes(step: ScenarioStep, steps: readonly ScenarioStep[]
 /** @param warn gets the reason why a lie has come to nothing, or why a restarted replica is still behind */
 export function nodeStage(
   { cluster, close }: TemporaryCluster<NodeCluster>,
-  { keep, isStore }: Readonly<Record<"keep" | "isStore", boolean>>,
+  { keep, isStore, invariant }: Readonly<{ keep: boolean; isStore: boolean; invariant: string | undefined }>,
   warn: (text: string) => void,
 ): Stage {
   const { dir, config } = cluster;
@@ -66,6 +68,8 @@ export function nodeStage(
   const beganMs = performance.now();
   const refusals = new Map<number, string>();
   let namesLogs = false;
+  let latestLies: readonly LieOutcome[] = [];
+  let liesTold = 0;
 
   async function restartAndWarn(fault: FaultOf<"restart">): Promise<void> {
     for (const { replica, recovers } of await nodes.cause(fault))
@@ -77,7 +81,10 @@ export function nodeStage(
     if (fault.kind !== "byzantine") return makeFault(nodes, fault);
     // If no evidence comes, the scenario goes on, because its checks might show why.
     const outcome = await nodes.cause(fault);
-    if (outcome?.whyNot) for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
+    latestLies = outcome !== null && "lies" in outcome ? outcome.lies : [];
+    liesTold += latestLies.filter(({ told }) => told !== null).length;
+    if (outcome === null || "lies" in outcome || outcome.whyNot === null) return;
+    for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
   }
 
   return {
@@ -107,6 +114,7 @@ export function nodeStage(
       cause(fault).catch((error: unknown) => {
         throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
       }),
+    lieReport: () => latestLies.flatMap(lieSentences).map(({ text }) => text.trim()),
     change: () => Promise.reject(new RangeError(FIXED_MEMBERS)),
     async look() {
       const { nodes: view } = await nodes.look();
@@ -131,7 +139,8 @@ export function nodeStage(
       namesLogs = checks.some(({ name, verdict }) => name === "broke" && verdict !== "holds");
       const hasForked = checks.some(({ name, verdict }) => name === "agreement" && verdict === "violated");
       const order = isStore ? linearizability(history) : null;
-      const named = (verdict: string) => truthy([...checks, order]).filter((check) => check.verdict === verdict);
+      const own = invariant === undefined ? null : await checkInvariant(nodes, invariant);
+      const named = (verdict: string) => truthy([...checks, order, own]).filter((check) => check.verdict === verdict);
       return {
         violations: named("violated").map(({ name, why, replicas }) => ({
           checker: titleOf(name),
@@ -143,7 +152,7 @@ export function nodeStage(
         linearizable: order === null || order.verdict === "unknown" ? null : order.verdict === "holds",
         events: [],
         cost: { messages: 0, operations: answers.filter(Boolean).length },
-        lies: evidence.length + (hasForked ? 1 : 0),
+        lies: liesTold + evidence.length + (hasForked ? 1 : 0),
         nodes: {
           evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
           unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),

@@ -26,7 +26,7 @@ export function loadOptionsIn({ load, clients = CLIENTS }: LoadFlags): LoadOptio
 }
 
 /** Adds the steps `load` and `check`, with which `bft test` writes its findings. */
-export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOptions): Stage {
+export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOptions, invariant?: string): Stage {
   const { cause, judge, close } = stage;
   const load = new Load(cluster, options);
   const closing = new AbortController();
@@ -48,6 +48,7 @@ export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOp
         startMs: 0,
         faultMs: stage.now - checkedAtMs,
         withinMs: null,
+        invariant,
       };
       const ruling = await watch(cluster, load, run, closing.signal);
       checkedAtMs = stage.now;

@@ -5,7 +5,7 @@ import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import { nodeFaults, replicasOf } from "@bft/cluster/model/nodes";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { distinct, groupBy, stakeOfOne, stakesField, truthy, without } from "@bft/core";
-import { evidenceText, type NodesView, type NodeView } from "@bft/nodes";
+import { evidenceText, fateText, type NodesView, type NodeView, toldText } from "@bft/nodes";
 import { type Line, type Span, span } from "../terminal/line.js";
 import { column, columnsThatFit, tableLines } from "../terminal/table.js";
 import { verdictTone } from "./report.js";
@@ -37,6 +37,7 @@ export function nodeState(node: NodeView, view: NodesView, facts: ClusterFacts):
   if (isTwin) return span(`${glyphs.lying} twin`, "lying");
   if (fault === "cut off") return span(`${glyphs.cut} cut off`, "warn");
   if (fault === "twin") return span(`${glyphs.lying} has twin`, "lying");
+  if (fault === "lying") return span(`${glyphs.lying} lies`, "lying");
   if (!isReady) return span(`${glyphs.busy} unready`, "warn");
   return position?.leader === replica ? span(`${glyphs.primary} leads`, "primary") : span(`${glyphs.backup} up`, "good");
 }
@@ -121,8 +122,8 @@ export function blockLines(view: NodesView, width: number): readonly Line[] {
   ];
 }
 
-/** Failures, evidence, link faults and what cannot be read, one sentence each. */
-export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Span[] {
+/** Failures, evidence, lies, link faults and what cannot be read, one sentence each. */
+export function nodeFindings({ nodes, evidence, links, appLies }: NodesView): readonly Span[] {
   const replicas = nodes.filter(({ isTwin }) => !isTwin);
   const failed = groupBy(
     replicas.filter(({ failure }) => failure !== null),
@@ -136,6 +137,7 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
     ...Array.from(groupBy(evidence, ({ replica }) => replica).values(), ([first, ...later]) =>
       span(`${evidenceText(first)}${later.length === 0 ? "" : ` (and ${later.length} more)`}`, "lying"),
     ),
+    ...(appLies?.lying ?? []).flatMap(lieNotes),
     ...Array.from(groupBy(links, faultWords), ([words, all]) =>
       span(`links ${words}: ${all.map(({ from, to }) => `${from}→${to}`).join(" ")}`, "warn"),
     ),
@@ -145,6 +147,12 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
     ...unread.map(({ replica, problem }) => span(`replica ${replica}: ${problem}`, "warn")),
     ...replicas.flatMap(restartNotes),
   ];
+}
+
+function lieNotes({ replica, lie, latest, whyNot }: NonNullable<NodesView["appLies"]>["lying"][number]): readonly Span[] {
+  const waiting = whyNot === null ? "has had no turn yet" : `has had no chance: ${whyNot}`;
+  if (latest === null) return [span(`replica ${replica} is to tell the lie ${lie}, but ${waiting}`, "lying")];
+  return [span(`${lie}: ${toldText(latest)}`, "lying"), span(`  ${fateText(latest)}`, "lying")];
 }
 
 function restartNotes({ replica, hangs, waitsFor, slowDiskMs, tracksWrites, program, app }: NodeView): readonly Span[] {
@@ -169,7 +177,8 @@ export function nodesStatusLines(model: ClusterModel, view: NodesView, width: nu
   ];
 }
 
-export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, liars, wiped, evidence, fork }: NodesView) {
+export function nodesStatusJson(model: ClusterModel, view: NodesView) {
+  const { isRunning, nodes, links, liars, wiped, evidence, fork, appLies } = view;
   const { dir, clusterId, protocol: system, service: app, faults, quorum, addresses } = model.facts;
   const described = (areTwins: boolean) =>
     nodes
@@ -178,6 +187,6 @@ export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, 
   const replicas = described(false).map((replica) => ({ ...replica, address: addresses[replica.id] }));
   const cluster = { dir, clusterId, system, app, faults, ...stakesField(model.facts), quorum };
   // Only a running supervisor knows these.
-  const history = isRunning && { liars, wiped, evidence, fork };
+  const history = isRunning && { liars, wiped, evidence, fork, lies: appLies?.lying };
   return { ...cluster, verdict: verdictOf(model), replicas, twins: described(true), links, ...history };
 }

@@ -15,7 +15,7 @@ import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { debugRows } from "../sim/saved-inputs.js";
 import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
-import { faultsText, loadText, notTriedTexts } from "./live-lines.js";
+import { faultsText, liesTexts, loadText, notTriedTexts } from "./live-lines.js";
 
 const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>> = {
   passed: ["passed", "good"],
@@ -156,7 +156,9 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
     ...rows("holds", [listed(verdict.singleShot?.holds ?? [])], "good"),
     ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
-    ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
+    ...(live && hasSearched
+      ? [...rows("faults", [faultsText(live)]), ...rows("lies", liesTexts(live)), ...rows("load", [loadText(live)])]
+      : []),
     ...rows("too short", [tooShort !== null && shortfallText(tooShort, verdict.unit)], "warn"),
     ...rows(
       "unconfirmed",

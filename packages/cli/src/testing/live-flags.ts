@@ -3,7 +3,7 @@ import { FAULT_NAMES } from "@bft/cluster/loop/rates";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import type { LiveSystem } from "@bft/testing/live/system";
 import type { Interfaces } from "@oclif/core";
-import { durationFlag, listFlag, nodeFlags, switchFlag, textFlag } from "../command-line/flags.js";
+import { durationFlag, invariantFlag, listFlag, nodeFlags, switchFlag, textFlag } from "../command-line/flags.js";
 import { loadFlags } from "../scenario/under-load.js";
 
 export const systemFlags = {
@@ -12,18 +12,24 @@ export const systemFlags = {
   service: textFlag("with --live: the service to replicate (default: kv)", "<name|./file.js>", { dependsOn: ["live"] }),
 };
 
-/** These need --node or --live. */
-export const liveFlags = {
+export const workloadFlags = {
   ...loadFlags,
+  invariant: invariantFlag,
+  within: durationFlag("a standstill of this length is a stall (default: 40s, and more on a busy host)"),
+};
+
+export const faultFlags = {
   faults: listFlag(`draw only these faults; --without leaves some out (${FAULT_NAMES.join(", ")})`, "<a,b,…>"),
   "power-failures": switchFlag(
     "also draw power failures, which lose what was not synced (default for etcd and the built-in protocols)",
   ),
   "restart-parts": switchFlag("with --node: also restart the engine alone, and the application alone"),
-  within: durationFlag("a standstill of this length is a stall (default: 40s, and more on a busy host)"),
   "next-app": textFlag("with --node: upgrade replicas to this application, one by one", "<command>", { dependsOn: ["node"] }),
   "next-program": textFlag("with --node: upgrade replicas to this program, one by one", "<path>", { dependsOn: ["node"] }),
 };
+
+/** These need --node or --live. */
+export const liveFlags = { ...workloadFlags, ...faultFlags };
 
 /** The values of `systemFlags`. */
 export type SystemFlags = Omit<Interfaces.InferredFlags<typeof systemFlags>, "json">;

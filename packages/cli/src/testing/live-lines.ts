@@ -13,8 +13,25 @@ export function loadText({ requests, failedRequests, queries }: LiveCounts): str
   return `${counted(requests, "request")} got through, and ${counted(failedRequests, "attempt")} did not${asked}`;
 }
 
-/** One text for each reason. */
-export function notTriedTexts(notTried: readonly string[], { whyNot }: LiveCoverage): readonly string[] {
-  const byReason = groupBy(notTried, (name) => whyNot[name] ?? "no chance came within the budget");
+const FATES = {
+  decided: "decided",
+  accepted: "accepted, but in no block",
+  refused: "refused",
+  dropped: "left out of the commit, as after a refusal",
+  unanswered: "neither refused nor decided",
+};
+
+/** One text for each fate of the lies to the application. */
+export function liesTexts({ lies = {} }: LiveCoverage): readonly string[] {
+  return Object.entries(FATES).flatMap(([fate, words]) => {
+    const counts = truthy(Object.entries(lies).map(([name, fates]) => fates[fate] && `${fates[fate]} ${name}`));
+    return counts.length === 0 ? [] : `${words}: ${counts.join(", ")}`;
+  });
+}
+
+/** One text for each reason. It names the faults that never came, and the lies that were never told. */
+export function notTriedTexts(notTried: readonly string[], { whyNot, lies = {} }: LiveCoverage): readonly string[] {
+  const untold = Object.keys(lies).filter((name) => Object.keys(lies[name] ?? {}).length === 0);
+  const byReason = groupBy([...notTried, ...untold], (name) => whyNot[name] ?? "no chance came within the budget");
   return [...byReason].map(([why, names]) => `${names.join(", ")}: ${why}`);
 }

@@ -1,9 +1,12 @@
 import { asMisuse, misuse } from "@bft/basics/cli-error";
+import { parseFault } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
-import { faultyStake, readStakes, without } from "@bft/core";
+import { isAppLie } from "@bft/cluster/running/nodes/limits";
+import { faultyStake, isCustomModule, readStakes, without } from "@bft/core";
 import { faultyStakeFor, requireLog } from "@bft/core/protocols";
 import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
+import { APP_LIES, loadOwnLie } from "@bft/nodes/faults";
 import type { LiveOptions } from "@bft/testing/live/choices";
 import type { LiveSize, LiveSystem } from "@bft/testing/live/system";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
@@ -20,12 +23,14 @@ export type LiveFlagValues = Omit<Interfaces.InferredFlags<typeof liveFlags & ty
 
 /** Refuses what can be refused before a cluster starts. */
 export async function liveOptionsOf(system: LiveSystem, flags: LiveFlagValues): Promise<LiveOptions> {
-  const ofSimulator = ["mutants", "liars", "phases", "crashes", "replicas", "behaviour"];
+  const ofSimulator = ["mutants", "liars", "phases", "crashes", "replicas"];
   refuseFlags(flags, ofSimulator, "is only for the simulator; real processes take --f, --stakes, --faults and --without");
+  if (!("node" in system)) refuseFlags(flags, ["behaviour", "invariant"], "works on real processes only with --node");
   const requested = [...faultsNamed(flags.faults)];
   if (flags["power-failures"]) requested.push("power-failure");
   if (flags["restart-parts"]) requested.push("kill-engine", "kill-app");
-  const faults = without(flags.faults ? requested : FAULT_NAMES, ...faultsNamed(flags.without));
+  const unwanted = faultsNamed(flags.without).flatMap((name) => (name === "lie" ? [name, "app-lie" as const] : name));
+  const faults = without(flags.faults ? requested : FAULT_NAMES, ...unwanted);
   if (faults.length === 0) throw misuse("no fault is left; name more with --faults, or fewer with --without");
   allowCustomModules();
   if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
@@ -34,7 +39,19 @@ export async function liveOptionsOf(system: LiveSystem, flags: LiveFlagValues): 
   const { "next-app": app, "next-program": program, within = null } = flags;
   if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
-  return { setup: { system, size, load: loadOptionsIn(flags), upgrade, withinMs: within }, faults, requested };
+  const { invariant, behaviour: lie } = flags;
+  if (lie !== undefined) requireAppLie(lie, faults);
+  const own = { ...(invariant !== undefined && { invariant }), ...(lie !== undefined && { lie }) };
+  return { setup: { system, size, load: loadOptionsIn(flags), upgrade, withinMs: within, ...own }, faults, requested };
+}
+
+function requireAppLie(lie: string, faults: readonly FaultName[]): void {
+  const names = APP_LIES.map(({ name }) => name);
+  if (!faults.includes("app-lie")) throw misuse("--behaviour chooses the lie of the fault app-lie, which your flags leave out");
+  if (!isAppLie(lie))
+    throw misuse(`there is no lie "${lie}" to the application${didYouMean(lie, names)}; the lies are ${names.join(", ")}`);
+  if (!parseFault(`byzantine 0 ${lie}`).ok) throw misuse("a scenario cannot name this file; choose a short path without spaces");
+  if (isCustomModule(lie)) loadOwnLie(lie);
 }
 
 async function requireUsable(node: string, hasCommand: boolean): Promise<void> {

@@ -1,7 +1,7 @@
 import type { ClusterFacts } from "@bft/cluster/model/model";
 import { nodeWarnings, unansweredView } from "@bft/cluster/model/nodes";
 import { newModel, observe } from "@bft/cluster/model/observe";
-import type { NodesView } from "@bft/nodes";
+import type { NodesView, ToldLie } from "@bft/nodes";
 import { expect } from "chai";
 import { expectSnapshot } from "../../../../test/support/snapshot.js";
 import { DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.js";
@@ -34,6 +34,19 @@ describe("the dashboard of nodes", () => {
 
   it("shows the different votes of a replica and its twin, and the evidence", () => {
     expectSnapshot("votes of a twin", screenOf(twinned, "votes"));
+  });
+
+  it("shows a lie to the application, and what has come of it", () => {
+    const latest: ToldLie = {
+      ...{ replica: 1, lie: "tx-omit", seed: 0, part: "proposal", height: 11, change: "left out all transactions", bytes: "" },
+      ...{ isExact: true, mustBeRefused: false, wasLate: false, wasInvalid: false, block: "lacks it" },
+      ...{ refusedBy: [0, 2, 3], acceptedBy: [], droppedBy: [] },
+    };
+    const lying = [{ replica: 1, lie: "tx-omit", count: 1, latest, whyNot: null }];
+    expectSnapshot(
+      "lie to the application",
+      screenOf(viewOf([], { liars: [1], appLies: { arePossible: true, lying, hurt: [] } })),
+    );
   });
 
   it("puts the votes for a node's latest block beside that block, in 80 columns", () => {

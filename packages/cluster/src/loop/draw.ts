@@ -27,7 +27,7 @@ interface Draw extends Choices {
 }
 
 /** A replica that has lied, or lost its data, can be faulty for the rest of the run. */
-export const LASTING: readonly FaultName[] = ["wipe", "state-sync", "lie"];
+export const LASTING: readonly FaultName[] = ["wipe", "state-sync", "lie", "app-lie"];
 /** These need a cluster that works. The higher its rank, the earlier a fault comes in a sorted episode. */
 const NEED_BLOCKS: readonly FaultName[] = [
   "wipe",
@@ -75,11 +75,17 @@ export function drawPlan(seed: number, choices: Choices, notTried = choices.faul
     hasLasting ||= names.some((name) => LASTING.includes(name));
     const few = withCrashed(hasLasting ? faulty : withinF());
     const victims = few.length === 0 || random.chance(RATES.beyondF) ? all : few;
-    const moves = names.map((name): Move => {
-      const replica = random.pick(LASTING.includes(name) ? faulty : victims);
-      return [...MOVES[name]({ ...choices, random, victims, replica }), wait(random, RATES.gapMs)];
+    const drawFor = (name: FaultName) => ({
+      ...choices,
+      random,
+      victims,
+      replica: random.pick(LASTING.includes(name) ? faulty : victims),
     });
-    if (random.chance(RATES.idle)) moves.unshift([{ kind: "load", seed: null }, wait(random, RATES.holdMs)]);
+    const moves = without(names, "app-lie").map((name): Move => [...MOVES[name](drawFor(name)), wait(random, RATES.gapMs)]);
+    if (names.includes("app-lie")) moves.unshift(...seriesOfLies(drawFor("app-lie"), names.includes("lie")));
+    // Most lies need transactions.
+    if (!names.includes("app-lie") && random.chance(RATES.idle))
+      moves.unshift([{ kind: "load", seed: null }, wait(random, RATES.holdMs)]);
     return { moves, stayDown: faults.includes("kill") && random.chance(RATES.stayDown) ? few : [] };
   }
   return { loadSeed: random.below(LOAD_SEEDS), episodes: range(between(random, episodes)).map(drawEpisode) };
@@ -162,10 +168,20 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
   "state-sync": (draw) => start(draw, { wipe: true, stateSync: true }),
   upgrade: (draw) => start(draw, draw.upgrade),
   lie: ({ random, replica, lies }) => [{ kind: "byzantine", replicas: [replica], behaviour: random.pick(lies) }],
+  "app-lie": ({ random, replica }) => [{ kind: "any-lie", replica, choice: random.below(TURN_SEEDS) }],
   "kill-engine": (draw) => killPart(draw, "engine"),
   "kill-app": (draw) => killPart(draw, "app"),
   outage: (draw) => [kill(draw), { kind: "blocks", count: between(draw.random, RATES.outageBlocks) }, ...start(draw)],
 };
+
+/**
+ * Each lie is a move of its own, so that shrinking finds the one that matters. The series comes before the other
+ * faults, because it needs blocks. A wipe then lets the checks judge the liar again, unless it is about to get a twin.
+ */
+function seriesOfLies(draw: Draw, getsTwin: boolean): readonly Move[] {
+  const lies = range(between(draw.random, RATES.liesPerEpisode)).map(() => MOVES["app-lie"](draw));
+  return draw.faults.includes("wipe") && !getsTwin ? [...lies, MOVES.wipe(draw)] : lies;
+}
 
 function killPart(draw: Draw, only: NodePart): Move {
   const { random, faults, replica } = draw;

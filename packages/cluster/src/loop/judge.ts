@@ -54,7 +54,7 @@ const PATIENCE = {
 /** An unknown verdict that is no matter of speed seldom changes. */
 const UNKNOWN_LOOKS = 3;
 /** The worst harm comes first, so that a known finding hides no worse one. These are checks, or their harms. */
-const ORDER = ["fork", "durability", "wrong-answer", "evidence", "crash"];
+const ORDER = ["fork", "durability", "wrong-answer", "evidence", "crash", "honest-proposals"];
 
 /** How long a cluster must stand still before that is a finding. */
 export function patienceOf({ startMs, faultMs, loadPerCore }: Readonly<Record<"startMs" | "faultMs" | "loadPerCore", number>>) {
@@ -82,6 +82,12 @@ export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | n
   const lost = broken.find(({ name }) => name === "durability");
   if (lost === undefined) return { kind: "unknown", why: doubt };
   return timeOf(looks) >= patienceMs ? violatedBy(lost) : null;
+}
+
+/** Judges the user's own invariant, which is asked only once all other checks hold. */
+export function rulingOnInvariant(check: CheckLine): Ruling {
+  if (check.verdict === "violated") return violatedBy(check);
+  return check.verdict === "holds" ? { kind: "holds" } : { kind: "unknown", why: `--invariant: ${check.why}` };
 }
 
 const timeOf = (looks: readonly Look[]) => sum(looks, ({ tookMs }) => tookMs);

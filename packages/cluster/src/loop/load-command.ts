@@ -1,24 +1,12 @@
-import { spawn } from "node:child_process";
-import { GUARDED, oneLine } from "@bft/nodes";
+import { oneLine } from "@bft/nodes";
+import { startCommand } from "../running/user-command.js";
 
 const LINE_MAX = 1 << 20;
 const STDERR_MAX = 4_096;
 
-/** Runs the user's command, and yields the lines that it prints. It ends with this process, even after `kill -9`. */
+/** Runs the user's command, and yields the lines that it prints. */
 export async function* linesOf(command: string, env: Readonly<Record<string, string>>, signal: AbortSignal) {
-  const child = spawn("/bin/sh", ["-c", GUARDED, "sh", "/bin/sh", "-c", command], {
-    env: { ...process.env, ...env },
-    detached: true,
-    stdio: ["ignore", "pipe", "pipe", "pipe"],
-  });
-  // The guard then kills all processes of the command.
-  const end = () => void child.stdio[3]?.destroy();
-  child.on("exit", end);
-  signal.addEventListener("abort", end);
-  const closed = new Promise<string | null>((resolve) => {
-    child.on("error", ({ message }) => resolve(message));
-    child.on("close", (code, name) => resolve(code === 0 ? null : (name ?? `exit code ${code}`)));
-  });
+  const child = startCommand(command, env, signal);
   let stderr = "";
   child.stderr?.on("data", (chunk: Buffer) => {
     stderr = `${stderr}${chunk}`.slice(-STDERR_MAX);
@@ -30,12 +18,12 @@ export async function* linesOf(command: string, env: Readonly<Record<string, str
       hasPrinted = true;
       yield line;
     }
-    const failure = await closed;
-    if (failure !== null) throw new Error(`the command of --load has ended with ${failure}${stderr && `: ${oneLine(stderr)}`}`);
+    const ending = await child.ending;
+    const failure = typeof ending === "number" ? `exit code ${ending}` : ending;
+    if (ending !== 0) throw new Error(`the command of --load has ended with ${failure}${stderr && `: ${oneLine(stderr)}`}`);
     if (!hasPrinted) throw new Error("the command of --load has printed nothing; it must print one operation in each line");
   } finally {
-    signal.removeEventListener("abort", end);
-    end();
+    child.end();
   }
 }
 

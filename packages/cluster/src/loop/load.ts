@@ -5,6 +5,7 @@ import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import type { Turn } from "@bft/nodes";
 import type { RunningCluster } from "../running/interface.js";
+import { variablesOf } from "../running/user-command.js";
 import { between, drawTurn } from "./draw.js";
 import { linesOf } from "./load-command.js";
 import { RATES } from "./rates.js";
@@ -85,9 +86,7 @@ export class Load {
   async *#operations(replica: number, turn: Turn, signal: AbortSignal): AsyncGenerator<string, void, void> {
     const { command } = this.#options;
     if (command === null) return yield await this.#cluster.operation(replica, turn);
-    const [address = "", home] = [this.#cluster.facts.addresses[replica], this.#cluster.homeOf(replica)];
-    const ofTurn = { BFT_CLIENT: `${turn.client}`, BFT_COUNT: `${turn.count}`, BFT_SEED: `${turn.seed}` };
-    yield* linesOf(command, { ...ofTurn, BFT_REPLICA: `${replica}`, BFT_ADDRESS: address, BFT_HOME: home }, signal);
+    yield* linesOf(command, variablesOf(this.#cluster, replica, turn), signal);
   }
 
   /** A state that a query changes differs between replicas only if some of them don't get that query. */

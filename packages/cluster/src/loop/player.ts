@@ -2,15 +2,19 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault, KillPoint } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
+import type { ToldLie } from "@bft/nodes";
 import { seriesOf } from "../folder/spared-text.js";
-import type { RunningCluster } from "../running/interface.js";
+import type { FaultOf, RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";
+import { LieDeck } from "./lie-deck.js";
 import type { Load } from "./load.js";
 import { awaitBlocks } from "./outage.js";
 import { type FaultName, RATES } from "./rates.js";
 import {
   type AimedKill,
+  type AnyLie,
   after,
   type Condition,
   type Episode,
@@ -22,6 +26,7 @@ import {
   type Plan,
   repairsOf,
   type Step,
+  tellsLie,
 } from "./steps.js";
 import { type Circumstances, watch } from "./watch.js";
 import { untilJoined, untilStored, waitUntil } from "./working.js";
@@ -33,6 +38,8 @@ const FIRST_SNAPSHOT_MS = 12_000;
 const STEPS_MAX = 4_800;
 /** A scenario waits so many times as long for an answer, because its election can take longer. */
 const ANSWER_MARGIN = 2;
+
+type Limits = Pick<Circumstances, "startMs" | "withinMs" | "invariant">;
 
 /** Carries out steps on one cluster, and writes down what has really happened. */
 export class Player {
@@ -50,12 +57,17 @@ export class Player {
   discardedBytes = 0;
   /** The files that a power failure has left alone. A star stands for a number. */
   readonly spared = new Set<string>();
+  /** One for each step that has told a lie to the application. */
+  readonly lies: ToldLie[] = [];
+  #deck = new LieDeck();
+  /** Whether the latest lie has left a cluster in which further faults would only hide the cause. */
+  #hasLieHalted = false;
   readonly #caused: FaultName[] = [];
   /** The names of each power failure before which no request has got through. */
   readonly #idlePowerFailures: (readonly FaultName[])[] = [];
   readonly #cluster: RunningCluster;
   readonly #load: Load;
-  readonly #limits: Pick<Circumstances, "startMs" | "withinMs">;
+  readonly #limits: Limits;
   readonly #signal: AbortSignal;
   readonly #beganMs = performance.now();
   #checkedAtMs = performance.now();
@@ -67,7 +79,7 @@ export class Player {
   #lacksAnswer = false;
 
   /** If `signal` is aborted, the methods throw. */
-  constructor(cluster: RunningCluster, load: Load, limits: Pick<Circumstances, "startMs" | "withinMs">, signal: AbortSignal) {
+  constructor(cluster: RunningCluster, load: Load, limits: Limits, signal: AbortSignal) {
     this.#cluster = cluster;
     this.#load = load;
     this.#limits = limits;
@@ -84,7 +96,8 @@ export class Player {
   }
 
   /** Once `isOver`, it causes no further fault, but still repairs and checks. It tries to cause at least one. */
-  async playPlan({ loadSeed, episodes }: Plan, isOver = () => false): Promise<void> {
+  async playPlan({ loadSeed, episodes }: Plan, isOver = () => false, deck = this.#deck): Promise<void> {
+    this.#deck = deck;
     this.plan.loadSeed = loadSeed;
     await this.play([{ kind: "load", seed: loadSeed }]);
     // Faults would only hide why the load fails.
@@ -98,10 +111,15 @@ export class Player {
 
   async #playEpisode({ moves, stayDown }: Episode, loadSeed: number, isOver: () => boolean): Promise<void> {
     const played: Move[] = [];
-    for (const move of moves) {
+    this.#hasLieHalted = false;
+    for (const [index, move] of moves.entries()) {
+      const lies = this.lies.length;
+      // The liar counts against f, and a node that catches up from it doesn't verify its false vote.
+      if (tellsLie(moves[index - 1] ?? []) && !tellsLie(move))
+        await this.play([{ kind: "byzantine", replicas: this.inEffect.lying, behaviour: null }]);
       const steps = await this.#playMove(move);
-      if (steps.length > 0) played.push(steps);
-      if (isOver() && this.caused.length > 0) break;
+      if (tellsLie(move) ? this.lies.length > lies : steps.length > 0) played.push(steps);
+      if (this.#hasLieHalted || (isOver() && this.caused.length > 0)) break;
     }
     this.plan.episodes.push({ moves: played, stayDown });
     await this.play(repairsOf(this.inEffect, stayDown, loadSeed));
@@ -130,13 +148,23 @@ export class Player {
         await this.#until(each);
         continue;
       }
-      for (const step of fitted(each.kind === "aim" ? await this.#aimed(each) : each, this.inEffect)) {
+      for (const step of fitted(await this.#chosen(each), this.inEffect)) {
         this.#signal.throwIfAborted();
+        const lies = this.lies.length;
         if (this.ruling.kind !== "holds" || !(await this.#carryOut(step))) continue;
-        this.steps.push(step);
+        // If the drawn variant of a lie had no chance, the scenario gets the one that was told.
+        const told = this.lies[lies];
+        this.steps.push(told && step.kind === "byzantine" ? { ...step, seed: told.seed } : step);
         this.inEffect = after(this.inEffect, step);
       }
     }
+  }
+
+  async #chosen(step: Step | AimedKill | AnyLie): Promise<Step> {
+    if (step.kind === "aim") return this.#aimed(step);
+    if (step.kind !== "any-lie") return step;
+    const { lie, seed } = this.#deck.draw(new Random(step.choice));
+    return { kind: "byzantine", replicas: [step.replica], behaviour: lie, seed };
   }
 
   async #until(condition: Condition): Promise<void> {
@@ -205,16 +233,50 @@ export class Player {
         this.#load.set(step.seed);
         await this.#load.warmUp(this.#limits.withinMs ?? WARM_UP_MS, signal);
         return true;
-      case "check": {
-        const absent = [...this.inEffect.down, ...this.inEffect.paused];
-        const faultMs = performance.now() - this.#checkedAtMs - this.#workedMs;
-        this.ruling = await watch(this.#cluster, this.#load, { ...this.#limits, absent, faultMs }, signal);
-        this.#checkedAtMs = performance.now();
-        this.#workedMs = 0;
+      case "check":
+        await this.#wipeHurtLiars();
+        await this.#check();
+        // A liar can also fail during the check, which then has no verdict.
+        if (this.ruling.kind === "unknown" && (await this.#wipeHurtLiars())) await this.#check();
         return true;
-      }
       default:
         return this.#cause(step);
+    }
+  }
+
+  async #check(): Promise<void> {
+    const absent = [...this.inEffect.down, ...this.inEffect.paused];
+    const faultMs = performance.now() - this.#checkedAtMs - this.#workedMs;
+    this.ruling = await watch(this.#cluster, this.#load, { ...this.#limits, absent, faultMs }, this.#signal);
+    this.#checkedAtMs = performance.now();
+    this.#workedMs = 0;
+  }
+
+  /**
+   * A liar that has failed might be the victim of its own lie, or the only replica with the right state. A wipe tells
+   * which: it replays the chain as an honest replica. Returns whether any liar was wiped.
+   */
+  async #wipeHurtLiars(): Promise<boolean> {
+    if (!this.#cluster.facts.hasNodes) return false;
+    const replicas = ((await this.#cluster.look()).nodes?.appLies?.hurt ?? []).map(({ replica }) => replica);
+    const wipe = { kind: "restart", replicas, wipe: true } as const;
+    if (replicas.length === 0 || !(await this.#cause(wipe))) return false;
+    this.steps.push(wipe);
+    this.inEffect = after(this.inEffect, wipe);
+    return true;
+  }
+
+  async #tellLie(fault: FaultOf<"byzantine">): Promise<void> {
+    await this.#wipeHurtLiars();
+    const outcome = await this.#cluster.cause<"byzantine">(fault);
+    for (const each of outcome !== null && "lies" in outcome ? outcome.lies : []) {
+      this.#deck.note(each);
+      if (each.told !== null) {
+        this.lies.push(each.told);
+        this.#caused.push("app-lie");
+        this.refusals.delete("app-lie");
+      } else if (this.lies.length === 0) this.refusals.set("app-lie", `${each.lie} had no chance: ${each.whyNot}`);
+      this.#hasLieHalted = each.obstacle !== null;
     }
   }
 
@@ -233,6 +295,8 @@ export class Player {
       } else if (fault.kind === "kill" && fault.at !== undefined) {
         const hasHit = (await this.#cluster.cause<"kill">(fault)).some(({ moment }) => moment !== null);
         this.#caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
+      } else if (fault.kind === "byzantine" && names.includes("app-lie")) {
+        await this.#tellLie(fault);
       } else {
         await this.#cluster.cause(fault);
         this.#caused.push(...names);

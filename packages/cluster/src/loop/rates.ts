@@ -22,6 +22,8 @@ export const WEIGHTS = {
   upgrade: 3,
   /** It is rare because the checks ignore a liar for the rest of the run. */
   lie: 0.5,
+  /** Each draw is a whole series of lies, which then takes about a third of a test. */
+  "app-lie": 8,
   /** The application keeps what it has in memory, such as a block that it has executed but not committed. */
   "kill-engine": 4,
   "kill-app": 1,
@@ -90,6 +92,12 @@ export const RATES = {
   /** An outage ends sooner after this long, or if no block comes for this long. */
   outageMs: 30_000,
   outageQuietMs: 6_000,
+  /** The lies to the application in one episode. A check and a wipe after each one would take most of the time. */
+  liesPerEpisode: [5, 9],
+  /** The number of seeds for each variant of such a lie. */
+  lieSeeds: 1_000,
+  /** After so many draws in a row without a chance, a lie waits until all variants of the others were drawn. */
+  missesOfLie: 2,
   /** A client rests between two requests, so that a check still covers all requests of its episode. */
   restMs: [20, 600],
   /** The share of operations about which another replica is asked first. */

@@ -1,5 +1,5 @@
 import { distinct, range, sum, truthy } from "@bft/core";
-import type { Episode, Move, Plan } from "./steps.js";
+import { type Episode, type Move, type Plan, tellsLie } from "./steps.js";
 
 const partsOf = ({ moves, stayDown }: Episode) => moves.length + Math.min(1, stayDown.length);
 
@@ -21,14 +21,17 @@ function keeping(plan: Plan, isKept: (position: number) => boolean): Plan {
 }
 
 /**
- * Smaller plans, the boldest first: the last fault that has destroyed data of the processes that have `failed`, their
- * last fault of any kind, the last episode alone, and then the plan without a half, a quarter, and so on.
+ * Smaller plans, the boldest first: a lie with which the run has ended, the last fault that has destroyed data of the
+ * processes that have `failed`, their last fault of any kind, the last episode alone, and then the plan without a half,
+ * a quarter, and so on.
  */
 export function* smallerPlans(plan: Plan, failed: readonly number[] = []): Generator<Plan> {
   const size = sizeOf(plan);
   const hits = (move: Move) => move.some((step) => "replicas" in step && step.replicas.some((id) => failed.includes(id)));
   const suspects = size > 1 ? (plan.episodes.at(-1)?.moves.filter(hits) ?? []) : [];
-  for (const move of distinct(truthy([suspects.findLast(destroysData), suspects.at(-1)])))
+  const last = plan.episodes.at(-1)?.moves.at(-1);
+  const lie = size > 1 && last !== undefined && tellsLie(last) && last;
+  for (const move of distinct(truthy([lie, suspects.findLast(destroysData), suspects.at(-1)])))
     yield { ...plan, episodes: [{ moves: [move], stayDown: [] }] };
   if (plan.episodes.length > 1) yield { ...plan, episodes: plan.episodes.slice(-1) };
   for (let length = Math.ceil(size / 2); length >= 1; length = Math.floor(length / 2))

@@ -16,6 +16,9 @@ export type AimedKill = Readonly<{
   only?: NodePart;
 }>;
 
+/** A lie to the application. Which one has come least often depends on the test so far, so `choice` picks it later. */
+export type AnyLie = Readonly<{ kind: "any-lie"; replica: number; choice: number }>;
+
 /** A wait for more blocks, until a node takes part, or for an answer. A scenario gets the time that it has taken. */
 export type Condition = Readonly<{ kind: "blocks"; count: number } | { kind: "joined"; replica: number } | { kind: "served" }>;
 
@@ -24,7 +27,12 @@ export function isCondition(step: Move[number]): step is Condition {
 }
 
 /** One fault with its waits, and perhaps its repair. Shrinking keeps or drops a move as a whole. */
-export type Move = readonly (Step | AimedKill | Condition)[];
+export type Move = readonly (Step | AimedKill | AnyLie | Condition)[];
+
+/** Whether the move tells a lie to the application. */
+export function tellsLie(move: Move): boolean {
+  return move.some((step) => step.kind === "any-lie" || (step.kind === "byzantine" && step.seed !== undefined));
+}
 
 /** Some faults, after which the loop repairs everything but the replicas that `stayDown`, and checks. */
 export type Episode = Readonly<{ moves: readonly Move[]; stayDown: readonly number[] }>;
@@ -125,7 +133,8 @@ export function namesOf(fault: Fault, before: InEffect, replicas: number): reado
     case "link":
       return fault.impairment === null ? [] : [fault.impairment.drop > 0 ? "lossy-link" : "slow-link"];
     case "byzantine":
-      return fault.behaviour === null ? [] : ["lie"];
+      if (fault.behaviour === null) return [];
+      return [fault.seed === undefined ? "lie" : "app-lie"];
     case "pause":
     case "partition":
       return [fault.kind];

@@ -11,6 +11,8 @@ const SYMPTOMS: Readonly<Record<string, string>> = {
   agreement: "replicas have decided differently",
   durability: "an acknowledged request is lost",
   evidence: "a correct replica has signed twice",
+  "honest-proposals": "an honest validator has refused an honest proposal",
+  "must-be-refused": "a lie that must be refused was not",
 };
 
 /** The height that each replica has reached, or null if that is unknown. */
@@ -33,6 +35,7 @@ export function headlineOf(violation: Violation): string {
 function generalHeadlineOf({ checker, what, isPartial, isAtStart, cause }: Violation): string {
   if (isAtStart) return "a replica does not start again";
   if (checker === "liveness") return isPartial ? "a replica stays behind the others" : "the cluster serves no requests";
+  if (checker === "invariant") return `the invariant is violated: ${oneLine(what.replace(/^at replica \d+: |\n.*/gs, ""))}`;
   if (checker !== "broke") return SYMPTOMS[checker] ?? `${titleOf(checker)} is violated`;
   return cause ? oneLine(cause.error) : failureIn(what);
 }

@@ -1,7 +1,8 @@
 import { cpus, loadavg } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import type { RunningCluster } from "../running/interface.js";
-import { type Look, patienceOf, type Ruling, rulingOn } from "./judge.js";
+import { checkInvariant } from "../running/nodes/invariant.js";
+import { type Look, patienceOf, type Ruling, rulingOn, rulingOnInvariant } from "./judge.js";
 import type { Load } from "./load.js";
 import { ballotOf } from "./non-voters.js";
 
@@ -19,6 +20,8 @@ export interface Circumstances {
   readonly faultMs: number;
   /** The user's own limit for a stall. */
   readonly withinMs: number | null;
+  /** The command of `--invariant`. */
+  readonly invariant?: string | undefined;
 }
 
 /** Checks the cluster again and again, until there is a ruling. */
@@ -44,6 +47,8 @@ export async function watch(cluster: RunningCluster, load: Load, run: Circumstan
     looks.push({ checks, replicas, ballot, isServed: isServed(), hasFork: Boolean(model.nodes?.fork), tookMs });
     loadPerCore = Math.max(loadPerCore, (loadavg()[0] ?? 0) / Math.max(1, cpus().length));
     const ruling = rulingOn(looks, run.withinMs ?? patienceOf({ ...run, loadPerCore }));
+    if (ruling?.kind === "holds" && run.invariant !== undefined)
+      return rulingOnInvariant(await checkInvariant(cluster, run.invariant, signal));
     if (ruling !== null) return ruling;
   }
 }

@@ -4,7 +4,7 @@ import type { LinkFault } from "@bft/net";
 import { absences, whyNotVoting } from "./absence.js";
 import { faultWords } from "./links.js";
 import type { ClusterModel } from "./model.js";
-import { twinnedIn } from "./nodes.js";
+import { falsifyingIn, twinnedIn } from "./nodes.js";
 
 /** One direction of a link. */
 export type DirectedLink = Readonly<Record<"from" | "to", number>>;
@@ -16,7 +16,9 @@ export function faultList({ replicas, nodes }: ClusterModel): readonly string[] 
     const stopped = replicas.filter(({ process }) => process === "down" || process === "paused");
     const twinned = twinnedIn(nodes);
     const twins = twinned.length > 0 && replicasThat(twinned, "has a twin", "have twins");
-    return truthy([...absences(stopped, whyNotVoting), twins, ...linkTexts(nodes.links, replicas.length)]);
+    const falsifying = falsifyingIn(nodes);
+    const lies = falsifying.length > 0 && replicasThat(falsifying, "lies to the application", "lie to the application");
+    return truthy([...absences(stopped, whyNotVoting), twins, lies, ...linkTexts(nodes.links, replicas.length)]);
   }
   return [...absences(replicas, whyNotVoting), ...linkTexts(faultyLinksOf(replicas), replicas.length)];
 }

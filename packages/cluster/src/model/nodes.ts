@@ -1,6 +1,6 @@
 import { dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasThat } from "@bft/basics/format";
-import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
+import { ascending, distinct, listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
 import { mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
 import type { CauseOfNodes } from "./cause.js";
 import { datedHere } from "./clock.js";
@@ -91,6 +91,15 @@ export function twinnedIn({ nodes }: NodesView): number[] {
   return idsOf(nodes.filter(({ isTwin }) => isTwin));
 }
 
+/** The replicas that lie to their application now. */
+export function falsifyingIn({ appLies }: NodesView): number[] {
+  return idsOf(appLies?.lying ?? []);
+}
+
+export function lyingIn(view: NodesView): readonly number[] {
+  return ascending(distinct([...twinnedIn(view), ...falsifyingIn(view)]));
+}
+
 /** Whether all links of a node, or of one of bft's own replicas, are cut. */
 export function isCutOff(id: number, { nodes, replicas }: ClusterModel): boolean {
   if (nodes === undefined) return isIsolated(id, replicas);
@@ -111,17 +120,18 @@ const FAULTS = {
   "cut off": ["is cut off", "are cut off", () => "heal"],
   wiped: ["has yet to recover from a wipe", "have yet to recover from a wipe", () => null],
   twin: ["has a twin", "have twins", (ids: string) => `byzantine ${ids} --off`],
+  lying: ["lies to the application", "lie to the application", (ids: string) => `byzantine ${ids} --off`],
 } as const;
 
 type Fault = keyof typeof FAULTS;
 
-function twinFaults(view: NodesView): Map<number, Fault> {
-  return new Map(twinnedIn(view).map((id) => [id, "twin"]));
+function lieFaults(view: NodesView): Map<number, Fault> {
+  return new Map(lyingIn(view).map((id) => [id, twinnedIn(view).includes(id) ? "twin" : "lying"]));
 }
 
 export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, Fault> {
   const together = mainGroup(view, facts);
-  const faults = twinFaults(view);
+  const faults = lieFaults(view);
   for (const { replica, process, hasHalted } of replicasOf(view)) {
     if (hasHalted) faults.set(replica, "failed");
     else if (process === "down" || process === "paused") faults.set(replica, process);
@@ -155,7 +165,7 @@ export function causeOfNodes(view: NodesView, facts: ClusterFacts): CauseOfNodes
   if (!view.isRunning) return { kind: "nodes-stopped" };
   const replicas = replicasOf(view);
   const faults = nodeFaults(view, facts);
-  const able = replicas.filter(({ replica }) => (faults.get(replica) ?? "twin") === "twin");
+  const able = replicas.filter(({ replica }) => [undefined, "twin", "lying"].includes(faults.get(replica)));
   const answering = able.filter(({ process, height }) => process === "running" && height !== null);
   const ready = answering.filter(({ isReady }) => isReady);
   const voters = idsOf(ready);
@@ -181,7 +191,7 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   if (!view.isRunning) return [];
   const at = dirFlag(facts.dir);
   // A fork makes nodes fail, but its cause is the twins.
-  const faults = view.fork === null ? nodeFaults(view, facts) : twinFaults(view);
+  const faults = view.fork === null ? nodeFaults(view, facts) : lieFaults(view);
   const size = missingStake(facts, facts.addresses.length, faults.keys());
   const count = facts.stakes ? `faulty stake ${size}` : counted(size, "fault");
   const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${missingText(view, facts, faults)}`;

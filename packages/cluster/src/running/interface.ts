@@ -1,6 +1,6 @@
 import type { Fault, KillPoint } from "@bft/basics/faults";
 import type { QuorumSystem } from "@bft/core";
-import type { Turn, TwinsOutcome } from "@bft/nodes";
+import type { LieOutcome, Turn, TwinsOutcome } from "@bft/nodes";
 import type { Discarded } from "@bft/nodes/faults";
 import type { ClusterConfig, SparedFiles, SubmitOutcome } from "@bft/replica";
 import type { NodesReport } from "../check/nodes/check.js";
@@ -83,8 +83,8 @@ export interface FaultOutcomes {
   readonly restart: readonly Restarted[];
   readonly pause: unknown;
   readonly resume: unknown;
-  /** Null unless nodes have got twins. */
-  readonly byzantine: TwinsOutcome | null;
+  /** Null unless nodes have got twins, or lie to their application. */
+  readonly byzantine: TwinsOutcome | Readonly<{ lies: readonly LieOutcome[] }> | null;
   readonly partition: LinkChangeResult;
   readonly link: LinkChangeResult;
   readonly heal: LinkChangeResult;

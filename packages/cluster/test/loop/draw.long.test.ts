@@ -26,6 +26,7 @@ function* walk({ episodes, loadSeed }: Plan, replicas = 4) {
   let now = NOTHING;
   const aimed = (step: Move[number]): Step => {
     if (isCondition(step)) return { kind: "wait", ms: 1 };
+    if (step.kind === "any-lie") return { kind: "byzantine", replicas: [step.replica], behaviour: "tx-omit", seed: 0 };
     if (step.kind !== "aim") return step;
     return {
       kind: "kill",

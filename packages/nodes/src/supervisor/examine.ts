@@ -35,6 +35,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
   if (cluster.faultsChangedAtMs <= beganMs) settle(cluster, held, found);
   const stranded = await strandedIn(cluster);
   for (const node of replicas) node.readLog("findInRest");
+  const { refusal, challenges, unrefused } = history.standing;
   return {
     view: cluster.view,
     failures: history.failures,
@@ -44,6 +45,8 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     stranded,
     probe: probe?.result ?? null,
     readsLogs: cluster.system.failure !== undefined,
+    ...(cluster.system.tolerates === "lies" && { proposals: { count: cluster.appLies.witness.proposals, refusal } }),
+    challenges: { lies: [...challenges], unrefused },
     compared: replicas.map(({ reader }, id) => ({ from: reader.first, to: reader.last, wanted: wanted[id] ?? 0 })),
     requests: requests.map((request, index) => ({
       ...request,

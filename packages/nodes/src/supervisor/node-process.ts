@@ -42,6 +42,7 @@ export interface Owner {
   readonly phrases: Phrases;
   sourcesFor(wiped: NodeProcess): readonly NodeProcess[];
   onTrouble(node: NodeProcess, fact: Fact<"failure" | "ended">): void;
+  onLine(node: NodeProcess, line: string): "about a liar" | null;
   onStart(node: NodeProcess): void;
   onEnd(node: NodeProcess): void;
 }
@@ -54,6 +55,8 @@ interface Run {
   /** The size of the disk's trace before the node answered. A kill would wait in vain for the files of its start. */
   startBytes?: number;
   readonly tracksWrites: boolean;
+  /** Set if its engine reaches its application through the relay of a liar. */
+  relayPort?: number | undefined;
   /** Null unless it tracks writes. */
   readonly denied: DeniedCalls | null;
   /** Set if it is in trouble, and tracking might be the cause. */
@@ -133,6 +136,10 @@ export class NodeProcess {
     return this.pids.length > 0 && !this.#isPaused;
   }
 
+  get isRelayed(): boolean {
+    return this.#run?.relayPort !== undefined;
+  }
+
   get height(): number | null {
     return this.isUp ? this.reader.height : null;
   }
@@ -209,17 +216,16 @@ export class NodeProcess {
   }
 
   /** If that is impossible, its view says why. A wiped node that has to wait for its peers starts later by itself. */
-  async start(disk: SlowDisk | null = null, tracksWrites = false): Promise<void> {
+  async start(disk: SlowDisk | null = null, tracksWrites = false, relayPort?: number): Promise<void> {
     await this.#ending;
     // What a survivor prints about its loss must come before the log of the new run.
     await this.#usableSurvivors();
     await this.#ending;
     if (this.#run !== null) return;
     const waiting = withResolvers<void>();
-    await Promise.race([
-      this.#launch(this.#newRun(disk ?? this.#survivors.disk, tracksWrites), waiting.resolve),
-      waiting.promise,
-    ]);
+    const run = this.#newRun(disk ?? this.#survivors.disk, tracksWrites);
+    run.relayPort = relayPort;
+    await Promise.race([this.#launch(run, waiting.resolve), waiting.promise]);
   }
 
   #newRun(disk: SlowDisk | null, tracksWrites: boolean): Run {
@@ -229,6 +235,7 @@ export class NodeProcess {
     const run: Run = { programs: [], log: new LogReader(logOf(this.node)), disk, tracksWrites, denied, gaveUp: null };
     run.log.onLine = (line) => {
       phrases.add(this.#activity, line, performance.now());
+      if (this.#owner.onLine(this, line) === "about a liar") run.log.harmless.add(line);
       run.excuse ??= system.cannotStart?.find((each) => line.search(each.line) >= 0)?.why;
       const retryAfter = this.wipe && system.wipe?.retryAfter;
       if (retryAfter && line.search(retryAfter) >= 0) run.gaveUp = line;
@@ -253,7 +260,7 @@ export class NodeProcess {
       if (isOver()) return;
       const usable = await this.#usableSurvivors();
       if (usable.length === 0) await requireFreePorts(this.node);
-      const commands = await this.reader.call("commands");
+      const commands = await this.#commandsOf(run);
       if (isOver()) return;
       if (run.tracksWrites) await this.#beginTracking(isOver);
       for (const [index, command] of commands.entries()) {
@@ -268,6 +275,15 @@ export class NodeProcess {
       this.#whyDown = reasonOf(error);
       await this.end("SIGKILL");
     }
+  }
+
+  /** `--program` replaces the node's usual last program. A node that is split for a relay has its engine after that. */
+  async #commandsOf({ relayPort }: Run): Promise<readonly Command[]> {
+    const { program } = this.#programs;
+    const commands = await this.reader.commands(relayPort);
+    if (program === undefined) return commands;
+    const last = (relayPort === undefined ? commands : await this.reader.commands()).length - 1;
+    return commands.map((command, index) => (index === last ? { ...command, words: command.words.with(0, program) } : command));
   }
 
   /** The next run waits for the copy, which would otherwise write into the records of that run. */
@@ -293,11 +309,9 @@ export class NodeProcess {
     return run.waitsFor === undefined;
   }
 
-  async #startProgram(run: Run, usual: Command, slot: Slot, onWait?: () => void): Promise<void> {
+  async #startProgram(run: Run, command: Command, slot: Slot, onWait?: () => void): Promise<void> {
     const isMain = slot.part === "engine";
     const isOver = () => this.#run !== run;
-    const { program } = this.#programs;
-    const command = isMain && program !== undefined ? { ...usual, words: usual.words.with(0, program) } : usual;
     const tracking = run.tracksWrites && !isOver() ? trackingWords(diskOfNode(this.#owner.dir, this.node.dir)) : [];
     const words = [...tracking, ...(run.disk ? slowDiskWords(run.disk) : []), ...(await wordsOf(command, isOver))];
     await until(() => isOver() || !this.#isPaused, Number.POSITIVE_INFINITY);

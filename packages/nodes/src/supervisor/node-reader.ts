@@ -63,6 +63,7 @@ export class NodeReader {
     name: Name,
     args: readonly unknown[] = [],
     withinMs = ANSWER_MS,
+    more: Partial<Node> = {},
   ): Promise<Answers[Name]> {
     const connections = new AbortController();
     const late = withResolvers<never>();
@@ -70,7 +71,7 @@ export class NodeReader {
       late.reject(new Error(`no answer within ${withinMs / 1000} s`));
       connections.abort();
     }, withinMs);
-    const node = { ...this.#node, ...httpOf(this.#node.clientPort, connections.signal) };
+    const node = { ...this.#node, ...more, ...httpOf(this.#node.clientPort, connections.signal) };
     const beganMs = performance.now();
     try {
       const answer = Reflect.apply(this.#system[name] as never, this.#system, [node, ...args, this.#cluster()]);
@@ -82,6 +83,10 @@ export class NodeReader {
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  commands(relayPort?: number): Promise<Answers["commands"]> {
+    return this.call("commands", [], ANSWER_MS, relayPort === undefined ? {} : { relayPort });
   }
 
   blockAt(height: number): Promise<Answers["blockAt"] | CallError> {

@@ -15,7 +15,13 @@ const ALONE_MS = 3_000;
 const DEFAULT = "default";
 
 /** `recovers` says why the replica has not caught up. `pid` is null while a wiped replica waits for its peers. */
-export async function restart(cluster: Supervisor, replica: number, options: RestartOptions, signal: AbortSignal) {
+export async function restart(
+  cluster: Supervisor,
+  replica: number,
+  options: RestartOptions,
+  signal: AbortSignal,
+  relayPort?: number,
+) {
   const node = cluster.replica(replica);
   await refuseIfImpossible(cluster, node, options);
   await cluster.beforeAnyEnds();
@@ -28,7 +34,7 @@ export async function restart(cluster: Supervisor, replica: number, options: Res
     wipe(cluster, node, options);
   }
   choosePrograms(cluster, replica, options);
-  await node.start(slowDiskFor(cluster, node, options), options.tracksWrites);
+  await node.start(slowDiskFor(cluster, node, options), options.tracksWrites, relayPort);
   const recovers = options.noWait ? "the command has not waited for it" : await catchUp(cluster, node, signal);
   const { pid, process, height, failure, whyDown, hangs, log, whyUntracked } = node.view;
   if (process === "down" || failure !== null || (hangs !== undefined && !options.noWait))
@@ -58,7 +64,7 @@ export async function requireParts(node: NodeProcess): Promise<void> {
       "not-now",
       `--only doesn't work while writes are tracked; first use: bft restart ${node.node.replica}`,
     );
-  if ((await node.reader.call("commands")).length > 1) return;
+  if ((await node.reader.commands()).length > 1) return;
   throw new ClusterError("refused", `${node.name} is one program, so engine and application can only end together; omit --only`);
 }
 

@@ -11,6 +11,7 @@ import { endCopies, requireParts, restart } from "./restart.js";
 import { filesOf, tcpSockets } from "./sockets.js";
 import { type SubmitRequest, submit } from "./submit.js";
 import type { Supervisor } from "./supervisor.js";
+import { endLie, type LieRequest, tellLie } from "./tell-lie.js";
 import { signTwice, type TwinsRequest } from "./twins.js";
 
 const ALIVE_EVERY_MS = 1_000;
@@ -62,9 +63,12 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
       for (const { from, change } of changes) cluster.relays.change(from, change);
     },
     twins: (request: TwinsRequest) => signTwice(cluster, request, signal),
+    lie: (request: LieRequest) => tellLie(cluster, request, signal),
+    /** Ends lies of both kinds. It has the name by which a running supervisor of 0.12.0 knows it. */
     async endTwins(replicas: readonly number[]) {
       const twins = replicas.flatMap((id) => cluster.copiesOf(id)).filter(({ isTwin }) => isTwin);
       await Promise.all(twins.map((twin) => twin.end("SIGKILL")));
+      for (const id of replicas) await endLie(cluster, cluster.replica(id), signal);
     },
   };
 }

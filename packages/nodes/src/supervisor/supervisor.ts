@@ -8,13 +8,14 @@ import { type QuorumSystem, range, stakeIn } from "@bft/core";
 import { wallNow } from "@bft/net";
 import { ClusterPaths, traceNow } from "@bft/replica";
 import { type NodeCluster, quorumsOfNodes } from "../config.js";
-import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";
+import { evidenceText, type Fact, factSchema, forkText, History, refusalText } from "../history.js";
 import type { Cluster, NodeSystem } from "../interface.js";
 import { layoutOf } from "../layout.js";
 import { Phrases } from "../phrases.js";
 import { mainGroup, type NodeEvent, type NodesView } from "../view.js";
 import { quorumsOfVoters } from "../voters.js";
 import type { Moment } from "../wipes.js";
+import { AppLies } from "./app-lies.js";
 import { NodeProcess, type Owner } from "./node-process.js";
 import { Relays } from "./relays.js";
 import { setUpOnce } from "./set-up-once.js";
@@ -40,6 +41,7 @@ export class Supervisor implements Owner {
   readonly replicas: readonly NodeProcess[];
   readonly relays: Relays;
   readonly history: History;
+  readonly appLies: AppLies;
   readonly phrases = new Phrases();
   isArranging = false;
   /** When a command last worked on the faults. */
@@ -65,6 +67,7 @@ export class Supervisor implements Owner {
     this.nodes = [...this.layout.replicas, ...this.layout.twins].map((node) => new NodeProcess(node, this));
     this.replicas = this.nodes.filter(({ isTwin }) => !isTwin);
     this.relays = new Relays(this.nodes, this.layout);
+    this.appLies = new AppLies(this);
     this.#journal = new ClusterPaths(this.dir).journal;
     for (const line of textIfThere(this.#journal)?.split("\n") ?? []) {
       const fact = readJson(factSchema, line);
@@ -205,6 +208,7 @@ export class Supervisor implements Owner {
       links: this.relays.links,
       isArranging: this.isArranging,
       liars: history.liars,
+      appLies: this.appLies.view,
       wiped: history.wipes.faulty,
       blocks: heights.map((each) => ({ height: each, hashes: history.hashesAt(each) })),
       fork: history.fork,
@@ -237,6 +241,7 @@ export class Supervisor implements Owner {
       this.tell(evidenceText(fact), "lying");
     }
     if (fact.kind === "conflict") this.tell(`fork: ${forkText(fact)}`, "bad");
+    if (fact.kind === "refusal") this.tell(refusalText(fact), "bad");
   }
 
   tell(text: string, tone: NodeEvent["tone"] = "plain", change?: NodeEvent["change"]): void {
@@ -253,6 +258,10 @@ export class Supervisor implements Owner {
     // Screens show the failure of a replica elsewhere.
     if (fact.kind === "failure") this.tell(`${node.name} has failed${node.isTwin ? `: ${node.view.failure}` : ""}`, "bad");
     this.record(fact);
+  }
+
+  onLine({ node, isTwin }: NodeProcess, line: string): "about a liar" | null {
+    return isTwin ? null : this.appLies.witness.read(node.id, line);
   }
 
   onStart({ node, isTwin }: NodeProcess): void {

@@ -85,7 +85,7 @@ class Attempts {
     this.#side = colludes ? sideFor(cluster.quorums, replicas, others) : null;
     const formerLiars = others.filter((id) => cluster.history.liars.includes(id));
     if (this.#side !== null && formerLiars.length > 0) {
-      const why = `replica ${formerLiars[0]} has had a twin, so a fork at that replica would not count`;
+      const why = `replica ${formerLiars[0]} has lied before, so a fork at that replica would not count`;
       throw new ClusterError("refused", `${why}; choose it as one of the liars`);
     }
     this.#firstHeight = cluster.top;

@@ -29,6 +29,7 @@ const LAST_VOTE = "data/priv_validator_state.json";
 const E2E_SNAPSHOT_HEIGHT = 100;
 /** Empty requests of ABCI, each after its length. None changes anything. */
 const REQUESTS = { Flush: "021200", Info: "021a00", ListSnapshots: "026200" };
+const VOTE_FOR_BLOCK = 2;
 const GRPC_HEADER_BYTES = 5;
 const GREETING_MS = 10_000;
 const MEMPOOL_EVERY_MS = 500;
@@ -62,6 +63,8 @@ const STEPS = ["new height", "new round", "propose", "prevote", "prevote", "prec
 type Status = { sync_info: { latest_block_height: string; catching_up: boolean } };
 type Evidence = { value: { vote_a?: { validator_address: string; height: string } } };
 type BlockAnswer = { block_id: { hash: string }; block: { data: { txs: string[] }; evidence: { evidence: Evidence[] } } };
+type Signature = { block_id_flag: number; validator_address: string };
+type CommitAnswer = { signed_header: { commit: { height: string; signatures: Signature[] } }; canonical: boolean };
 type TxResult = { code: number; log: string; data: string | null };
 type Committed = { check_tx: TxResult; tx_result: TxResult; height: string };
 type Validators = { validators: { address: string; voting_power: string }[]; total: string };
@@ -121,6 +124,17 @@ async function stateSyncSettings({ usesStateSync, sources: [source] }: Joining):
 /** The flags that tell a node its folder and its ports. */
 export function flagsOf({ dir, peerPort, clientPort }: Node): string[] {
   return ["--home", dir, "--p2p.laddr", `tcp://127.0.0.1:${peerPort}`, "--rpc.laddr", `tcp://127.0.0.1:${clientPort}`];
+}
+
+function engineWith(node: Node, app: string): Command {
+  // CometBFT ignores `temp_dir`, and a kill leaves the chunks of a state sync behind.
+  return { words: ["cometbft", "start", ...flagsOf(node), "--proxy_app", app], env: { TMPDIR: node.dir }, unset: UNSET };
+}
+
+/** Runs CometBFT for an application at this port. A node that is to lie reaches it through the relay of bft. */
+export function engineFor(node: Node, appPort: number): Command {
+  const engine = engineWith(node, `127.0.0.1:${node.relayPort ?? appPort}`);
+  return node.relayPort === undefined ? engine : { ...engine, relayTo: appPort };
 }
 
 /** A vote looks like `Vote{2:ADDRESS 17/00/SIGNED_MSG_TYPE_PREVOTE(Prevote) HASH …}`, with 12 digits of each. */
@@ -284,15 +298,12 @@ export default {
   },
 
   commands(node, { app, cwd }): Command[] {
-    const words = ["cometbft", "start", ...flagsOf(node)];
-    // CometBFT ignores `temp_dir`, and a kill leaves the chunks of a state sync behind.
-    const variables = { env: { TMPDIR: node.dir }, unset: UNSET };
-    if (BUILT_IN_APPS.test(app)) return [{ words: [...words, "--proxy_app", app], ...variables }];
+    if (BUILT_IN_APPS.test(app)) return [engineWith(node, app)];
     const [port] = node.sparePorts;
     const env = { ABCI_ADDRESS: `tcp://127.0.0.1:${port}`, ABCI_PORT: String(port), ABCI_HOME: node.dir };
     return [
       { words: ["sh", "-c", app], env, cwd, opens: port },
-      { words: [...words, "--proxy_app", `127.0.0.1:${port}`], moreWords: () => flagsForApp(node), ...variables },
+      { ...engineFor(node, port), moreWords: () => flagsForApp(node) },
     ];
   },
 
@@ -334,6 +345,17 @@ export default {
     for (let page = 2; validators.length < Number(total); page++) validators.push(...(await pageOf(page)).validators);
     const ids = new Map(addressesOf(cluster).map((address, id) => [address, id]));
     return validators.map(({ address, voting_power }) => ({ replica: ids.get(address) ?? null, stake: Number(voting_power) }));
+  },
+
+  validatorAddress: (node) => keyOf(node).address,
+
+  async lastDecision(node, cluster) {
+    const { signed_header, canonical } = await rpc<CommitAnswer>(node, "commit");
+    // The canonical commit comes from the next block, and includes the votes that came late.
+    const signatures = canonical ? [] : signed_header.commit.signatures;
+    const signers = signatures.filter((each) => each.block_id_flag === VOTE_FOR_BLOCK).map((each) => each.validator_address);
+    const voters = addressesOf(cluster).flatMap((address, id) => (signers.includes(address) ? id : []));
+    return { height: Number(signed_header.commit.height), voters };
   },
 
   async position(node, cluster) {

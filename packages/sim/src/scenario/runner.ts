@@ -195,7 +195,7 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
   pause: (step, now) => changeProcesses(step, now, true, "already down or paused", "paused"),
   resume: (step, now) => changeProcesses(step, now, false, "not paused", "resumed"),
 
-  async byzantine({ replicas, behaviour }, now) {
+  async byzantine({ replicas, behaviour, seed }, now) {
     const ids = notEmpty(await now.select(replicas));
     const does = behaviour === null ? `${are(ids)} honest again` : `${ids.length === 1 ? "starts" : "start"} lying: ${behaviour}`;
     const did = `${await described(ids, now)} ${does}`;
@@ -204,8 +204,8 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
       now.lieOmitted = true;
       return result("skipped", did);
     }
-    await now.cause({ kind: "byzantine", replicas: ids, behaviour });
-    return result("done", did);
+    await now.cause({ kind: "byzantine", replicas: ids, behaviour, ...(seed !== undefined && { seed }) });
+    return result("done", [did, ...(now.stage.lieReport?.() ?? [])].join("; "));
   },
 
   async partition({ groups, oneWay = false }, now) {

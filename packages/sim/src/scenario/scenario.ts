@@ -115,6 +115,8 @@ export interface Stage {
   refusal?(request: number): string | null;
   /** If one fault makes several replicas lie, they can cooperate. @throws RangeError if there is no such behaviour */
   cause(fault: Fault): Promise<void>;
+  /** What the latest step `byzantine` has changed, and what has come of it. Only nodes have this. */
+  lieReport?(): readonly string[];
   /** Resolves once the cluster has its new members. @throws RangeError if it cannot change in this way */
   change(change: Change): Promise<void>;
   /** A replica that is down or paused has the status null. */

@@ -1,7 +1,7 @@
 import { counted } from "@bft/basics/format";
 import { sizeOf } from "@bft/cluster/loop/shrink";
-import { truthy } from "@bft/core";
-import { oneLine } from "@bft/nodes";
+import { distinct, truthy } from "@bft/core";
+import { fateText, oneLine, toldText } from "@bft/nodes";
 import { SYMPTOM_MARK } from "../folder/saved.js";
 import type { TestFinding } from "../pipeline/subject.js";
 import type { CounterexampleLines } from "../report/report.js";
@@ -10,6 +10,7 @@ import { scenarioText, stepLine } from "./scenario-file.js";
 import type { ClusterSetup } from "./system.js";
 
 const STEPS_SHOWN = 24;
+const LIES_SHOWN = 3;
 
 /** What was done with a finding since its first run. */
 export interface Examination {
@@ -33,7 +34,8 @@ export function liveFinding(run: FailedRun, examined: Partial<Examination> = {})
   const { id, checker, symptom, title, what, parting } = run;
   const examination = { firstSize: sizeOf(run.plan), mightBeSmaller: false, repeated: 0, shownAgain: 0, ...examined };
   const { repeated, shownAgain } = examination;
-  const live = { height: parting?.height ?? null, repeated, shownAgain };
+  const lies = distinct((run.lies ?? []).map(({ lie }) => lie));
+  const live = { height: parting?.height ?? null, repeated, shownAgain, ...(lies.length > 0 && { lies }) };
   const details = { live, counterexample: counterexampleOf(run, examination) };
   // Which faults a run seems to need is partly luck, so they are no part of the id.
   return { id, checker, symptom, title, what, needs: [], details, run, examination };
@@ -63,11 +65,24 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
   const rows = truthy([
     hidden > 0 && `    (${counted(hidden, "earlier step")})`,
     ...steps.slice(-STEPS_SHOWN).map((step) => `    ${stepLine(step)}`),
+    ...lieRows(run),
     parting && `  they part  ${parting}`,
     shrinking && `  shrunk     ${shrinking}`,
     `  repeated   ${again}`,
   ]);
   return [[{ text: what, tone: "bad" }], ...rows.map((text) => [{ text, tone: "plain" }])];
+}
+
+function lieRows({ lies = [] }: FailedRun): readonly string[] {
+  const hidden = lies.length - LIES_SHOWN;
+  const rows = lies
+    .slice(-LIES_SHOWN)
+    .flatMap((told) => [
+      `  lie        ${told.lie}: ${toldText(told)}`,
+      `             ${told.bytes}`,
+      `             ${fateText(told)}`,
+    ]);
+  return hidden > 0 ? [`  lie        (${counted(hidden, "earlier lie")})`, ...rows] : rows;
 }
 
 function shrinkingText(run: FailedRun, { firstSize, mightBeSmaller }: Examination): string | null {

@@ -7,7 +7,7 @@ import { failureIn, headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/s
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
 import { range } from "@bft/core";
-import { createNodes, withoutEscapes } from "@bft/nodes";
+import { createNodes, type ToldLie, withoutEscapes } from "@bft/nodes";
 import { createCluster } from "@bft/replica";
 import { isAboutToStop } from "../base/signals.js";
 import { idOf } from "../folder/ids.js";
@@ -18,6 +18,12 @@ import type { ClusterSetup } from "./system.js";
 
 /** Another program can take a port between its choice and its use. */
 const STARTS_MAX = 2;
+/** These checks can be violated while all replicas have the same blocks. Each has the word that begins its ids. */
+const OF_APPLICATION: Readonly<Record<string, string>> = {
+  invariant: "invariant",
+  "honest-proposals": "refusal",
+  "must-be-refused": "lie",
+};
 
 /** What is kept of a run that did not hold. `logs` has the output of each replica. */
 type Traces = Readonly<{ what: string; steps: readonly Step[]; logs: readonly string[] }>;
@@ -34,6 +40,8 @@ export interface FailedRun extends Traces {
   readonly failure: string;
   readonly data: readonly ReplicaData[];
   readonly plan: Plan;
+  /** The lies to the application, the latest last. */
+  readonly lies?: readonly ToldLie[];
   readonly parting: ReturnType<typeof partingOf>;
 }
 
@@ -67,7 +75,8 @@ export async function runOnce(
   const temporary = await start(setup, launch, signal);
   const { cluster } = temporary;
   const load = new Load(cluster, setup.load);
-  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs: setup.withinMs }, signal);
+  const { withinMs, invariant } = setup;
+  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs, invariant }, signal);
   // This makes the present step fail soon. It can still start a process, so the cluster is closed only after it.
   const interrupt = () => void killAll(cluster).catch(() => undefined);
   signal.addEventListener("abort", interrupt);
@@ -125,8 +134,8 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
   const violation = { ...ruling.violation, cause };
   const symptom = symptomOf(violation);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
-  const id = idOf({ checker, symptom, needs: [] });
-  const parting = partingOf(violation, lastSeen);
+  const id = idOf({ checker, symptom, needs: [] }, OF_APPLICATION[checker]);
+  const parting = checker in OF_APPLICATION ? null : partingOf(violation, lastSeen);
   const title = portable(withoutEscapes(headlineOf(violation)));
   const what = portable(cause ? violation.what.replace(/(?<=has failed: ).*(?=; see )/s, () => title) : violation.what);
   await killAll(cluster);
@@ -142,6 +151,7 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
     what,
     parting,
     plan,
+    lies: player.lies,
     steps,
     logs,
     data,

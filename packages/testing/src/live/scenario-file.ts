@@ -1,5 +1,6 @@
+import { resolve } from "node:path";
 import { type Step, stepText } from "@bft/cluster/loop/steps";
-import { stakesField, truthy } from "@bft/core";
+import { isCustomModule, stakesField, truthy } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { loadSystem } from "@bft/nodes";
 import { parseScenario, type ScenarioStep, withIds } from "@bft/sim/scenario";
@@ -50,7 +51,7 @@ export function readScenario(
   };
 }
 
-function stepOf(step: ScenarioStep, { upgrade }: ClusterSetup): Step {
+function stepOf(step: ScenarioStep, { system, upgrade, lie }: ClusterSetup): Step {
   function refuse(why: string): never {
     throw new Error(`step ${step.number} ${why}`);
   }
@@ -72,8 +73,12 @@ function stepOf(step: ScenarioStep, { upgrade }: ClusterSetup): Step {
       const fault = withIds(step, (parts) =>
         parts.map((part) => (part.kind === "id" ? part.id : refuse("must name replicas by id"))),
       );
+      // A program that only a file names must never run. A node's lie runs with the user's permissions too.
+      if (fault.kind === "byzantine" && "node" in system && isCustomModule(fault.behaviour ?? ""))
+        return lie !== undefined && resolve(lie) === resolve(fault.behaviour ?? "")
+          ? fault
+          : refuse(`needs --behaviour ${fault.behaviour}`);
       if (fault.kind !== "restart") return fault;
-      // A program that only a file names must never run.
       const given = (flag: "program" | "app") =>
         fault[flag] !== undefined && fault[flag] !== "default" && { [flag]: upgrade[flag] ?? refuse(`needs --next-${flag}`) };
       return { ...fault, ...given("program"), ...given("app") };

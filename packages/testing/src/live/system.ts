@@ -23,6 +23,10 @@ export interface ClusterSetup {
   readonly load: LoadOptions;
   readonly upgrade: Upgrade;
   readonly withinMs: number | null;
+  /** The command of `--invariant`. */
+  readonly invariant?: string;
+  /** From `--behaviour`: the only lie to the application, which can be a user's file. */
+  readonly lie?: string;
 }
 
 /** It has the form of a command, so that shards compare the files which it names. */
@@ -40,8 +44,9 @@ export function folderOfSystem(system: LiveSystem): string {
 }
 
 /** The flags with which `bft scenario run` plays a finding. */
-export function scenarioFlagsOf({ system, load }: ClusterSetup): string {
-  const flags = { ...("node" in system && system), load: load.command, clients: load.clients !== CLIENTS && `${load.clients}` };
+export function scenarioFlagsOf({ system, load, invariant }: ClusterSetup): string {
+  const clients = load.clients !== CLIENTS && `${load.clients}`;
+  const flags = { ...("node" in system && system), load: load.command, clients, invariant };
   return Object.entries(flags)
     .flatMap(([name, value]) => (value ? ` --${name} ${shellWord(value)}` : []))
     .join("");

@@ -1,5 +1,7 @@
 import { distinct, objectOf, sum } from "@bft/core";
 
+type Tallies = Readonly<Record<string, number>>;
+
 /** What has happened to real processes. */
 export interface LiveCounts {
   /** Only those that have a verdict. */
@@ -17,17 +19,18 @@ export interface LiveCounts {
 
 /** The part of a report that only a test on real processes has. */
 export interface LiveCoverage extends LiveCounts {
-  /** By fault, why it was not drawn, or was refused. */
+  /** By fault or lie, why it was not drawn, or was refused. */
   readonly whyNot: Readonly<Record<string, string>>;
   /** Only if power failures have spared files. A star stands for a number. */
   readonly spared?: readonly string[] | undefined;
+  /** Only if lies to the application were possible: by lie, how often it had each fate, such as `refused`. */
+  readonly lies?: Readonly<Record<string, Tallies>> | undefined;
   /** What `bft scenario run` needs to play a finding. */
   readonly scenarioFlags: string;
 }
 
 export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
   const total = (name: Exclude<keyof LiveCounts, "faults">) => sum(parts, (part) => part[name]);
-  const names = distinct(parts.flatMap(({ faults }) => Object.keys(faults)));
   return {
     episodes: total("episodes"),
     withDown: total("withDown"),
@@ -35,13 +38,21 @@ export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
     failedRequests: total("failedRequests"),
     queries: total("queries"),
     discardedBytes: total("discardedBytes"),
-    faults: objectOf(names, (name) => sum(parts, ({ faults }) => faults[name] ?? 0)),
+    faults: sumsOf(parts.map(({ faults }) => faults)),
   };
+}
+
+function sumsOf(parts: readonly Tallies[]): Tallies {
+  return objectOf(distinct(parts.flatMap(Object.keys)), (name) => sum(parts, (part) => part[name] ?? 0));
 }
 
 export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | undefined {
   const [first] = parts;
   const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
   const spared = distinct(parts.flatMap((part) => part.spared ?? []));
-  return first && { ...first, ...addedUp(parts), whyNot, ...(spared.length > 0 && { spared }) };
+  const names = distinct(parts.flatMap((part) => Object.keys(part.lies ?? {})));
+  const lies = objectOf(names, (name) => sumsOf(parts.map((part) => part.lies?.[name] ?? {})));
+  return (
+    first && { ...first, ...addedUp(parts), whyNot, ...(spared.length > 0 && { spared }), ...(names.length > 0 && { lies }) }
+  );
 }

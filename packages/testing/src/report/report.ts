@@ -34,8 +34,10 @@ export interface ReportedFinding extends FindingSignature {
   readonly suspects?: readonly Suspect[] | undefined;
   /** Set if the test had no time to finish shrinking it. */
   readonly unshrunk?: boolean | undefined;
-  /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
-  readonly live?: Readonly<{ height: number | null; repeated: number; shownAgain: number }> | undefined;
+  /** On real processes: where the replicas part, how often the scenario has shown it again, and its lies. */
+  readonly live?:
+    | Readonly<{ height: number | null; repeated: number; shownAgain: number; lies?: readonly string[] | undefined }>
+    | undefined;
 }
 
 /** What has become of a saved finding. */

@@ -30,7 +30,9 @@ const FINDING = v.object({
   /** Null if the file was there before. Its content is then in `keptText`. */
   transcript: v.nullable(text),
   keptText: v.optional(text),
-  live: v.optional(v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural })),
+  live: v.optional(
+    v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural, lies: v.optional(list(text)) }),
+  ),
   unshrunk: v.optional(v.boolean()),
   story: list(list(v.object({ text, tone: text }))),
   suspects: v.optional(list(v.object({ file: text, line: natural, why: text, lines: list(QUOTE) }))),
@@ -69,6 +71,7 @@ const LIVE = v.object({
   faults: v.record(text, natural),
   whyNot: v.record(text, text),
   spared: v.optional(list(text)),
+  lies: v.optional(v.record(text, v.record(text, natural))),
   scenarioFlags: text,
 });
 

@@ -2,6 +2,7 @@ import { reasonOf } from "@bft/basics/cli-error";
 import { counted, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { drawPlan } from "@bft/cluster/loop/draw";
+import { LieDeck } from "@bft/cluster/loop/lie-deck";
 import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";
 import { sizeOf } from "@bft/cluster/loop/shrink";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
@@ -44,6 +45,9 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   readonly #live: LiveOptions;
   readonly #launch: ClusterLauncher;
   readonly #tally = new FaultTally();
+  readonly #deck: LieDeck;
+  /** Whether the search could draw lies to the application. */
+  #hasAppLies = false;
   readonly #formerCrashes: FormerCrash[] = [];
   readonly #obstacles: string[] = [];
   /** It prevents a pass, but the search goes on. */
@@ -58,6 +62,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     this.options = { ...setup, system: undefined, faults, requested };
     this.#live = live;
     this.#launch = launch;
+    this.#deck = new LieDeck(setup.lie);
   }
 
   async replay(file: string, text: string, context: Context): Promise<SubjectReplay<LiveFinding> | null> {
@@ -118,8 +123,10 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   async #searchOnce(seed: number, draw: typeof drawLongPlan, isOver: () => boolean, context: Context): Promise<void> {
     const tally = this.#tally;
     const run = await runOnce(this.#live.setup, this.#launch, context.signal, (rig) => {
-      const plan = draw(seed, choicesFor(rig.cluster, this.#live, tally.reasons), tally.notTried);
-      return tally.during(rig, () => rig.player.playPlan(plan, isOver));
+      const choices = choicesFor(rig.cluster, this.#live, tally.reasons);
+      this.#hasAppLies = choices.faults.includes("app-lie");
+      const plan = draw(seed, choices, tally.notTried);
+      return tally.during(rig, () => rig.player.playPlan(plan, isOver, this.#deck));
     });
     if (run.kind === "violated") this.#add(run, context);
     if (tally.counts.requests === 0) {
@@ -186,7 +193,8 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       hasFailed: obstacles.length > 0,
       live: {
         ...counts,
-        whyNot: Object.fromEntries(reasons),
+        whyNot: { ...Object.fromEntries(reasons), ...this.#deck.reasons },
+        ...(this.#hasAppLies && { lies: this.#deck.counts }),
         ...(spared.length > 0 && { spared }),
         scenarioFlags: scenarioFlagsOf(setup),
       },

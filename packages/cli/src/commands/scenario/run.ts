@@ -4,7 +4,7 @@ import { manualPage } from "@bft/basics/manual";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";
-import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
+import { fileFlag, invariantFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
@@ -31,6 +31,7 @@ export default command({
     ...playFlags,
     ...nodeFlags,
     ...loadFlags,
+    invariant: invariantFlag,
     page: fileFlag("write a page that shows each run"),
     keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },

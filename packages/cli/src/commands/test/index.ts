@@ -10,7 +10,7 @@ import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { clusterFlags, failIfShortFlag } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
 import { junitFlag } from "../../testing/announce.js";
-import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../testing/live-flags.js";
+import { faultFlags, liveFlags, refuseFlags, systemFlags, systemIn, workloadFlags } from "../../testing/live-flags.js";
 import { testAndAnnounce } from "../../testing/run.js";
 import { realSubject, simulatedSubject } from "../../testing/subjects.js";
 
@@ -79,10 +79,8 @@ export default command({
       shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
     }),
     ...flagsFor("protocols and engines in the simulator", simulatorFlags),
-    ...flagsFor("real processes", {
-      ...systemFlags,
-      ...liveFlags,
-    }),
+    ...flagsFor("real processes", { ...systemFlags, ...workloadFlags }),
+    ...flagsFor("faults of real processes", faultFlags),
     ...flagsFor("mutants", mutantFlags),
   },
   run(context) {

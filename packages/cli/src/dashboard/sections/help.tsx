@@ -45,7 +45,7 @@ const OVERVIEW_KEYS = { "↑ ↓ j k 0-9": "select a replica; Enter shows its pa
 const NODE_KEYS = { ...OVERVIEW_KEYS, "↑ ↓ j k 0-9": "select a replica" };
 const NODE_OVERVIEW = [
   "Each row is what one node answers, twice a second. Its circles fill with the votes that it has for one block.",
-  "A twin is a second process with the same key. The page votes shows the twins, who voted for what, and the blocks.",
+  "A twin is a second process with the same key. The page votes shows twins and lies, who voted for what, and the blocks.",
 ];
 const NODE_MEANINGS = [
   "Each row is what one node answers, twice a second. height is its latest block. The round, the step and the votes are about the next one; previous has the votes for the latest.",

@@ -14,6 +14,7 @@ import {
   unlessEmpty,
   violated,
 } from "../report.js";
+import { honestProposals, hurtLiarText, mustBeRefused } from "./lies.js";
 import { liveness } from "./liveness.js";
 
 /** The verdict on a cluster of nodes. */
@@ -33,6 +34,7 @@ export function judgeNodes(reading: NodesReading, system: QuorumSystem, recall: 
     failures(reading, honest),
     liveness(reading, honest, view.quorums ?? system),
     accusations(reading),
+    ...truthy([honestProposals(reading), mustBeRefused(reading)]),
   ]);
   return { ...reportOf(recall(checks), view.liars), evidence: view.evidence, unseen: unseenIn(reading, honest) };
 }
@@ -124,7 +126,8 @@ function durability(reading: NodesReading, honest: Honest, system: QuorumSystem)
   return doubt === null ? unlessEmpty(checked, seen.length) : orUnknown(checked, doubt);
 }
 
-function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest: Honest): CheckLine {
+function failures(reading: NodesReading, honest: Honest): CheckLine {
+  const { failures, ends = [], view, readsLogs } = reading;
   const checked = line("broke", `the ${readsLogs ? "logs and " : ""}processes of ${replicasNamed(honest)}`);
   const [first, ...others] = failures;
   const logOf = (replica: number) => fromHere(view.nodes[replica]?.log ?? "");
@@ -132,7 +135,7 @@ function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest
     const down = honest.find(({ whyDown }) => whyDown !== null);
     if (down !== undefined) return orUnknown(checked, `replica ${down.replica} is down: ${down.whyDown}`);
     const end = ends.find(({ wasKilled }) => !wasKilled);
-    if (end === undefined) return checked;
+    if (end === undefined) return orUnknown(checked, hurtLiarText(reading));
     return orUnknown(checked, `replica ${end.replica} went down without a command of bft: ${end.why}; see ${logOf(end.replica)}`);
   }
   const log = logOf(first.replica);

@@ -1,12 +1,14 @@
 import { resolve } from "node:path";
-import { ClusterError } from "@bft/basics/errors";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { type KillOptions, optionWords, type RestartOptions } from "@bft/basics/faults";
-import { askNodes, homeOfNode, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
+import { isCustomModule } from "@bft/core";
+import { askNodes, homeOfNode, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";
-import type { FaultHandlers, FaultOf, Killed, Restarted } from "../interface.js";
+import type { FaultHandlers, FaultOf, FaultOutcomes, Killed, Restarted } from "../interface.js";
 import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
 import { failPower } from "../power-failure.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
+import { isAppLie } from "./limits.js";
 
 const SIGNS_TWICE_WITHIN_MS = 60_000;
 
@@ -20,7 +22,7 @@ export function nodeFaultHandlers(cluster: NodeCluster): FaultHandlers {
     restart: ({ replicas, ...options }) => Promise.all(replicas.map((id) => restart(cluster, id, options))),
     pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
     resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id))),
-    byzantine: (fault) => changeTwins(cluster, fault),
+    byzantine: (fault) => changeLies(cluster, fault),
     partition: (fault) => changeLinks(cluster, fault),
     link: (fault) => changeLinks(cluster, fault),
     heal: (fault) => changeLinks(cluster, fault),
@@ -69,11 +71,20 @@ async function resume({ dir }: NodeCluster, replica: number): Promise<void> {
   await askNodes(dir, "pause", { replica, isPaused: false });
 }
 
-/** Gives the replicas twins, and returns what they have achieved. A `behaviour` of null ends the twins. */
-async function changeTwins({ dir }: NodeCluster, { replicas, behaviour }: FaultOf<"byzantine">): Promise<TwinsOutcome | null> {
+/** Makes the replicas lie, and returns what they have achieved. A `behaviour` of null ends their lies. */
+async function changeLies({ dir }: NodeCluster, fault: FaultOf<"byzantine">): Promise<FaultOutcomes["byzantine"]> {
+  const { replicas, behaviour, seed = null } = fault;
   if (behaviour === null) return askNodes(dir, "endTwins", replicas).then(() => null);
   for (const id of replicas) refuseIfPaused(dir, id, await stateOf(dir, id));
-  return askNodes(dir, "twins", { replicas, colludes: behaviour === "collude", withinMs: SIGNS_TWICE_WITHIN_MS });
+  if (!isAppLie(behaviour))
+    return askNodes(dir, "twins", { replicas, colludes: behaviour === "collude", withinMs: SIGNS_TWICE_WITHIN_MS });
+  if ((await askNodes(dir, "look", null)).appLies === undefined)
+    throw new ClusterError("refused", `an earlier release has started these nodes; first: bft down${dirFlag(dir)}, and bft up`);
+  const file = isCustomModule(behaviour) ? resolve(behaviour) : null;
+  const lies: LieOutcome[] = [];
+  // A liar begins with a restart, and the others need a quorum meanwhile.
+  for (const replica of replicas) lies.push(await askNodes(dir, "lie", { replica, lie: behaviour, file, seed }));
+  return { lies };
 }
 
 async function changeLinks({ dir, config }: NodeCluster, fault: NetworkFault): Promise<LinkChangeResult> {

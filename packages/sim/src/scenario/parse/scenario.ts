@@ -120,7 +120,7 @@ export function parseScenario(source: string, guest: ProtocolName | null = null,
     const size = { replicas: stakes?.length ?? sim?.replicas ?? needed, faults, stakes };
     if (!stakes && size.replicas < needed)
       file.report(["sim", "replicas"], `with f = ${faults}, ${protocol} needs at least ${needed} replicas`);
-    const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, size);
+    const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, size, nodes !== undefined);
     return { protocol: nodes?.title ?? protocol, steps: truthy<ScenarioStep>(range(steps).map(readStep)) };
   });
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
@@ -209,7 +209,7 @@ interface Size extends Staked {
 }
 
 /** Read the steps in order, because a step can use names that earlier steps defined. */
-function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, size: Size) {
+function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, size: Size, isForNodes: boolean) {
   const { faults, stakes } = size;
   const selectors = selectorsFor(size.replicas, faults, stakes);
   const clients = new Set<string>();
@@ -276,6 +276,9 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
       const noKind = kinds && whyNoMessageKinds(protocolNamed(protocol), kinds);
       if (noKind !== null) return refuse(`${noKind}; nodes have no --kind at all`);
       const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
+      // The stage of nodes knows their lies.
+      if (isForNodes) return fault;
+      if (fault.ok && "seed" in fault.value) return refuse("only a node's lie to its application has a --seed; use --node");
       if (lie === null || isCustomModule(lie)) return fault;
       const known = behavioursOf(protocol).map(({ name }) => name);
       return known.includes(lie) ? fault : refuse(notOneOf(lie, "a behaviour of this protocol", known));

@@ -1,0 +1,38 @@
+import type { AbciMethod } from "./messages.js";
+
+// What the relay does with one call of the engine, over either transport.
+
+/** CometBFT's own limit for a block is 100 MiB. */
+export const MESSAGE_BYTES_MAX = 128 << 20;
+
+/** Sends a request to the application. Null if it has answered with an error, or not at all. */
+export type AskApplication = (request: Buffer) => Promise<Buffer | null>;
+
+/**
+ * Answers one request of the engine. It can ask the application once, several times or never. To keep the order of the
+ * requests, it must ask for the first time before it awaits anything. Null passes the application's first answer on.
+ */
+export type CallHandler = (request: Buffer, ask: AskApplication) => Promise<Buffer | null>;
+
+/** What stands between an engine and its application. */
+export type CallHandlers = Readonly<Record<AbciMethod, CallHandler>>;
+
+/** How a transport carries one call. `Reply` is an answer or an error, exactly as it has come. */
+export interface CallTransport<Reply> {
+  /** Null stands for the engine's own request. */
+  send(request: Buffer | null): Promise<Reply>;
+  answerIn(reply: Reply): Buffer | null;
+  replyWith(answer: Buffer): Reply;
+}
+
+/** If the handler throws, for example at a malformed message, the engine gets the application's own reply. */
+export async function handleCall<Reply>(handler: CallHandler, request: Buffer, transport: CallTransport<Reply>): Promise<Reply> {
+  const replies: Promise<Reply>[] = [];
+  async function ask(asked: Buffer): Promise<Buffer | null> {
+    const reply = transport.send(asked === request ? null : asked);
+    replies.push(reply);
+    return transport.answerIn(await reply);
+  }
+  const answer = await handler(request, ask).catch(() => null);
+  return answer === null ? (replies[0] ?? transport.send(null)) : transport.replyWith(answer);
+}

@@ -1,0 +1,86 @@
+import { type ClientHttp2Session, connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import type { Socket } from "node:net";
+import type { Readable } from "node:stream";
+import { LOOPBACK } from "@bft/replica";
+import { type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
+import { type AbciMethod, METHODS } from "./messages.js";
+
+// ABCI over gRPC: each call is a stream of HTTP/2 with one message in each direction, and a status in its trailers.
+
+/** A message follows one byte that says whether it is compressed, and four bytes with its length. */
+const PREFIX_BYTES = 5;
+const SESSION = { maxSessionMemory: (2 * MESSAGE_BYTES_MAX) >> 20 };
+
+/** An error has no trailers, because its status is among the headers. */
+type GrpcReply = Readonly<{ headers: IncomingHttpHeaders; body: Buffer; trailers: IncomingHttpHeaders | null }>;
+
+/** Carries one connection of the engine to the application. If either side hangs up, so does the other. */
+export function relayGrpc(engine: Socket, appPort: number, handlers: CallHandlers): void {
+  const app = connect(`http://${LOOPBACK}:${appPort}`, SESSION);
+  for (const end of ["error", "close"]) app.on(end, () => engine.destroy());
+  engine.on("close", () => app.destroy());
+  const server = createServer(SESSION).on("stream", (stream, headers) => {
+    stream.on("error", () => stream.destroy());
+    relayCall(stream, headers, app, handlers).catch(() => stream.destroy(new Error("the application has not answered")));
+  });
+  server.emit("connection", engine);
+}
+
+async function relayCall(stream: ServerHttp2Stream, head: IncomingHttpHeaders, app: ClientHttp2Session, handlers: CallHandlers) {
+  const body = await bodyOf(stream);
+  const method = head[":path"]?.split("/").at(-1) ?? "";
+  const request = messageIn(body);
+  const send = (other: Buffer | null) => exchange(app, head, other === null ? body : withPrefix(other));
+  const isHandled = request !== null && Object.hasOwn(METHODS, method);
+  const reply = isHandled ? handleCall(handlers[method as AbciMethod], request, { send, answerIn, replyWith }) : send(null);
+  respond(stream, await reply);
+}
+
+function answerIn({ body, trailers }: GrpcReply): Buffer | null {
+  return trailers?.["grpc-status"] === "0" ? messageIn(body) : null;
+}
+
+function replyWith(answer: Buffer): GrpcReply {
+  return { headers: { "content-type": "application/grpc" }, body: withPrefix(answer), trailers: { "grpc-status": "0" } };
+}
+
+async function exchange(app: ClientHttp2Session, request: IncomingHttpHeaders, message: Buffer): Promise<GrpcReply> {
+  const reply: { headers: IncomingHttpHeaders; trailers: GrpcReply["trailers"] } = { headers: {}, trailers: null };
+  const stream = app.request(request);
+  stream.on("response", (headers) => Object.assign(reply, { headers }));
+  stream.on("trailers", (trailers) => Object.assign(reply, { trailers }));
+  const body = await bodyOf(stream.end(message));
+  return { ...reply, body };
+}
+
+function respond(stream: ServerHttp2Stream, { headers, body, trailers }: GrpcReply): void {
+  if (trailers === null && body.length === 0) return stream.respond(headers, { endStream: true });
+  stream.respond(headers, { waitForTrailers: true });
+  stream.on("wantTrailers", () => stream.sendTrailers(trailers ?? {}));
+  stream.end(body);
+}
+
+function bodyOf(stream: Readable): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  return new Promise((resolve, reject) => {
+    stream.on("error", reject).on("end", () => resolve(Buffer.concat(chunks)));
+    stream.on("data", (chunk: Buffer) => {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size > MESSAGE_BYTES_MAX) stream.destroy(new Error("the message is too large"));
+    });
+  });
+}
+
+/** Null unless the body is one message without compression. */
+function messageIn(body: Buffer): Buffer | null {
+  const isPlain = body.length >= PREFIX_BYTES && body[0] === 0 && body.readUInt32BE(1) === body.length - PREFIX_BYTES;
+  return isPlain ? body.subarray(PREFIX_BYTES) : null;
+}
+
+function withPrefix(message: Buffer): Buffer {
+  const prefix = Buffer.alloc(PREFIX_BYTES);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
+}

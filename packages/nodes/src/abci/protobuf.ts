@@ -1,0 +1,83 @@
+import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+
+// Protocol Buffers without a schema. A field keeps its bytes, so a message can be changed in one place only.
+
+/** One field of a message. `value` is null for a number of fixed width. */
+export interface Field {
+  readonly number: number;
+  readonly value: bigint | Buffer | null;
+  /** The field as it was encoded, with its tag. */
+  readonly raw: Buffer;
+}
+
+export const NO_BYTES: Buffer = Buffer.alloc(0);
+
+export function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
+}
+
+/** @throws if the bytes are no message */
+export function fieldsOf(message: Buffer): readonly Field[] {
+  const reader = new BinaryReader(message);
+  const fields: Field[] = [];
+  while (reader.pos < reader.len) {
+    const start = reader.pos;
+    const [number, type] = reader.tag();
+    const value = readValue(reader, type);
+    fields.push({ number, value, raw: message.subarray(start, reader.pos) });
+  }
+  return fields;
+}
+
+function readValue(reader: BinaryReader, type: WireType): Field["value"] {
+  if (type === WireType.Varint) return BigInt(reader.int64());
+  if (type === WireType.LengthDelimited) return asBuffer(reader.bytes());
+  if (type !== WireType.Bit32 && type !== WireType.Bit64) throw new RangeError("proto3 has no groups");
+  reader.skip(type);
+  return null;
+}
+
+export function listAt(fields: readonly Field[], wanted: number): readonly Buffer[] {
+  return fields.flatMap(({ number, value }) => (number === wanted && Buffer.isBuffer(value) ? [value] : []));
+}
+
+export function bytesAt(fields: readonly Field[], wanted: number): Buffer {
+  return listAt(fields, wanted).at(-1) ?? NO_BYTES;
+}
+
+export function integerAt(fields: readonly Field[], wanted: number): bigint {
+  const value = fields.findLast(({ number }) => number === wanted)?.value;
+  return typeof value === "bigint" ? value : 0n;
+}
+
+export function encodeField(number: number, value: bigint | Uint8Array): Buffer {
+  const writer = new BinaryWriter();
+  if (typeof value === "bigint") writer.tag(number, WireType.Varint).int64(value);
+  else writer.tag(number, WireType.LengthDelimited).bytes(value);
+  return asBuffer(writer.finish());
+}
+
+/** proto3 leaves out a field that has its default value. */
+export function encodeUnlessEmpty(number: number, value: bigint | Uint8Array): Buffer {
+  const isEmpty = typeof value === "bigint" ? value === 0n : value.length === 0;
+  return isEmpty ? NO_BYTES : encodeField(number, value);
+}
+
+/** The message with other values for one field. All other fields keep their bytes and their order. */
+export function withValues(fields: readonly Field[], wanted: number, values: readonly Uint8Array[]): Buffer {
+  const before = fields.filter(({ number }) => number < wanted).map(({ raw }) => raw);
+  const after = fields.filter(({ number }) => number > wanted).map(({ raw }) => raw);
+  return Buffer.concat([...before, ...values.map((value) => encodeField(wanted, value)), ...after]);
+}
+
+export function withLength(message: Uint8Array): Buffer {
+  return asBuffer(new BinaryWriter().bytes(message).finish());
+}
+
+/** Where the message behind a length begins and ends. Null while the length itself is incomplete. */
+export function boundsOf(head: Buffer): Readonly<{ start: number; end: number }> | null {
+  if (head.every((byte) => byte >= 0x80)) return null;
+  const reader = new BinaryReader(head);
+  const length = Number(reader.uint64());
+  return { start: reader.pos, end: reader.pos + length };
+}

@@ -1,0 +1,89 @@
+import { connect, type Socket } from "node:net";
+import { orNull } from "@bft/basics/errors";
+import { LOOPBACK } from "@bft/replica";
+import { type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
+import { type AbciMethod, METHODS } from "./messages.js";
+import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.js";
+
+// ABCI's socket protocol: each message follows its length, and the answers come in the order of the requests.
+// An application can keep its answers in a buffer until it gets the request Flush.
+
+const LENGTH_BYTES_MAX = 10;
+const FLUSH = withLength(encodeField(2, NO_BYTES));
+const METHOD_NAMES = Object.keys(METHODS) as readonly AbciMethod[];
+
+/** Carries one connection of the engine to the application. If either side hangs up, so does the other. */
+export function relaySocket(engine: Socket, appPort: number, handlers: CallHandlers): void {
+  const app = connect({ host: LOOPBACK, port: appPort, noDelay: true });
+  const waiting: ((frame: Buffer) => void)[] = [];
+  let written = Promise.resolve();
+
+  function exchange(frame: Buffer): Promise<Buffer> {
+    app.write(frame);
+    return new Promise((resolve) => waiting.push(resolve));
+  }
+
+  function replyTo(frame: Buffer): Promise<Buffer> {
+    const { number, body } = contentOf(frame);
+    const method = METHOD_NAMES.find((name) => METHODS[name] === number);
+    if (method === undefined || body === null) return exchange(frame);
+    let isBeforeEnginesFlush = true;
+    const reply = handleCall(handlers[method], body, {
+      send(request) {
+        const answer = exchange(request === null ? frame : withLength(encodeField(number, request)));
+        if (!isBeforeEnginesFlush) void exchange(FLUSH);
+        return answer;
+      },
+      answerIn: (answer) => (contentOf(answer).number === number + 1 ? contentOf(answer).body : null),
+      replyWith: (answer) => withLength(encodeField(number + 1, answer)),
+    });
+    isBeforeEnginesFlush = false;
+    return reply;
+  }
+
+  function writeInOrder(reply: Promise<Buffer> | Buffer): void {
+    written = written.then(async () => void engine.write(await reply));
+  }
+
+  onFrames(engine, (frame) => writeInOrder(replyTo(frame)));
+  onFrames(app, (frame) => (waiting.shift() ?? writeInOrder)(frame));
+  engine.on("close", () => app.destroy());
+  // An application's last answer can be an exception that says why it hangs up.
+  app.on("close", () => setImmediate(() => engine.end()));
+}
+
+/** A request or a response has exactly one field, whose number says what it is. */
+function contentOf(frame: Buffer): Readonly<{ number: number; body: Buffer | null }> {
+  const start = boundsOf(frame.subarray(0, LENGTH_BYTES_MAX))?.start;
+  const [field, ...more] = orNull(() => fieldsOf(frame.subarray(start))) ?? [];
+  const body = more.length === 0 && Buffer.isBuffer(field?.value) ? field.value : null;
+  return { number: field?.number ?? 0, body };
+}
+
+/** A frame includes its length. A stream that has no frames ends the connection. */
+function onFrames(socket: Socket, onFrame: (frame: Buffer) => void): void {
+  let chunks: Buffer[] = [];
+  let size = 0;
+  let needed = 1;
+  socket.on("error", () => socket.destroy());
+  socket.on("data", (chunk: Buffer) => {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size < needed) return;
+    let rest = Buffer.concat(chunks);
+    for (needed = frameSizeOf(rest); needed <= rest.length; needed = frameSizeOf(rest)) {
+      onFrame(rest.subarray(0, needed));
+      rest = rest.subarray(needed);
+    }
+    chunks = [rest];
+    size = rest.length;
+    if (needed > MESSAGE_BYTES_MAX) socket.destroy();
+  });
+  socket.resume();
+}
+
+/** While the length itself is incomplete, the frame has at least one more byte. */
+function frameSizeOf(bytes: Buffer): number {
+  const incomplete = bytes.length < LENGTH_BYTES_MAX ? bytes.length + 1 : Number.POSITIVE_INFINITY;
+  return boundsOf(bytes.subarray(0, LENGTH_BYTES_MAX))?.end ?? incomplete;
+}

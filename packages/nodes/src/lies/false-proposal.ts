@@ -1,0 +1,71 @@
+import { encodeCommit, sizeOfProposal } from "../abci/messages.js";
+import type { ExtendedCommit } from "../interface.js";
+import { type AppLie, areSame, type Falsehood, falsify, isAmong, type Scene } from "./lie.js";
+import { hasCommit, spliced } from "./splice.js";
+
+// A false commit must get into the proposal in the application's own format. There are two ways, and each finds bugs
+// that the other misses:
+// - The liar splices it into the honest proposal. That needs a form which bft knows, and leaves whatever the
+//   application has derived from the true commit, such as a median.
+// - The liar gives it to its application in a second PrepareProposal. But the application might repair or drop it, and
+//   may even crash, because CometBFT never gives it such a commit.
+// The seed decides which way comes first.
+
+type Txs = readonly Buffer[];
+
+/** A liar's turn to propose, after its application has made the honest proposal. */
+export interface ProposalTurn {
+  readonly scene: Scene;
+  readonly seed: number;
+  readonly honest: Txs;
+  /** CometBFT panics at a larger proposal. */
+  readonly bytesMax: number;
+  /** The commit that the application has got. */
+  readonly commit: ExtendedCommit;
+  /** The same commit with the liar's false extension, if that is signed. */
+  readonly tainted: FalseCommit | null;
+  /** What the application proposes for another commit. Null if it gives no answer. */
+  prepareWith(commit: ExtendedCommit): Promise<Txs | null>;
+}
+
+type FalseCommit = Falsehood<ExtendedCommit> & { readonly seed: number };
+
+/** What the liar proposes instead. See `ToldLie` for the fields. */
+export type FalseProposal = Falsehood<Txs> & Readonly<{ seed: number; isExact: boolean }>;
+
+/** Returns why the lie has no chance, if it has none. */
+export async function falseProposal(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
+  const isUsable = (txs: Txs) => !areSame(txs, turn.honest) && sizeOfProposal(txs) <= turn.bytesMax;
+  const injected = lie.commit || lie.smuggles ? await withFalseCommit(lie, turn) : lie.lacks;
+  const first = typeof injected === "string" ? null : injected;
+  const changed = falsify(lie.proposal ?? [], first?.value ?? turn.honest, isUsable, turn);
+  if (changed !== null) return { ...changed, isExact: true };
+  return first === null || isUsable(first.value) ? injected : "the false commit did not fit into the block";
+}
+
+async function withFalseCommit(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
+  const { honest, commit, scene } = turn;
+  const injects = (txs: Txs) => txs.some((tx) => !isAmong(tx, scene.mempool));
+  if (!injects(honest)) return "its application adds no transaction of its own, and so injects no commit";
+  const differs = (other: ExtendedCommit) => !encodeCommit(other).equals(encodeCommit(commit));
+  const falsehood = lie.smuggles ? turn.tainted : falsify(lie.commit ?? [], commit, differs, turn);
+  if (falsehood === null) return lie.smuggles ? "the commit had no false vote of its own" : "the lie has changed no vote";
+
+  const { value, seed } = falsehood;
+  const text = lie.smuggles ? `${falsehood.text}, and injected that vote` : `injected a commit in which it ${falsehood.text}`;
+  const bySplicing = spliced(honest, commit, value);
+  const splicesFirst = Math.floor(seed / (lie.commit ?? lie.extension ?? [null]).length) % 2 === 0;
+  if (bySplicing && splicesFirst) return { value: bySplicing, text, seed, isExact: true };
+
+  const written = await turn.prepareWith(value);
+  if (written && hasCommit(written, value) && !areSame(written, honest)) return { value: written, text, seed, isExact: true };
+  if (bySplicing) return { value: bySplicing, text, seed, isExact: true };
+  if (!written || !injects(written)) return "its own application has refused the false commit, in a format that bft cannot write";
+  if (areSame(written, honest)) return "the false commit has made no difference to its application's proposal";
+  return {
+    value: written,
+    text: `let its application propose from a commit in which it ${falsehood.text}`,
+    seed,
+    isExact: false,
+  };
+}

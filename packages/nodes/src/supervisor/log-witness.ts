@@ -1,0 +1,61 @@
+import { ascending, distinct, getOrCreate } from "@bft/core";
+import { type LoggedEvent, RefusalReader } from "../abci/refusals.js";
+import type { Fact, History } from "../history.js";
+import type { ToldLie } from "../lies/told.js";
+
+/** What a witness needs from its supervisor. */
+interface Court {
+  readonly history: History;
+  /** The addresses of the replicas' validators. Empty if the node's file doesn't know them. */
+  readonly addresses: readonly string[];
+  /** The latest lies, the newest last. */
+  readonly told: readonly ToldLie[];
+  record(fact: Fact): void;
+}
+
+/** Reads in the logs of honest replicas which proposals and vote extensions they have refused. */
+export class LogWitness {
+  /** How often an honest replica has logged the proposal of an honest one. Without such lines, nothing is tested. */
+  proposals = 0;
+  readonly #court: Court;
+  readonly #readers = new Map<number, RefusalReader>();
+
+  constructor(court: Court) {
+    this.#court = court;
+  }
+
+  /** A liar with a damaged state proposes a wrong hash. The line about that block is no failure of its reader. */
+  read(replica: number, line: string): "about a liar" | null {
+    const { history, addresses } = this.#court;
+    if (addresses.length === 0) return null;
+    const event = getOrCreate(this.#readers, replica, () => new RefusalReader()).read(line);
+    if (event !== null && !history.liars.includes(replica)) this.#note(replica, event);
+    if (event?.kind !== "invalid block") return null;
+    return history.standing.mightHaveLiedAt(addresses.indexOf(event.proposer), event.height) ? "about a liar" : null;
+  }
+
+  #note(replica: number, event: LoggedEvent): void {
+    const { history, addresses, told, record } = this.#court;
+    const { height } = event;
+    const atHeight = told.filter((each) => each.height === height);
+    if (event.kind === "refused extension")
+      return this.#blame(
+        replica,
+        atHeight.findLast(({ part }) => part === "extension"),
+      );
+    const proposer = addresses.indexOf(event.proposer);
+    if (proposer < 0) return;
+    const lie = atHeight.findLast((each) => each.part === "proposal" && each.replica === proposer);
+    if (event.kind === "proposal" && !history.liars.includes(proposer)) this.proposals += 1;
+    if (event.kind === "invalid block" && lie !== undefined) lie.wasInvalid = true;
+    if (event.kind !== "refused proposal") return;
+    this.#blame(replica, lie);
+    record({ kind: "refusal", replica, proposer, height, round: event.round });
+  }
+
+  #blame(refuser: number, told: ToldLie | undefined): void {
+    if (told === undefined) return;
+    told.refusedBy = ascending(distinct([...told.refusedBy, refuser]));
+    if (told.mustBeRefused) this.#court.record({ kind: "challenged", lie: told.lie });
+  }
+}
