@@ -11,7 +11,7 @@ const ALLOWED: Readonly<Record<string, string>> = {
   "cluster/src/model/clock.ts": "turns the steady clock into labels",
   "gateway/src/time.ts": "stands in for the agreed time of earlier releases",
   "net/src/clock.ts": "defines wallNow, and the agreed time",
-  "nodes/src/systems/cometbft.ts": "labels the genesis",
+  "nodes/src/systems/cometbft.ts": "dates the genesis, which CometBFT compares with its own wall clock",
   "replica/src/collection/cluster-trace.ts": "labels the beginning of a trace",
   "replica/src/metrics/server.ts": "labels the start of the process",
   "replica/src/replay/replay.ts": "labels the end of a recording",

@@ -18,15 +18,19 @@ export function wallNow(): number {
   return Date.now();
 }
 
-const steadyMs = () => performance.now();
+/** On macOS, the steady clock counts a sleep by itself, and the uptime has only whole seconds. */
+export function sleepCountingClock(platform: NodeJS.Platform, steadyMs: () => number, uptimeMs: () => number): () => number {
+  return platform === "linux" ? countingSleep(steadyMs, uptimeMs) : steadyMs;
+}
 
-/**
- * The time of this process, corrected towards that of the other replicas.
- * On macOS, the steady clock counts a sleep by itself, and the uptime has only whole seconds.
- */
+/** The time of this process, corrected towards that of the other replicas. */
 export const timeOfDay = new TimeOfDay({
   wallMs: wallNow,
-  steadyMs: process.platform === "linux" ? countingSleep(steadyMs, () => uptime() * 1000) : steadyMs,
+  steadyMs: sleepCountingClock(
+    process.platform,
+    () => performance.now(),
+    () => uptime() * 1000,
+  ),
 });
 
 export const systemClock: Clock = { now: () => performance.now(), setTimer: setRealTimer };

@@ -1,5 +1,6 @@
 import { agreedTime, range } from "@bft/core";
 import { expect } from "chai";
+import { sleepCountingClock } from "../src/clock.js";
 import { countingSleep, TimeOfDay, timeByClocks, watchForSleep } from "../src/time-of-day.js";
 
 const HOUR = 3_600_000;
@@ -54,6 +55,17 @@ describe("the time of the replicas", () => {
       return now();
     });
     expect(seen).to.deep.equal([250, 500, 750, HOUR + 1000, HOUR + 1250]);
+  });
+
+  it("follows only the steady clock on macOS, whose uptime jumps with the wall clock", () => {
+    let [steadyMs, uptimeMs] = [0, 5_000];
+    const now = sleepCountingClock(
+      "darwin",
+      () => steadyMs,
+      () => uptimeMs,
+    );
+    [steadyMs, uptimeMs] = [250, 5_000 + HOUR];
+    expect(now()).to.equal(250);
   });
 
   it("is unknown to a gateway for a moment after a sleep", () => {

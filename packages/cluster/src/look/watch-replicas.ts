@@ -1,7 +1,8 @@
-import { AdminClient, accessTo, type Fork } from "@bft/replica";
+import { getOrCreate } from "@bft/core";
+import { AdminClient, accessTo, type Fork, type StatusAnswer } from "@bft/replica";
 import { type Cluster, newMembers } from "../folder/cluster.js";
 import { followedCluster } from "../folder/followed-cluster.js";
-import { eventDater, modelNow } from "../model/clock.js";
+import { eventDater, modelNow, withoutRepeatedEvents } from "../model/clock.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
@@ -18,6 +19,7 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
   const admins = new Map<number, AdminClient | null>();
   const accessToAll = () => cluster.config.replicas.map(({ id }) => accessTo(dir, cluster.config, id));
   let access = accessToAll();
+  const newsFilters = new Map<number, (answer: StatusAnswer) => StatusAnswer>();
   const heardAtMs = new Map<number, number>();
   const running = new Set<number>();
   let stopped = false;
@@ -107,13 +109,14 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     if (admin === null) return void admins.delete(id);
     if (stopped) return admin.close();
     admins.set(id, admin);
+    const newsIn = getOrCreate(newsFilters, id, withoutRepeatedEvents);
     const eventsOf = eventDater(access[id] !== "network");
     admin.stream(
       "watch",
       { intervalMs: TICK_MS },
       (answer) => {
         heardAtMs.set(id, modelNow());
-        onAction({ kind: "status", id, atMs: modelNow(), status: answer.status, events: eventsOf(answer) });
+        onAction({ kind: "status", id, atMs: modelNow(), status: answer.status, events: eventsOf(newsIn(answer)) });
       },
       () => {
         admins.delete(id);

@@ -58,6 +58,21 @@ export function eventDater(isOnThisHost: boolean) {
   };
 }
 
+/**
+ * A replica begins each connection with its past events. The returned function takes the reports of all connections to
+ * one replica, and leaves out the events that it has seen, because another connection would date them differently.
+ */
+export function withoutRepeatedEvents(): (answer: StatusAnswer) => StatusAnswer {
+  let latest: Reported | undefined;
+  return (answer) => {
+    const isLatest = ({ atMs, steadyMs }: Reported) =>
+      steadyMs !== undefined && steadyMs === latest?.steadyMs && atMs === latest.atMs;
+    const events = answer.events.slice(answer.events.findLastIndex(isLatest) + 1);
+    latest = events.at(-1) ?? latest;
+    return { ...answer, events };
+  };
+}
+
 /** What the wall clock showed at a time of the model. Each entry of the feed tells that for the times near it. */
 export function wallTimeOf({ feed, nowMs }: Pick<ClusterModel, "feed" | "nowMs">, atMs: number): number {
   const present = { atMs: nowMs, wallAheadMs: feed.wallAheadMs ?? 0 };

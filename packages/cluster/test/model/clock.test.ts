@@ -1,7 +1,7 @@
 import { type StatusAnswer, traceNow } from "@bft/replica";
 import { expect } from "chai";
 import { withWallClock } from "../../src/look/look.js";
-import { datedHere, eventDater, labelOf, modelNow, wallTimeOf } from "../../src/model/clock.js";
+import { datedHere, eventDater, labelOf, modelNow, wallTimeOf, withoutRepeatedEvents } from "../../src/model/clock.js";
 import { withNodes } from "../../src/model/nodes.js";
 import { newModel, observe, type WatchAction } from "../../src/model/observe.js";
 import { facts, START_MS, status } from "../support/fixtures.js";
@@ -53,6 +53,15 @@ describe("the times of the model", () => {
     const events = [{ atMs: 5, steadyMs: 1000, event: entered(1) }];
     const [dated] = eventDater(false)({ status: status(0), steadyMs: 1000 + 2 * HOUR, events });
     expect(hours(modelNow() - (dated?.atMs ?? 0))).to.equal(2);
+  });
+
+  it("take the past events of a replica only once, however often the dashboard connects", () => {
+    const newsIn = withoutRepeatedEvents();
+    const views = (...numbers: number[]) => {
+      const events = numbers.map((view) => ({ atMs: view, steadyMs: 1000 + view, event: entered(view) }));
+      return newsIn({ status: status(0), steadyMs: 2000, events }).events.map(({ event }) => event.view);
+    };
+    expect([views(1, 2), views(), views(1, 2, 3), views(4)]).to.deep.equal([[1, 2], [], [3], [4]]);
   });
 
   it("date an event of an earlier release by its label, and never in the future", () => {

@@ -159,10 +159,11 @@ export function dateAsLatest(part: string, present: string): void {
 async function packNow(folder: string, bytesMax: number): Promise<void> {
   try {
     const isFree = (path: string) => !existsSync(path) || isHistory(path);
+    // On a full disk, packing needs this room.
+    await removeUnfinished(folder);
     const listed = partsIn(folder);
     for (const path of listed)
       if (!isPacked(path) && isHistory(path) && isFree(path + PACKED)) await pack(path).catch(unlessPackedByOthers);
-    await removeUnfinished(folder);
     deleteOldest(folder, bytesMax, new Set(listed));
   } catch {
     // The disk might be full.
@@ -191,8 +192,8 @@ function deleteOldest(folder: string, bytesMax: number, listed: ReadonlySet<stri
     if (allBytes <= bytesMax || partBytes <= PARTS_SHARE_MIN * bytesMax) return;
     partBytes -= bytes;
     // Another process might have deleted this part a moment ago.
-    if (existsSync(path) && !isHistory(path)) continue;
-    rmSync(path, { force: true });
+    if (isHistory(path)) rmSync(path, { force: true });
+    else if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) continue;
     allBytes -= bytes;
   }
 }

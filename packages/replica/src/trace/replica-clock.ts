@@ -14,6 +14,8 @@ const measuredSchema = v.object({
    * Unlike `traceNow`, the wall clock survives a reboot.
    */
   aheadMs: v.pipe(v.number(), v.finite()),
+  /** This host's boot at the measurement, and how far `traceNow` was then ahead of the wall clock. */
+  here: v.exactOptional(v.object({ boot: v.nullable(v.string()), steadyAheadMs: v.pipe(v.number(), v.finite()) })),
 });
 export type MeasuredClock = v.InferOutput<typeof measuredSchema>;
 
@@ -25,7 +27,8 @@ export function wallClockMs(): number {
 
 /** Call this whenever files come from a replica on another host. */
 export function keepClock(paths: ClusterPaths, replica: number, measured: MeasuredClock): void {
-  writeFileSync(paths.clock(replica), JSON.stringify(measured), { mode: 0o600 });
+  const here = { boot: bootId(), steadyAheadMs: traceNow() - wallClockMs() };
+  writeFileSync(paths.clock(replica), JSON.stringify({ ...measured, here }), { mode: 0o600 });
 }
 
 /** Returns null if the replica runs on this host. */
@@ -37,7 +40,10 @@ export function measuredClock(paths: ClusterPaths, replica: number): MeasuredClo
 }
 
 /** Add the result to a time in the replica's trace to get a time on the clock of this host. */
-export function shiftOf({ boot, aheadMs }: MeasuredClock): number {
+export function shiftOf({ boot, aheadMs, here }: MeasuredClock): number {
   // A replica with our boot id runs in a container or a test, and shares our clock.
-  return boot !== null && boot === bootId() ? 0 : traceNow() - wallClockMs() - aheadMs;
+  if (boot !== null && boot === bootId()) return 0;
+  // The wall clock might have been set since the measurement.
+  const isSameBoot = here !== undefined && here.boot !== null && here.boot === bootId();
+  return (isSameBoot ? here.steadyAheadMs : traceNow() - wallClockMs()) - aheadMs;
 }

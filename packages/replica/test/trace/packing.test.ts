@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { bootId } from "../../src/disk/host-clock.js";
@@ -39,6 +39,14 @@ describe("the deletion of old records", () => {
     await packing;
     await packParts(folder, bytesMax);
     expect(readdirSync(folder).sort()).to.deep.equal(["client-0.0.jsonl.gz", "client-1.0.jsonl.gz"]);
+  });
+
+  it("keeps a link that is named like a part, even if its target is missing", async () => {
+    const folder = folders.make();
+    symlinkSync(join(folder, "unmounted"), join(folder, "client-9.0.jsonl.gz"));
+    writtenPart(folder, 0, randomBytes(5_000).toString("hex"), 1);
+    await packParts(folder, 100);
+    expect(readdirSync(folder)).to.deep.equal(["client-9.0.jsonl.gz"]);
   });
 
   it("begins with the oldest part of the histories, although the wall clock was set back since", async () => {
