@@ -5,9 +5,12 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
-import { GO_FLAGS, MAY_INSTALL } from "./install.js";
+import { MAY_INSTALL } from "./install.js";
 
 const SOURCES = inProject("test", "toolchains", "nodes", "chain");
+
+/** Without optimizations, a build takes about two minutes. */
+const GO_FLAGS = ["-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w"];
 
 /** The SDK replaces these modules, so a chain must do that too. */
 const REPLACEMENTS = [

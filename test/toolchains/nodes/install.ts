@@ -8,8 +8,8 @@ const VERSION = "v0.38.27";
 export const COMETBFT_FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);
 export const MAY_INSTALL = ["", "0"].includes(process.env["BFT_NO_INSTALL"] ?? "");
 
-/** These flags shorten a build. */
-export const GO_FLAGS = ["-gcflags=all=-l -dwarf=false", "-ldflags=-s -w"];
+/** These flags shorten the build. */
+const GO_FLAGS = ["-gcflags=all=-l -dwarf=false", "-ldflags=-s -w"];
 
 /** With BFT_NO_INSTALL=1, the programs must be in the PATH. */
 export async function installCometbft(): Promise<void> {

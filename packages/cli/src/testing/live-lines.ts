@@ -15,7 +15,7 @@ export function loadText({ requests, failedRequests, queries }: LiveCounts): str
 
 const FATES = {
   decided: "decided",
-  accepted: "accepted, but in no block",
+  accepted: "accepted by an honest validator",
   refused: "refused",
   dropped: "left out of the commit, as after a refusal",
   unanswered: "neither refused nor decided",
