@@ -52,7 +52,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await refusal("trace")).to.contain("runs nodes of another program");
     expect(await refusal("link", "0", "1", "--drop", "0.5")).to.contain("--drop would corrupt the stream");
     expect(await refusal("byzantine", "1", "silent")).to.contain("its lies are equivocate, collude, tx-omit");
-    expect(await refusal("byzantine", "2,3", "collude")).to.contain("replica 1 has had a twin");
+    expect(await refusal("byzantine", "2,3", "collude")).to.contain("replica 1 has lied before");
     expect(await refusal("byzantine", "all")).to.contain("one replica must never have a twin");
     expect(await refusal("up", "--detach", "--fresh")).to.contain("is already running");
   });
