@@ -32,6 +32,7 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
-      # Some tests need root. Rust is installed in the home folder of the runner's user.
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/setup --nightly
-      - run: sudo --preserve-env env "PATH=$PATH" npm run test:nightly -- ${{ matrix.part }}
+      # Some tests need root. Ubuntu's sudo-rs keeps only the variables that are named.
+      # Rust is installed in the home folder of the runner's user.
+      - run: sudo --preserve-env=CI,BFT_TEST_SEED env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" bash .ci/setup --nightly
+      - run: sudo --preserve-env=CI,BFT_TEST_SEED env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" npm run test:nightly -- ${{ matrix.part }}

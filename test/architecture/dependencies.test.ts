@@ -56,4 +56,13 @@ describe("the version", () => {
     const latest = /^## ([\d.]+)/m.exec(readFileSync(inProject("CHANGELOG.md"), "utf8"))?.[1];
     for (const folder of [inProject(), ...packages]) expect(manifestIn(folder).version, folder).to.equal(latest);
   });
+
+  it("has no commit and no kept core yet, because a commit can't name itself; the release before it has both", () => {
+    const headings = readFileSync(inProject("CHANGELOG.md"), "utf8").matchAll(/^## ([\d.]+)(, commit \w+)?/gm);
+    const [present, previous] = [...headings].map(([, version, commit]) => [
+      commit !== undefined,
+      existsSync(inProject("test", "releases", "cores", `${version}.cjs.gz`)),
+    ]);
+    expect({ present, previous }).to.deep.equal({ present: [false, false], previous: [true, true] });
+  });
 });

@@ -41,9 +41,18 @@ describe("the tiers of tests", () => {
     expect(part.flatMap((folders: string) => filesOf("--nightly", ...folders.split(" ")))).to.have.members(all);
   });
 
-  it("find the Rust of the runner's user if a workflow runs them as root", () => {
-    const texts = ["test", "nightly"].map((name) => readFileSync(inProject(`.github/workflows/${name}.yml`), "utf8"));
-    for (const text of texts) for (const line of text.match(/sudo .*/g)) expect(line).to.match(/--preserve-env |RUSTUP_HOME=/);
+  it("keep the job's variables and the runner's Rust if a workflow runs them as root, also with sudo-rs", () => {
+    for (const name of ["test", "nightly"]) {
+      const { jobs } = parse(readFileSync(inProject(`.github/workflows/${name}.yml`), "utf8"));
+      const asRoot = Object.values(jobs).flatMap(({ env = {}, steps }) =>
+        steps.filter(({ run }) => run?.includes("sudo ")).map(({ run }) => ({ run, needed: ["CI", ...Object.keys(env)] })),
+      );
+      expect(asRoot, name).not.to.be.empty;
+      for (const { run, needed } of asRoot) {
+        expect(/--preserve-env=(\S+)/.exec(run)?.[1].split(",") ?? [], run).to.include.members(needed);
+        expect(run).to.contain("RUSTUP_HOME=");
+      }
+    }
   });
 
   it("take a folder, and refuse one that doesn't exist", () => {

@@ -19,8 +19,24 @@ function failuresIn(suite: Suite | null): number {
 
 const remove = (dir: string) => rmSync(dir, { recursive: true, force: true });
 
+/** After a failure, a clean-up can wait for something that the test never did. It must not use Mocha's long timeout. */
+const CLEAN_UP_AFTER_FAILURE_MS = 20_000;
+
+function hurryAfterFailure(suite: Suite): void {
+  const cleanUps: Runnable[] = ["afterEach", "afterAll"].flatMap((name) => Object(suite).getHooks(name));
+  for (const hook of cleanUps) {
+    const run = hook.run.bind(hook);
+    hook.run = (done) => {
+      if (failuresIn(root) > 0) hook.timeout(CLEAN_UP_AFTER_FAILURE_MS);
+      run(done);
+    };
+  }
+  suite.suites.forEach(hurryAfterFailure);
+}
+
 export function watchFailures(suite: Suite | null): void {
   root = suite;
+  if (suite !== null) hurryAfterFailure(suite);
 }
 
 /** Returns a function to call when the test no longer needs this new folder. */

@@ -1,4 +1,4 @@
-import { CLIENTS_TURN_MS } from "@bft/core";
+import { getOrCreate } from "@bft/core";
 import { systemClock } from "./clock.js";
 import { setRealImmediate } from "./real-time.js";
 
@@ -51,7 +51,12 @@ export class ClientTurns {
   };
 }
 
-/** The turns in which a replica reads requests. */
-export const requestTurns = new ClientTurns(systemClock.now, CLIENTS_TURN_MS);
+const turnsByLength = new Map<number, ClientTurns>();
+
+/** The turns in which a replica reads requests. All drivers of a process share them, unless their lengths differ. */
+export function requestTurnsOf(turnMs: number): ClientTurns {
+  return getOrCreate(turnsByLength, turnMs, () => new ClientTurns(systemClock.now, turnMs));
+}
+
 /** The turns in which all clients of a process read replies. Nothing in that process is more urgent. */
 export const replyTurns = new ClientTurns(systemClock.now, Number.POSITIVE_INFINITY);

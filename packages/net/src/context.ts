@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { LINK_LIMITS, type Principal } from "@bft/core";
+import { CLIENTS_TURN_MS, LINK_LIMITS, type Principal } from "@bft/core";
 import { type Clock, systemClock } from "./clock.js";
 import type { Encryption } from "./encryption.js";
 import { SESSION_BYTES, type Self } from "./handshake.js";
@@ -10,6 +10,8 @@ export const DEFAULT_LIMITS = {
   /** In each turn of the event loop, a connection handles frames until it reaches one of these two limits. */
   framesPerTurn: 32,
   turnMs: 2,
+  /** The same for the connections of all clients together. */
+  clientsTurnMs: CLIENTS_TURN_MS as number,
   /** A connection is pending until its peer has authenticated. A driver has room for one more for each client. */
   pendingConnectionsMax: 64,
   handshakeTimeoutMs: 2_000,

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { replyTurns, requestTurns } from "./client-turns.js";
+import { replyTurns, requestTurnsOf } from "./client-turns.js";
 import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
 import type { Macs } from "./crypto/macs.js";
@@ -302,7 +302,8 @@ export class FramedSocket {
   };
 
   #waitForTurn(): void {
-    const turns = this.#context.keyring.self.role === "client" ? replyTurns : requestTurns;
+    const { keyring, limits } = this.#context;
+    const turns = keyring.self.role === "client" ? replyTurns : requestTurnsOf(limits.clientsTurnMs);
     if (!this.#isDue) turns.add(this.#onTurn);
     this.#isDue = true;
   }
@@ -317,7 +318,7 @@ export class FramedSocket {
     const { clock, limits, traffic } = this.#context;
     // A replica can relay as many requests as all clients send, and its votes wait behind them.
     // So while clients keep this process busy, each replica gets as much time as they all do.
-    const turns = this.isOfClient ? 1 : Math.max(1, requestTurns.latestMs / limits.turnMs);
+    const turns = this.isOfClient ? 1 : Math.max(1, requestTurnsOf(limits.clientsTurnMs).latestMs / limits.turnMs);
     const end = clock.now() + Math.min(shareMs, turns * limits.turnMs);
     const hasTime = (handled: number) => handled < turns * limits.framesPerTurn && clock.now() < end;
     // Even the shortest share handles one frame. An empty parser ends the loop below, and needs no further turn.

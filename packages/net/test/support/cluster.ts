@@ -75,13 +75,27 @@ export class ToyKeys {
 /** A log whose records are durable immediately. */
 const memoryLog: DurableLog = { append: async () => {} };
 
+const heldLogs: HeldLog[] = [];
+
 /** A log whose appends end only when the test calls `settle` or `fail`. */
 export class HeldLog implements DurableLog {
   /** The numbers of the toy messages in each append. */
   readonly appends: number[][] = [];
   #end: { readonly resolve: () => void; readonly reject: (error: Error) => void } | null = null;
+  #isReleased = false;
+
+  constructor() {
+    heldLogs.push(this);
+  }
+
+  /** Ends the present append, and all later ones at once. */
+  release(): void {
+    this.#isReleased = true;
+    this.settle();
+  }
 
   append(entries: readonly LogEntry[]): Promise<void> {
+    if (this.#isReleased) return Promise.resolve();
     if (this.#end !== null) throw new Error("append was called while another was under way");
     this.appends.push(entries.map((entry) => (entry.kind === "persist" ? (entry.record[4] ?? 0) : Number.NaN)));
     return new Promise((resolve, reject) => {
@@ -132,7 +146,7 @@ export async function listen(keys: ToyKeys, id: number, options: ToyReplicaOptio
   // On a busy machine, a turn of the default length could end before it has handled all frames.
   // A handshake could time out, too, unless the test controls the clock.
   const handshake = options.clock === undefined ? { handshakeTimeoutMs: 60_000 } : {};
-  const limits = { turnMs: 60_000, ...handshake, ...options.limits };
+  const limits = { turnMs: 60_000, clientsTurnMs: 600_000, ...handshake, ...options.limits };
   const keyring = keys.keyring(replica(id));
   const machine = new ToyMachine(replica(id), portsOf(keyring));
   const fatal: unknown[] = [];
@@ -164,5 +178,7 @@ export async function startOne(keys: ToyKeys, options: ToyReplicaOptions = {}): 
 
 /** Closes every host of the test. Call this in `afterEach`. */
 export async function closeAll(): Promise<void> {
+  // A driver waits for its log, which a failed test has not settled.
+  for (const log of heldLogs.splice(0)) log.release();
   await Promise.all(open.splice(0).map(({ host }) => host.close()));
 }
