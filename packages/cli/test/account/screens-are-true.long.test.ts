@@ -1,4 +1,4 @@
-import { range, type TraceEvent, without } from "@bft/core";
+import { getOrCreate, range, type TraceEvent, without } from "@bft/core";
 import {
   type Account,
   type AccountStep,
@@ -277,20 +277,32 @@ function problemsIn(run: RandomRun): readonly string[] {
   return [...problems, ...falseHistory(run)];
 }
 
+const judged = new Map<string, readonly string[]>();
+
+/** Plays each run only once, although two tests need it. */
+function problemsOfSeed(protocol: string, seed: number, script?: string): readonly string[] {
+  return getOrCreate(judged, `${protocol} ${seed} ${script}`, () =>
+    problemsIn(randomRun(protocol, seed, SCRIPTS[script])).map((problem) => `seed ${seed}, ${problem}`),
+  );
+}
+
+/** Looks just before the next primary sends its new-view, and just after that. */
+function problemsAroundNewView(): readonly string[] {
+  const events = eventsAfter([killing(0), "set x 1"], "pbft", 1, 5000);
+  const end = events.findIndex(({ kind, statement }) => kind === "view-entered" || statement?.kind === "new-view");
+  return [end, end + 1].flatMap((length) => problemsIn({ protocol: "pbft", replicas: 4, events: events.slice(0, length) }));
+}
+
 describe("the dashboard and bft trace, in random runs with crashes, restarts, cuts and liars", () => {
   for (const [protocol, runs] of Object.entries(RUNS))
     it(`show only lights and sentences that are true (${protocol})`, () => {
-      const problems = seeds(Math.ceil(runs / 2), 2 * runs).flatMap((seed) =>
-        problemsIn(randomRun(protocol, seed)).map((problem) => `seed ${seed}, ${problem}`),
-      );
+      const problems = seeds(Math.ceil(runs / 2), 2 * runs).flatMap((seed) => problemsOfSeed(protocol, seed));
       expect(problems.slice(0, 12)).to.deep.equal([]);
     });
 
-  for (const [name, script] of Object.entries(SCRIPTS))
+  for (const name of Object.keys(SCRIPTS))
     it(`show only what is true with ${name}`, () => {
-      const problems = seeds(2, 8).flatMap((seed) =>
-        problemsIn(randomRun("pbft", seed, script)).map((problem) => `seed ${seed}, ${problem}`),
-      );
+      const problems = seeds(2, 8).flatMap((seed) => problemsOfSeed("pbft", seed, name));
       expect(problems.slice(0, 12)).to.deep.equal([]);
     });
 
@@ -313,15 +325,17 @@ describe("the dashboard and bft trace, in random runs with crashes, restarts, cu
     expect(problemsIn(randomRun("pbft", 63, script))).to.deep.equal([]);
   });
 
-  it("show only what is true just before the next primary sends its new-view", () => {
-    const events = eventsAfter([killing(0), "set x 1"], "pbft", 1, 5000);
-    const end = events.findIndex(({ kind, statement }) => kind === "view-entered" || statement?.kind === "new-view");
-    const run = { protocol: "pbft", replicas: 4, events: events.slice(0, end) };
-    expect(problemsIn(run)).to.deep.equal([]);
-    expect(used.find(({ text }) => text.startsWith("The traces show no new-view")).count).to.be.above(0);
+  it("show only what is true while the next primary sends its new-view", () => {
+    expect(problemsAroundNewView()).to.deep.equal([]);
+    for (const start of ["The traces show no new-view", "No replica has entered"])
+      expect(used.find(({ text }) => text.startsWith(start)).count, start).to.be.above(0);
   });
 
-  it("have said nearly all their sentences in these runs", () => {
+  it("say nearly all their sentences in the runs with fixed seeds", () => {
+    for (const [protocol, runs] of Object.entries(RUNS))
+      for (const seed of range(Math.ceil(runs / 2), 1)) problemsOfSeed(protocol, seed);
+    for (const name of Object.keys(SCRIPTS)) for (const seed of [1, 2]) problemsOfSeed("pbft", seed, name);
+    problemsAroundNewView();
     const unused = used.filter(({ count }) => count === 0).map(({ text }) => text);
     expect(unused, unused.join("\n")).to.have.length.below(6);
   });
