@@ -187,9 +187,9 @@ export class History {
     return [...conflicts, ...proofs, ...(operations === undefined ? [] : this.#readOperations(replica, height, operations))];
   }
 
-  /** A twin or a wipe that comes later must not excuse the accused replica. */
+  /** A twin or a wipe that comes later must not excuse the accused replica. Nor does a relay, which signs nothing. */
   #standingOf({ replica, height }: Answers["blockAt"]["evidence"][number]): Pick<Fact<"evidence">, "hadNoTwin" | "hadForgotten"> {
-    if (this.#isLiar(replica)) return {};
+    if (this.#twinned.has(replica)) return {};
     return this.wipes.excuses(replica, height) ? { hadForgotten: true } : { hadNoTwin: true };
   }
 

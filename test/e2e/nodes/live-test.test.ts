@@ -104,6 +104,10 @@ describe("bft test on real processes", function () {
     expect(findings[0].id).to.match(/^invariant-/);
     expect(findings[0].what).to.match(/^at replica 2: 7 coins are missing at 127\.0\.0\.1:\d+$/);
     expect(live.scenarioFlags).to.contain("--invariant");
+
+    write(`${FOLDER}/findings/kept.yaml`, `name: ${findings[0].id}\nabout: x\nsteps:\n  - load: 1\n`);
+    expect((await lab.run("test", ...NODE, "--replay-only", "--json")).stdout).to.contain("it needs --invariant");
+    expect((await lab.run("test", ...NODE, "--invariant", " ")).stderr).to.contain("--invariant needs a command");
   });
 
   it("does not pass if no request gets through", async () => {

@@ -70,6 +70,12 @@ describe("lies to an application on the published CometBFT", function () {
     expect(flaws, text).to.equal("");
   });
 
+  it("names the failure of a liar beside the verdict of a test", async () => {
+    const lies = ["--faults", "app-lie", "--behaviour", "commit-repeat", "--budget", "30s"];
+    const { stdout } = await lab.run("test", ...withPrices("dies-of-false-commit"), ...lies, "--json");
+    expect(JSON.parse(stdout).notTested.join()).to.contain("of a validator that had lied, perhaps because of its own lie");
+  });
+
   for (const [mistake, lie, symptom] of [
     ["trusts-late-votes", "extension-late", "an honest validator has refused an honest proposal"],
     ["keeps-refused-blocks", "tx-omit", "wrong Block.Header"],

@@ -208,7 +208,11 @@ export const settingFlags = {
   clients: numberFlag("number of clients that can connect at once (default: 32)", 32, CLIENTS_MAX),
 };
 
-export const invariantFlag = textFlag(
-  `for nodes: a command that checks the state of one node, and exits with 1 if that is wrong (${manualPage("app-lies")})`,
-  "<command>",
-);
+export const invariantFlag = Flags.string({
+  summary: `for nodes: a command that checks the state of one node, and exits with 1 if that is wrong (${manualPage("app-lies")})`,
+  helpValue: "<command>",
+  async parse(command) {
+    if (command.trim() === "") throw misuse("--invariant needs a command; an empty one would always hold");
+    return command;
+  },
+});

@@ -18,7 +18,7 @@ export default folderCommand({
     "If a replica has dropped requests because its pool, or a client's share of it, was full, a line says how many, and when it last did.",
     "With --json: poolDrops: [{replica, count, agoMs, isRecent}] has these drops. Each copy of a request counts, and isRecent is true for 5 s after a drop.",
     "With --log, a second table has the replicas' latest operations and results side by side, and ≠ marks where they differ. It omits batches without operations. Nodes and single-shot protocols have no --log.",
-    "With --json, for nodes (bft up --node): {dir, clusterId, system, app, faults, quorum, verdict, replicas: [{id, address, state, pid, height, position, isReady, failure, hasHalted, whyDown, problem, log}], twins, links, liars, evidence, fork, lies}. A stopped cluster lacks the last three.",
+    "With --json, for nodes (bft up --node): {dir, clusterId, system, app, faults, quorum, verdict, replicas: [{id, address, state, pid, height, position, isReady, failure, hasHalted, whyDown, problem, log}], twins, links, liars, evidence, fork, lies}. A stopped cluster lacks the last four.",
     "With --json, --log adds log: {replicas: [{id, state, lastExecuted}], rows: [{seq, differs, entries: [{replica, kind, digest, count, operations: [{operation, ok, value}], skipped: [{client, timestamp, operation, count, fate}]}]}]}. kind is executed, not-yet, in-state or unknown. skipped is missing unless the batch has requests without effect.",
   ],
   examples: ["bft status", "bft status --log # what has each replica executed?", "bft status --json"],

@@ -75,6 +75,12 @@ export class LieDeck {
   }
 }
 
+/** Why this lie has tested nothing, or null. */
+export function whyNoFault({ lie, told, whyNot, obstacle }: LieOutcome): string | null {
+  if (told === null) return `${lie} had no chance: ${whyNot}`;
+  return fateOf(told) === "unanswered" && obstacle === null ? `${lie} was neither refused nor decided` : null;
+}
+
 function leastBy<Item>(items: readonly Item[], measure: (item: Item) => number): readonly Item[] {
   const least = Math.min(...items.map(measure));
   return items.filter((item) => measure(item) === least);

@@ -8,7 +8,7 @@ import { seriesOf } from "../folder/spared-text.js";
 import type { FaultOf, RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";
-import { LieDeck } from "./lie-deck.js";
+import { LieDeck, whyNoFault } from "./lie-deck.js";
 import type { Load } from "./load.js";
 import { awaitBlocks } from "./outage.js";
 import { type FaultName, RATES } from "./rates.js";
@@ -59,6 +59,8 @@ export class Player {
   readonly spared = new Set<string>();
   /** One for each step that has told a lie to the application. */
   readonly lies: ToldLie[] = [];
+  /** How each liar had failed before it was wiped. No verdict covers these failures. */
+  readonly liarFailures: string[] = [];
   #deck = new LieDeck();
   /** Whether the latest lie has left a cluster in which further faults would only hide the cause. */
   #hasLieHalted = false;
@@ -258,9 +260,11 @@ export class Player {
    */
   async #wipeHurtLiars(): Promise<boolean> {
     if (!this.#cluster.facts.hasNodes) return false;
-    const replicas = ((await this.#cluster.look()).nodes?.appLies?.hurt ?? []).map(({ replica }) => replica);
+    const hurt = (await this.#cluster.look()).nodes?.appLies?.hurt ?? [];
+    const replicas = hurt.map(({ replica }) => replica);
     const wipe = { kind: "restart", replicas, wipe: true } as const;
     if (replicas.length === 0 || !(await this.#cause(wipe))) return false;
+    this.liarFailures.push(...hurt.map(({ why }) => why));
     this.steps.push(wipe);
     this.inEffect = after(this.inEffect, wipe);
     return true;
@@ -271,11 +275,12 @@ export class Player {
     const outcome = await this.#cluster.cause<"byzantine">(fault);
     for (const each of outcome !== null && "lies" in outcome ? outcome.lies : []) {
       this.#deck.note(each);
-      if (each.told !== null) {
-        this.lies.push(each.told);
+      if (each.told !== null) this.lies.push(each.told);
+      const whyNot = whyNoFault(each);
+      if (whyNot === null) {
         this.#caused.push("app-lie");
         this.refusals.delete("app-lie");
-      } else if (this.lies.length === 0) this.refusals.set("app-lie", `${each.lie} had no chance: ${each.whyNot}`);
+      } else if (!this.#caused.includes("app-lie")) this.refusals.set("app-lie", whyNot);
       this.#hasLieHalted = each.obstacle !== null;
     }
   }

@@ -4,7 +4,7 @@ import type { LieOutcome } from "@bft/nodes";
 import { APP_LIES, countVariants } from "@bft/nodes/faults";
 import { expect } from "chai";
 import { drawPlan } from "../../src/loop/draw.js";
-import { LieDeck } from "../../src/loop/lie-deck.js";
+import { LieDeck, whyNoFault } from "../../src/loop/lie-deck.js";
 import { smallerPlans } from "../../src/loop/shrink.js";
 import { type Move, tellsLie } from "../../src/loop/steps.js";
 
@@ -32,6 +32,15 @@ describe("the choice of lies to the application", () => {
     for (const lie of ["extension-late", "extension-false"]) deck.note({ ...missed, lie } satisfies LieOutcome);
     expect(range(40).filter(() => deck.draw(random).lie.startsWith("extension-"))).to.deep.equal([]);
     expect(deck.reasons).to.have.all.keys("extension-false", "extension-late", "extension-inject");
+  });
+});
+
+describe("a lie that no honest validator has answered", () => {
+  const told = { block: "lacks it", acceptedBy: [], refusedBy: [], droppedBy: [] };
+
+  it("counts as a fault only if the chain has stopped working", () => {
+    expect(whyNoFault({ lie: "tx-omit", told, obstacle: null })).to.equal("tx-omit was neither refused nor decided");
+    expect(whyNoFault({ lie: "tx-omit", told, obstacle: "replica 0 has failed" })).to.equal(null);
   });
 });
 

@@ -61,6 +61,8 @@ export class Liar {
   readonly memory = new LiarMemory();
   readonly #world: LiarSurroundings;
   #open: readonly OpenLie[] = [];
+  /** The height of its latest honest vote. */
+  #honestAt = 0;
 
   constructor(world: LiarSurroundings) {
     this.#world = world;
@@ -118,16 +120,25 @@ export class Liar {
     const own = signed.votes.find(({ address, flag }) => address === this.#world.address && flag === "commit");
     if (told === undefined || own === undefined) return { commit: signed, tainted: null };
     const commit = { ...signed, votes: signed.votes.map((vote) => (vote === own ? asAbsent(vote) : vote)) };
-    const isOfThisOrder = this.order?.told.includes(told);
-    return { commit, tainted: isOfThisOrder ? { value: signed, text: told.change, seed: told.seed } : null };
+    const isCurrent = this.order?.told.includes(told) && told.block !== "replaced";
+    return { commit, tainted: isCurrent ? { value: signed, text: told.change, seed: told.seed } : null };
   }
 
   async #extend(request: Buffer, ask: AskApplication): Promise<Buffer | null> {
     const answer = await ask(request);
-    const { order, memory } = this;
     this.seen.add("extensions");
     if (answer === null) return null;
+    // A commit names its voters, but not their rounds. So at each height, only the latest vote can be judged, and only
+    // if no honest one has come before it.
     const height = abci.heightOfExtendVote(request);
+    for (const { told, txs } of this.#open) if (txs === null && told.height === height) told.block = "replaced";
+    const falseAnswer = this.#honestAt === height ? null : await this.#falseVote(answer, height);
+    if (falseAnswer === null) this.#honestAt = height;
+    return falseAnswer;
+  }
+
+  async #falseVote(answer: Buffer, height: number): Promise<Buffer | null> {
+    const { order, memory } = this;
     const honest = abci.extensionIn(answer);
     const scene = memory.sceneOf({ height, address: this.#world.address, mempool: [] });
     memory.olderExtension = honest;
@@ -171,7 +182,7 @@ export class Liar {
     const { address, onDecision } = this.#world;
     const settled = this.#open.filter(({ told, txs }) => block.height >= told.height + (txs === null ? 1 : 0));
     this.#open = this.#open.filter((open) => !settled.includes(open));
-    for (const open of settled) {
+    for (const open of settled.filter(({ told }) => told.block !== "replaced")) {
       const hasIt = open.txs === null ? block.voters.includes(address) : this.#isProposalOf(open, block);
       open.told.block = hasIt ? "has it" : "lacks it";
       if (open.txs === null && block.proposer === address) open.told.block = "own";

@@ -56,6 +56,12 @@ export function resultOf(order: LieOrder, { blocks, top, blocksPerTurn, seen }: 
   return missed >= missedMax ? resultAtEnd(order, lie.lacks) : null;
 }
 
+/** The result if the chain or the liar has stopped working. Even an extension that only prepares a lie can do that. */
+export function resultAtObstacle(order: LieOrder, obstacle: string): LieResult {
+  const told = resultAtEnd(order, obstacle).told ?? order.told.at(-1);
+  return told === undefined ? resultAtEnd(order, obstacle) : { told, whyNot: null };
+}
+
 /** The result if the wait ends for another reason. `why` counts only if the liar has had no turn. */
 export function resultAtEnd(order: LieOrder, why: string): LieResult {
   const attempts = attemptsOf(order);

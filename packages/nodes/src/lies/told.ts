@@ -26,9 +26,10 @@ export interface ToldLie {
   droppedBy: readonly number[];
   /**
    * Whether the block at that height is the false proposal, or whether the next block's commit has the false vote.
-   * The liar's `own` commit always has its vote, which says nothing about the others.
+   * The liar's `own` commit always has its vote, which says nothing about the others. Nor does any commit if the liar
+   * has `replaced` the vote in a later round.
    */
-  block: "undecided" | "has it" | "lacks it" | "own";
+  block: "undecided" | "has it" | "lacks it" | "own" | "replaced";
 }
 
 /** What the others have made of a lie, in one word. */
@@ -77,6 +78,7 @@ function commitText(told: ToldLie): string | null {
     return `${replicasNamed(droppedBy)} decided without that vote, and block ${height + 1} lacks it too, as after a refusal`;
   if (block === "has it") return `the vote is in the commit of block ${height + 1}${wasLate ? ", unverified" : ""}`;
   if (refusedBy.length + told.acceptedBy.length > 0) return null;
+  if (block === "replaced") return "the liar has voted again in a later round, so the commit says nothing about this vote";
   if (block === "own") return `the liar itself made block ${height + 1}, so its commit says nothing about the others`;
   if (block === "undecided") return `the liar has seen no block ${height + 1}, whose commit would have the vote`;
   return `the commit of block ${height + 1} lacks the vote`;

@@ -120,9 +120,11 @@ export class AppLies {
     await setTimeout(HEAD_START_MS);
     this.#headStart.end();
     const known = truthy(await this.#decisionsAt(height)).filter((each) => each.height === height && each.voters.length > 0);
-    told.acceptedBy = idsOf(known.filter(({ voters }) => voters.includes(liar)));
-    told.droppedBy = idsOf(known.filter(({ voters }) => !voters.includes(liar)));
-    this.#judge(told);
+    if (told.block !== "replaced") {
+      told.acceptedBy = idsOf(known.filter(({ voters }) => voters.includes(liar)));
+      told.droppedBy = idsOf(known.filter(({ voters }) => !voters.includes(liar)));
+      this.#judge(told);
+    }
     this.#prepareVote(liar);
   }
 

@@ -3,7 +3,7 @@ import { distinct, range, stakeOf } from "@bft/core";
 import { APP_LIES } from "../lies/catalogue.js";
 import type { Liar, LieOrder } from "../lies/liar.js";
 import type { AppLie } from "../lies/lie.js";
-import { type LieResult, resultAtEnd, resultOf } from "../lies/outcome.js";
+import { type LieResult, resultAtEnd, resultAtObstacle, resultOf } from "../lies/outcome.js";
 import { fateText, toldText } from "../lies/told.js";
 import { loadOwnLie } from "../own-lie.js";
 import type { NodeProcess } from "./node-process.js";
@@ -15,6 +15,7 @@ const WAIT_MS = 120_000;
 const JOIN_MS = 30_000;
 const QUIET_MS = 15_000;
 const SETTLE_MS = 10_000;
+const DECISION_MS = 2_000;
 /** The block after a lie has its commit and the hash of its results, and a node notices a wrong hash one step later. */
 const SETTLE_BLOCKS = 2;
 /** A liar that stays at one height while the others make so many blocks has stopped working. */
@@ -66,7 +67,9 @@ export async function endLie(cluster: Supervisor, node: NodeProcess, signal: Abo
   const hasSettled = () => Math.min(cluster.top, node.height ?? 0) >= liar.lastHeight + SETTLE_BLOCKS;
   await cluster.readUntil(() => hasSettled() || troubleIn(cluster, node) !== null, SETTLE_MS, signal);
   const isSplit = (await node.reader.commands()).length < node.pids.length;
-  if (isSplit && node.process === "running" && node.failure === null) await restart(cluster, node.node.id, {}, signal);
+  if (!isSplit) return;
+  if (node.process === "running" && node.failure === null) await restart(cluster, node.node.id, {}, signal);
+  else cluster.tell(`${node.name} stays split into two programs until its next restart`, "warn");
 }
 
 function lieOf({ lie: name, file }: LieRequest): AppLie {
@@ -128,5 +131,11 @@ async function awaitResult(cluster: Supervisor, node: NodeProcess, liar: Liar, o
   // Applications that fail at the same block don't end at quite the same moment.
   await cluster.read();
   const why = obstacle();
-  return { ...(result() ?? resultAtEnd(order, why ?? `it has had no turn within ${WAIT_MS / 1000} s`)), obstacle: why };
+  if (why === null)
+    return { ...(result() ?? resultAtEnd(order, `it has had no turn within ${WAIT_MS / 1000} s`)), obstacle: why };
+  // Only the liar's own connection shows the decision, and the others can fail before it gets there.
+  const awaitsDecision = () => node.process === "running" && order.told.at(-1)?.block === "undecided";
+  await cluster.readUntil(() => !awaitsDecision(), DECISION_MS, signal);
+  const settled = result();
+  return { ...(settled?.told ? settled : resultAtObstacle(order, why)), obstacle: why };
 }

@@ -5,7 +5,7 @@ import { encodeField, NO_BYTES, withValues } from "../../src/abci/protobuf.js";
 import type { ExtendedCommit } from "../../src/interface.js";
 import { Liar, type LieOrder } from "../../src/lies/liar.js";
 import type { ChainFeature } from "../../src/lies/lie.js";
-import { resultOf } from "../../src/lies/outcome.js";
+import { resultAtObstacle, resultOf } from "../../src/lies/outcome.js";
 import { fateOf, fateText, type ToldLie } from "../../src/lies/told.js";
 import { addressOf, bytesOf, commitAt, injected, lieNamed, OWN } from "./support.js";
 
@@ -86,6 +86,20 @@ describe("a liar on an ABCI connection", () => {
     expect(order.whyMissed).to.contain("its own application has refused the false commit");
   });
 
+  it("lets no commit speak for a false vote if it has also voted honestly at that height", async () => {
+    const vote = (liar: Liar) =>
+      liar.handlers.ExtendVote(encodeField(2, BigInt(HEIGHT - 1)), async () => encodeField(1, MEMPOOL[0]));
+    const first = liarWith("extension-false");
+    await vote(first.liar);
+    first.liar.order = null;
+    await vote(first.liar);
+    await first.liar.handlers.FinalizeBlock(blockOf([], addressOf(2)), answers);
+    expect(first.order.told.map(({ block }) => block)).to.deep.equal(["replaced"]);
+
+    first.liar.order = first.order;
+    expect(await vote(first.liar)).to.equal(null);
+  });
+
   it("keeps its false extension from its application, and injects it only if that is the lie", async () => {
     for (const name of ["extension-false", "extension-inject"]) {
       const { liar } = liarWith(name);
@@ -118,6 +132,11 @@ describe("the wait for a lie", () => {
     expect(resultOf(withLie(TOLD), progress(2, "extensions"))).to.equal(null);
     const dropped = { ...TOLD, block: "lacks it" } as const;
     expect(resultOf(withLie(dropped), progress(2, "extensions"))?.told).to.equal(dropped);
+  });
+
+  it("names the extension that was to be injected, if the chain halts before that", () => {
+    const order = { ...liarWith("extension-inject").order, told: [TOLD] };
+    expect(resultAtObstacle(order, "replica 0 has failed").told).to.equal(TOLD);
   });
 
   it("claims no refusal that no log shows", () => {

@@ -80,6 +80,11 @@ describe("a replica that has lied to the application", () => {
     expect([failures, [...standing.hurt.keys()], liars]).to.deep.equal([[], [1], [1]]);
   });
 
+  it("has no excuse for a double signature", () => {
+    const [fact] = historyOf(LIES).read(0, 9, { hash: "A", evidence: [{ replica: 1, height: 7 }] });
+    expect(fact).to.include({ kind: "evidence", hadNoTwin: true });
+  });
+
   it("is judged again after a wipe", () => {
     const { failures, standing, liars } = historyOf(LIES, FAILS, WIPED, FAILS);
     expect([failures, [...standing.hurt.keys()], liars]).to.deep.equal([[FAILS], [], []]);

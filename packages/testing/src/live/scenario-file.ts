@@ -6,6 +6,9 @@ import { loadSystem } from "@bft/nodes";
 import { parseScenario, type ScenarioStep, withIds } from "@bft/sim/scenario";
 import type { ClusterSetup, LiveSize } from "./system.js";
 
+/** Without the user's command, the replay of such a finding would look as if the bug had gone. */
+const INVARIANT_ID = /^invariant-[0-9a-f]{8}$/;
+
 /** Quotes a value unless YAML certainly reads it as this text. */
 function scalar(text: string): string {
   if (/^[\w.][\w .,+/"-]*$/.test(text) && text === text.trim()) return text;
@@ -40,6 +43,7 @@ export function readScenario(
   const { scenario } = parsed;
   const steps = (scenario.plays[0]?.steps ?? []).map((step) => stepOf(step, setup));
   if (!steps.some((step) => step.kind === "load" && step.seed !== null)) throw new Error('it has no step such as "load: 1"');
+  if (INVARIANT_ID.test(scenario.name) && setup.invariant === undefined) throw new Error("it needs --invariant");
   const { stakes } = scenario;
   const faults = stakes === undefined || "node" in system ? scenario.faults : faultyStakeFor(system.protocol, stakes);
   const size = { faults, ...stakesField(scenario) };

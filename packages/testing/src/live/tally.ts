@@ -1,3 +1,4 @@
+import { counted } from "@bft/basics/format";
 import { sparedText } from "@bft/cluster/folder/spared-text";
 import type { Player } from "@bft/cluster/loop/player";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
@@ -11,6 +12,7 @@ export class FaultTally {
   /** Why a fault was not drawn, or was refused. */
   readonly reasons = new Map<FaultName, string>();
   readonly #spared = new Set<string>();
+  readonly #liarFailures: string[] = [];
   readonly #active = new Set<ClusterRig>();
   #ended = addedUp([]);
 
@@ -23,13 +25,14 @@ export class FaultTally {
       this.#active.delete(rig);
       this.#ended = addedUp([this.#ended, countsOfRig(rig)]);
       for (const [name, why] of rig.player.refusals) this.reasons.set(name, why);
-      this.noteSpared(rig.player);
+      this.noteUntested(rig.player);
     }
   }
 
   /** For a replay too, although its faults are not counted. */
-  noteSpared({ spared }: Player): void {
+  noteUntested({ spared, liarFailures }: Player): void {
     for (const file of spared) this.#spared.add(file);
+    this.#liarFailures.push(...liarFailures);
   }
 
   get spared(): readonly string[] {
@@ -44,7 +47,13 @@ export class FaultTally {
   get notTested(): readonly string[] {
     // If there was no power failure at all, `notTried` has the reason.
     const refusal = this.counts.faults["power-failure"] ? this.reasons.get("power-failure") : undefined;
-    return truthy([this.#spared.size > 0 && sparedText(this.spared), refusal && `some of the power failures: ${refusal}`]);
+    const [firstFailure] = this.#liarFailures;
+    const failures = counted(this.#liarFailures.length, "failure");
+    return truthy([
+      this.#spared.size > 0 && sparedText(this.spared),
+      refusal && `some of the power failures: ${refusal}`,
+      firstFailure && `${failures} of a validator that had lied, perhaps because of its own lie; the first: ${firstFailure}`,
+    ]);
   }
 
   get notTried(): readonly FaultName[] {

@@ -79,7 +79,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       let refusal: string | undefined;
       const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async ({ player }) => {
         await player.play(steps);
-        this.#tally.noteSpared(player);
+        this.#tally.noteUntested(player);
         [refusal] = player.refusals.values();
       });
       if (run.kind === "violated") {
