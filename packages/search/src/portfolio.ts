@@ -9,6 +9,7 @@ import { unlessBroken } from "./driver/errors.js";
 import type { Finding } from "./driver/finding.js";
 import type { SampleOptions } from "./driver/options.js";
 import { planFor } from "./driver/plan.js";
+import { leaveUnjudged } from "./driver/referee.js";
 import { merged, NO_PROGRESS, type Progress, type Survey } from "./driver/survey.js";
 import { Urgency } from "./driver/urgency.js";
 import { Yield } from "./driver/yield.js";
@@ -218,7 +219,7 @@ export class Portfolio {
       const work = () => (resumes && search.resume !== undefined ? search.resume() : search.next());
       const paid = judging !== undefined && isHeldByStall(search) ? () => judging.spend(work) : work;
       const result = unlessBroken(name, this.#options.onError, paid);
-      if (result === null) part.isBroken = true;
+      if (result === null) giveUp(part);
       const found = result?.value ?? null;
       if (found !== null) this.#urgency.noteFinding(found);
       return found && { ...found, by: ORIGINS[name] };
@@ -257,4 +258,11 @@ export class Portfolio {
     if (search !== undefined) this.#parts.push({ name, share, search, turn: 0 });
     else this.#parts.push({ name, share, search: { counts: {}, next: () => null }, turn: 0, isBroken: true });
   }
+}
+
+/** Ends a search that has thrown an error. Its paused run is saved without a verdict. */
+function giveUp(part: Part): void {
+  const plan = part.search.stalling;
+  part.isBroken = true;
+  if (plan) leaveUnjudged({ script: () => plan, isStall: true, why: "its search has ended with an error" });
 }

@@ -46,5 +46,6 @@ describe("the share of suspected stalls in the search of a one-file protocol", (
     while (checkers.length === 0) step();
     expect(checkers).to.deep.equal(["liveness"]);
     expect(views()).to.be.above(viewsBefore);
+    expect(campaign.judging?.skipped, "the suspicions that came meanwhile").to.be.above(0);
   });
 });

@@ -116,7 +116,8 @@ describe("a template without an optional member", () => {
     const { template, member, changed, staysCorrect } = each;
     it(`${staysCorrect ? "stays correct" : "gets a verdict"} or is refused: ${template} without ${member}`, () => {
       const protocol = `./${template}-without-${member}.ts`;
-      if (!isValid(() => addProtocol(protocol, changed)) || !canStart({ protocol, f: 1 })) return;
+      const isRefused = !isValid(() => addProtocol(protocol, changed)) || !canStart({ protocol, f: 1 });
+      if (isRefused) return void expect(IN_CI, "the files that need no such member").not.to.include(`${template} ${member}`);
       const found = searchedInAllWays(protocol, AGAINST_LIES.includes(member) ? 0 : undefined);
       if (staysCorrect) expect(found?.violation.what).to.equal(undefined);
       else if (found !== null) expect(explainPlan(identified(found).plan)?.headline).to.be.a("string");
@@ -128,11 +129,13 @@ describe("a template without an optional member", () => {
       it(`gets a verdict or is refused: ${name} without ${member}`, () => {
         const changed = omitting(classic, member);
         const options = { replicas: replicasFor(changed, 1), faults: 1, seed: SEED, steps: scaled(500, 100_000) };
-        let broken = 0;
-        isValid(() => {
+        if (member !== "title" && !isValid(() => checkedClassic(changed))) return;
+        try {
           const { findings, crashes } = finished(searchClassic(checkedClassic(changed), options));
-          broken = findings.length + crashes.length;
-        });
-        if (member === "title") expect(broken).to.equal(0);
+          if (member === "title") expect([...findings, ...crashes]).to.deep.equal([]);
+        } catch (error) {
+          // Some files can be refused only once they have started.
+          if (member === "title" || !isMisuse(error)) throw error;
+        }
       });
 });

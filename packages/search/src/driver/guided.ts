@@ -154,8 +154,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
 
   #examine(question: Question, confirm: Confirm): Finding | null {
     const hasTime = !isAboutStall(question) || this.#mayJudge();
-    // One paused suspicion is enough to use the next credit, and to keep the test from passing without a verdict.
-    const ask = () => (hasTime || this.stalling === null ? this.#confirm(question, confirm) : null);
+    // One paused suspicion is enough to use the next credit. The report counts the others.
+    const ask = () => (hasTime || this.stalling === null ? this.#confirm(question, confirm) : (this.#judging?.skip() ?? null));
     return this.#repeats === undefined ? ask() : this.#repeats.examine(question.look, ask, hasTime);
   }
 

@@ -5,13 +5,15 @@ import { TUNING } from "../tuning/table.js";
  * The simulator can need minutes to confirm or refute one of them.
  *
  * Work on stalls spends a credit, and all other work earns it. The first credit is enough for the usual verdict, which
- * therefore comes at once. Without credit, the runs that look like a stall stay paused. Nothing is lost by that: the
- * runner continues them after the budget, and reports those that still have no verdict.
+ * therefore comes at once. Without credit, each search keeps one run that looks like a stall paused, and only counts
+ * further ones. The runner continues the paused runs after the budget, and reports those that still have no verdict.
  *
  * The runs of a program can't be paused, so stall-share.ts decides before a run whether it may wait for a recovery.
  */
 export class JudgingShare {
   spentMs = 0;
+  /** The suspicions that were neither judged nor paused. */
+  skipped = 0;
   readonly #now: () => number;
   #creditMs = TUNING.campaign.stallsAtOnceMs;
   #share = TUNING.campaign.suspectedStalls;
@@ -40,6 +42,12 @@ export class JudgingShare {
       this.#settle();
       this.#isJudging = wasJudging;
     }
+  }
+
+  /** Gives up on one suspicion. */
+  skip(): null {
+    this.skipped += 1;
+    return null;
   }
 
   /** Further stalls are probably more of the same, so they get less. */

@@ -99,7 +99,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
       if (budget.ms === 0) return timetable.within("replaying", describe("enough")) ?? null;
       const whole = timetable.within("reporting", describe("enough"), timetable.endOfTurn("reporting", left));
       // The first finding of its kind is worth more than the deadline.
-      return whole ?? (isFirstOfKind ? timetable.within("replaying", describe("little")) : null) ?? null;
+      return whole ?? (isFirstOfKind ? timetable.within("overtime", describe("little")) : null) ?? null;
     });
   });
 

@@ -97,13 +97,23 @@ export class SearchLoop<Found> implements SearchThread<Found> {
     const hasResults = () => this.#found.length > 0 || this.#unconfirmed.length > this.#passedOn;
     for (let isLast = false; !isLast; ) {
       const pauseMs = performance.now() + SLICE_MS;
-      // The caller's work on a finding counts, too. So it must come after the same step on every machine.
-      do isLast = steps.next().done === true;
-      while (!isLast && !hasResults() && performance.now() < pauseMs);
-      const unconfirmed = this.#unconfirmed.slice(this.#passedOn);
-      this.#passedOn = this.#unconfirmed.length;
-      yield { found: this.#found.splice(0), unconfirmed, progress: search.progress(), isLast };
+      try {
+        // The caller's work on a finding counts, too. So it must come after the same step on every machine.
+        do isLast = steps.next().done === true;
+        while (!isLast && !hasResults() && performance.now() < pauseMs);
+      } catch (error) {
+        // The step that has failed might have made a finding first.
+        if (hasResults()) yield this.#slice(search, false);
+        throw error;
+      }
+      yield this.#slice(search, isLast);
     }
+  }
+
+  #slice<Progress>(search: SteppedSearch<Progress>, isLast: boolean): SearchSlice<Found, Progress> {
+    const unconfirmed = this.#unconfirmed.slice(this.#passedOn);
+    this.#passedOn = this.#unconfirmed.length;
+    return { found: this.#found.splice(0), unconfirmed, progress: search.progress(), isLast };
   }
 
   *#steps(search: SteppedSearch<unknown>): Generator<void> {

@@ -23,7 +23,7 @@ export interface RunnerOptions<Found, Progress> {
   onPulse?(): void;
   onFound?(found: Found): unknown;
   onUnconfirmed?(run: UnconfirmedRun): unknown;
-  /** If set, the error of a worker ends only that worker, unless this throws it again. */
+  /** If set, the error of a search ends only its thread, unless this throws it again. */
   onWorkerError?(error: unknown): void;
   /** Called a few times in a second. `usedMs` has the unit of the budget. */
   onProgress?(progress: readonly Progress[], usedMs: number, activities: ThreadActivities): void;
@@ -114,6 +114,14 @@ export async function runThreads<Order, Found, Progress>(
     }
   }
 
+  function* ownSlices() {
+    try {
+      yield* loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0);
+    } catch (error) {
+      onWorkerError(0, error);
+    }
+  }
+
   const workers = orders.slice(1).map((order, index) =>
     new Worker(workerFile, { workerData: { order, budget, beganMs } satisfies Assignment<Order> })
       .on("message", (slice: SearchSlice<Found, Progress> | Pulse) => {
@@ -128,7 +136,7 @@ export async function runThreads<Order, Found, Progress>(
       }),
   );
   try {
-    for (const slice of mayGoOn() ? loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0) : []) {
+    for (const slice of mayGoOn() ? ownSlices() : []) {
       receive(0, slice);
       // Node.js handles signals, and cleans up the programs that have ended, only between two tasks.
       await setImmediate();

@@ -26,8 +26,11 @@ const AFTER_SIGNAL_MS = 4_000;
 const READ_CLOCK_EVERY_MS = 10;
 const PULSE_EVERY_MS = 100;
 
-/** What a piece of work is for. Replays of saved findings have no deadline and no share. */
-export type BudgetStage = keyof typeof DEADLINES | "replaying";
+/**
+ * What a piece of work is for. Replays of saved findings have no deadline and no share. In `overtime`, which is for the
+ * first report of each kind, only the memory is limited.
+ */
+export type BudgetStage = keyof typeof DEADLINES | "replaying" | "overtime";
 
 /** Who can end the work, and wants to hear that it goes on. A long piece calls both several times in a second. */
 export interface BudgetWatcher {
@@ -70,7 +73,8 @@ export class Timetable {
   /** A budget of work promises no time, so only its search has a deadline. */
   deadlineOf(stage: BudgetStage): number {
     const { unit, ms } = this.#budget;
-    if (stage === "replaying" || (unit === "work" && stage !== "search")) return Number.POSITIVE_INFINITY;
+    if (stage === "replaying" || stage === "overtime") return Number.POSITIVE_INFINITY;
+    if (unit === "work" && stage !== "search") return Number.POSITIVE_INFINITY;
     return ms + DEADLINES[stage] * clamp(EXTRA.share * ms, EXTRA.msMin, EXTRA.msMax);
   }
 
@@ -104,6 +108,7 @@ export class Timetable {
       if (nowMs - this.#pulsedAtMs >= PULSE_EVERY_MS) this.pulse();
       if (this.#stoppedAtMs !== null && nowMs >= this.#stoppedAtMs + afterSignalMs) return new CutShort("signal");
       if (stage === "replaying") return null;
+      if (stage === "overtime") return limitMemory();
       const elapsedMs = this.#recentMs(nowMs);
       if (elapsedMs > deadlineMs) return new CutShort("deadline");
       if (elapsedMs > shareEndsMs) return new CutShort("share of the time");

@@ -25,15 +25,16 @@ export function identified({ plan: found, violation, route }: Finding): Simulate
 
 /** The symptom of a violation whose run there was no time to repeat. A replay gives it its true id. */
 export const NOT_EXAMINED = "there was no time to examine how this run ends";
+export const AFTER_ERROR = "an error has prevented examining how this run ends";
 
 /** Like `identified`. But a violation must never get lost, so it gets an id even if those runs are cut short. */
 export function identifiedInTime(run: Finding, timetable: Timetable): SimulatedFinding {
   return timetable.within("identifying", () => identified(run)) ?? unexamined(run);
 }
 
-/** A finding with a provisional id. @param title says why */
-export function unexamined(run: Finding, title = NOT_EXAMINED): SimulatedFinding {
-  return simulatedFinding(run, { symptom: NOT_EXAMINED, title, needs: [] });
+/** A finding with a provisional id. */
+export function unexamined(run: Finding, why = NOT_EXAMINED): SimulatedFinding {
+  return simulatedFinding(run, { symptom: why, title: why, needs: [] });
 }
 
 /** @param word begins the id. By default, it is the kind of violation, such as "fork" */

@@ -9,7 +9,7 @@ import { idOf } from "../folder/ids.js";
 import { FILE_BYTES_MAX, SYMPTOM_MARK } from "../folder/saved.js";
 import { clockBudget } from "../runner/clock.js";
 import { Timetable } from "../runner/timetable.js";
-import { identified, NOT_EXAMINED, type SimulatedFinding } from "./finding.js";
+import { AFTER_ERROR, identified, NOT_EXAMINED, type SimulatedFinding } from "./finding.js";
 import { ROUTE_MARK, routeIn, savedTranscriptOf } from "./transcripts.js";
 
 const ID_IN_NAME = /^[\w-]+?-[\da-f]{8}(?=(-\d+)?\.txt$)/;
@@ -34,8 +34,8 @@ export class SavedFinding {
     const finding = identified({ ...run, route: routeIn(this.#text) });
     const { id, checker } = finding;
     const [named = id] = ID_IN_NAME.exec(path.basename(this.#file)) ?? [];
-    const provisional = idOf({ checker, symptom: NOT_EXAMINED, needs: [] });
-    const hasItsId = named === id || named === provisional;
+    const provisional = [NOT_EXAMINED, AFTER_ERROR].map((symptom) => idOf({ checker, symptom, needs: [] }));
+    const hasItsId = named === id || provisional.includes(named);
     if (hasItsId && this.#transcript.violated === checker) return finding;
     const why = hasItsId ? `its run shows ${id}, unlike its line "expect"` : `its run shows ${id} instead of ${named}`;
     throw new CliError("other-finding", `${this.#file} stays as it is, because ${why}; for a smaller copy, omit --replace`);

@@ -21,7 +21,7 @@ import type { SearchEffort } from "../report/effort.js";
 import type { SearchThread, SteppedSearch } from "../runner/loop.js";
 import { loadUserCode, programNamed, unusedIn } from "../user-code/custom-code.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import { identifiedInTime, type SimulatedFinding, unexamined } from "./finding.js";
+import { AFTER_ERROR, identifiedInTime, type SimulatedFinding, unexamined } from "./finding.js";
 
 // The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
 // search's benchmark all make theirs here, so the benchmark measures what users get.
@@ -64,6 +64,8 @@ export interface ThreadProgress {
 export interface CampaignProgress extends ThreadProgress {
   /** The runs that it has not examined, as they looked like others. */
   readonly unexamined: number;
+  /** The suspected stalls that it has not judged, as their share of the time was used up. */
+  readonly skippedStalls?: number;
   /** The parts of the search that have ended with an error. */
   readonly errors?: readonly string[];
   /** The shares of the time for suspected stalls, and for a program's runs that could not wait for a recovery. */
@@ -108,6 +110,7 @@ export function campaignOf(
       statistics: campaign.survey,
       unusedCode: unusedIn(fixed.protocol),
       unexamined: campaign.repeats.skipped + stalls.dropped,
+      skippedStalls: campaign.judging?.skipped ?? 0,
       shares: {
         onStalls: (stalls.spentMs + (campaign.judging?.spentMs ?? 0)) / Math.max(1, now()),
         hurried: stalls.hurriedMs / Math.max(1, now()),
@@ -161,8 +164,6 @@ export function canStart(fixed: Pins): boolean {
   };
   return simulate(plan, null, [], { onWorld }).violation?.checker !== "broke";
 }
-
-const AFTER_ERROR = "an error has prevented examining how this run ends";
 
 /** Each thread gives its own findings their ids, because that takes several runs. An error ends only one search. */
 export async function startCampaign(

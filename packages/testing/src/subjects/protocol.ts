@@ -1,4 +1,5 @@
 import { asMisuse } from "@bft/basics/cli-error";
+import { counted } from "@bft/basics/format";
 import { listed, range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
@@ -212,6 +213,7 @@ export class ProtocolSubject extends SimulatedSubject {
     const statistics = statisticsOf(threads);
     const counts = countsOf(threads);
     const errors = threads.flatMap((thread) => thread.errors ?? []);
+    const skippedStalls = sum(threads, (thread) => thread.skippedStalls ?? 0);
     const untried = notTriedIn({ statistics, plan }).map(({ fault }) => FREEDOMS[fault]);
     const lacksSlowLinks = protocolNamed(plan.protocol).usesRuntime === true && statistics.slowRuns < SLOW_RUNS;
     return {
@@ -225,6 +227,7 @@ export class ProtocolSubject extends SimulatedSubject {
         ...(plan.without ?? []).map((name) => `what ${name} would find`),
         hasUnknownPaths(plan) && UNKNOWN_PATHS,
         statistics.excusedWaits > 0 && EXCUSED_WAIT,
+        skippedStalls > 0 && `${counted(skippedStalls, "run")} that looked stuck, because judging stalls had used up its share`,
       ]),
       unusedCode: threads.flatMap(({ unusedCode }) => (unusedCode === null ? [] : relativeToProtocol(this.name, unusedCode))),
       notes: truthy([this.#unshrunk.size > 0 && unshrunkText([...this.#unshrunk]), hurriedText(threads)]),

@@ -104,6 +104,11 @@ describe("the runner", () => {
     expect(errors).to.deep.equal(["Error: the toy is broken"]);
   });
 
+  it("goes on without its own thread too, and keeps the finding of the step that has failed", async () => {
+    const outcome = await search([{ findsAt: 1, throwsAt: 1 }, { findsAt: 50 }], { onWorkerError() {} });
+    expect(outcome).to.deep.include({ found: [1, 50], isStuck: false, failures: [] });
+  });
+
   it("takes no step if it is stopped from the start", async () => {
     expect((await search([{}], { stopped: () => true })).progress).to.deep.equal([0]);
   });
