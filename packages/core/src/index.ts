@@ -50,7 +50,7 @@ export {
   withoutNull,
 } from "./runtime/one-file/table/table.js";
 export { type Thresholds, thresholdsOf, type VotesToDecide, votesToDecide } from "./runtime/one-file/thresholds.js";
-export { countAsAttachment } from "./runtime/replication/active-clients.js";
+export { loadAsAttachment } from "./runtime/replication/active-clients.js";
 export { agreedTime } from "./runtime/replication/agreed-time.js";
 export { EMPTY_DIGEST, makeValue, noOp, readBatch, readValue, type Value } from "./runtime/replication/batch.js";
 export { CallQueue, type CallRequest } from "./runtime/replication/call-queue.js";

@@ -1,23 +1,24 @@
-import { type Client, countAsAttachment, range } from "@bft/core";
+import { type Client, loadAsAttachment, range } from "@bft/core";
 import { expect } from "chai";
-import { ActiveClients, countIn } from "../src/runtime/replication/active-clients.js";
+import { ActiveClients, loadIn } from "../src/runtime/replication/active-clients.js";
 import { appendOf, elect, lone, requestOf as raftRequestOf } from "./raft/lone.js";
 import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
 import { batchOf, requestOf, slotOf } from "./support/forge.js";
 import { Lone, messagesIn } from "./support/lone.js";
 
 const RULES = { handlesLoad: true, resistsDelays: true };
+const loadOf = (clients: number, othersBytes = 0) => loadAsAttachment({ clients, othersBytes });
 
-describe("the number of active clients (docs/adr/0201)", () => {
-  it("counts the clients that were served since a client's previous batch", () => {
+describe("the load that replicas report (docs/adr/0201)", () => {
+  it("counts the clients and the bytes that were served since a client's previous batch", () => {
     const active = new ActiveClients();
     const serve = (seq: number, ...clients: number[]) => {
-      for (const client of clients) active.noteExecuted(client, seq);
-      return countIn(active.attachmentFor(clients.at(-1)));
+      for (const client of clients) active.noteExecuted(client, seq, 1024);
+      return loadIn(active.attachmentFor(clients.at(-1)));
     };
-    expect([serve(1, 1, 2), serve(2, 3, 0), serve(3, 4), serve(4, 0, 0), serve(5, 0), serve(6, 1)]).to.deep.equal([
-      2, 4, 5, 3, 1, 5,
-    ]);
+    const loads = [serve(1, 1, 2), serve(2, 3, 0), serve(3, 4), serve(4, 0, 0), serve(5, 0), serve(6, 1)];
+    expect(loads.map(({ clients }) => clients)).to.deep.equal([2, 4, 5, 3, 1, 5]);
+    expect(loads.map(({ othersBytes }) => othersBytes / 1024)).to.deep.equal([1, 3, 4, 1, 0, 7]);
   });
 
   it("doesn't count a client whose old request a leader repeats", () => {
@@ -25,7 +26,7 @@ describe("the number of active clients (docs/adr/0201)", () => {
     const old = requestOf("set y 1", 1, 1);
     const countAfter = (seq: number, ...requests) => {
       const replies = backup.deliver(...slotOf(0, seq, batchOf(...requests), 1)).filter(({ kind }) => kind === "reply");
-      return countIn(replies.at(-1).signed.attachment);
+      return loadIn(replies.at(-1).signed.attachment).clients;
     };
     const own = (timestamp: number) => requestOf("set x 1", 0, timestamp);
     expect([countAfter(1, old), countAfter(2, own(1)), countAfter(3, old, own(2))]).to.deep.equal([1, 2, 1]);
@@ -37,21 +38,35 @@ describe("the number of active clients (docs/adr/0201)", () => {
   };
 
   for (const [name, lie] of Object.entries({
-    low: countAsAttachment(1),
-    high: countAsAttachment(999),
+    low: loadOf(1),
+    high: loadOf(999),
+    busy: loadOf(5, 1 << 20),
     malformed: Uint8Array.of(7),
   }))
     it(`a client believes it only from f+1 replicas, and reads a late reply after a liar's ${name} one`, () => {
       const client = clientWith(RULES);
       submit(client, "a");
       client.step(withCount(0, 1, lie));
-      expect(accepted(client.step(withCount(1, 1, countAsAttachment(5))))[0].activeClients).to.equal(null);
-      const late = withCount(2, 1, countAsAttachment(5));
+      expect(accepted(client.step(withCount(1, 1, loadOf(5))))[0].load).to.equal(null);
+      const late = withCount(2, 1, loadOf(5));
       expect(client.isKnown(late.signed.message)).to.equal(false);
       client.step(late);
-      expect(client.outcome(1).activeClients).to.equal(5);
+      expect(client.outcome(1).load).to.deep.equal({ clients: 5, othersBytes: 0 });
       expect(client.isKnown(late.signed.message)).to.equal(true);
     });
+
+  it("a client counts the others' bytes once for each batch", () => {
+    const client = clientWith(RULES);
+    for (const operation of ["a", "b"]) submit(client, operation);
+    for (const timestamp of [1, 2])
+      for (const from of range(4)) {
+        const reply = replyOf(from, timestamp, { seq: 7 });
+        client.step({ ...reply, signed: { ...reply.signed, attachment: loadOf(2, 4096) } });
+      }
+    submit(client, "c");
+    client.step(replyOf(0, 3));
+    expect(accepted(client.step(replyOf(1, 3)))[0].load).to.deep.equal({ clients: 2, othersBytes: 4096 });
+  });
 });
 
 describe("a client's rules against delays (docs/adr/0201)", () => {
@@ -112,6 +127,22 @@ describe("fairness in PBFT (after Aardvark)", () => {
     const sometimesFull = (seq: number) => (seq % 3 === 0 ? [requestOf("set y ".padEnd(600, "v"), 1, seq)] : single(seq));
     expect(patienceOf(sometimesFull, undefined, { batchBytesMax: 1_024 })).to.equal(LIMIT);
     expect(patienceOf(single, undefined, { batchOperationsMax: 1 })).to.equal(LIMIT);
+  });
+
+  it("old requests don't make a batch half full", () => {
+    const padded = (seq: number) => [...range(9).flatMap(() => single(1)), ...single(seq)];
+    expect(patienceOf(padded)).to.equal(5);
+  });
+
+  it("a primary gains nothing by proposing more batches at once than its pipeline holds", () => {
+    const backup = new Lone(1, { ...SETTINGS, pipelineDepth: 2 });
+    const slots = range(20, 1).map((seq) => slotOf(0, seq, batchOf(...single(seq)), 1));
+    backup.deliver(requestOf("set x 1"), ...slots.map(([prePrepare]) => prePrepare));
+    const givesUpAt = slots.findIndex(([, ...votes]) => {
+      backup.deliver(...votes);
+      return messagesIn(backup.fire("status"), "view-change").length > 0;
+    });
+    expect(givesUpAt).to.equal(6);
   });
 
   it("a batch that was proposed before the request waited doesn't count, however late it commits", () => {

@@ -10,8 +10,12 @@ const TIMEOUT_MS = 1_500;
 class Rounds {
   readonly pace = new Pace(TIMEOUT_MS);
   now = 0;
+  view = 0;
   results = [];
   activeClients: number | null;
+  /** What each other client has open. By default, that is as much as this one has. */
+  bytesOfOther: number | null = null;
+  #othersBytes = 0;
 
   constructor(activeClients: number | null) {
     this.activeClients = activeClients;
@@ -23,7 +27,10 @@ class Rounds {
       const sent = [];
       while (this.pace.hasRoom && sent.length < 64) sent.push(this.pace.sent(operations, this.now));
       this.now += latencyOf(sent.length, round);
-      for (const request of sent) this.pace.answered(request, this, this.now);
+      const clients = this.activeClients;
+      this.#othersBytes += ((clients ?? 1) - 1) * (this.bytesOfOther ?? sent.at(-1).openBytes);
+      const load = clients === null ? null : { clients, othersBytes: this.#othersBytes };
+      for (const request of sent) this.pace.answered(request, { results: this.results, load, view: this.view }, this.now);
       return sent.length;
     });
   }
@@ -41,6 +48,12 @@ describe("a client's pace", () => {
     expect(new Rounds(1).play(3, late)).to.deep.equal([8, 64, 64]);
     expect(new Rounds(1).play(4, late, LARGE)).to.deep.equal([1, 8, 30, 30]);
     expect(new Rounds(16).play(3, late)).to.deep.equal([8, 16, 15]);
+  });
+
+  it("takes the room that light clients leave unused, however late the answers are", () => {
+    const rounds = new Rounds(32);
+    rounds.bytesOfOther = 8 << 10;
+    expect(rounds.play(5, (_, round) => (round === 0 ? 10 : 900), LARGE)).to.deep.equal([1, 6, 18, 25, 26]);
   });
 
   it("doubles beyond its share while answers are timely", () => {
@@ -66,18 +79,29 @@ describe("a client's pace", () => {
     expect(withEarlierReplicas.play(8, () => 600).at(-1)).to.equal(7);
   });
 
-  it("takes a larger share only after two round trips with fewer clients", () => {
+  it("takes a larger equal share only after two round trips with fewer clients", () => {
     const rounds = atFullSpeed(16);
     expect(rounds.play(8, () => 900).at(-1)).to.equal(15);
-    rounds.activeClients = 1;
+    rounds.activeClients = 2;
+    rounds.bytesOfOther = 4 << 20;
     expect(rounds.play(3, () => 900)).to.deep.equal([15, 15, 64]);
   });
 
   it("halves its share after each wait that no leader survives, and doubles it after each quick answer", () => {
     const rounds = atFullSpeed(4);
-    expect(rounds.play(4, () => 4 * TIMEOUT_MS + 1)).to.deep.equal([64, 31, 15, 7]);
+    expect(rounds.play(4, () => 8 * TIMEOUT_MS + 1)).to.deep.equal([64, 31, 15, 7]);
     expect(rounds.play(3, () => TIMEOUT_MS)).to.deep.equal([3, 3, 3]);
     expect(rounds.play(3, () => 600)).to.deep.equal([3, 7, 15]);
+  });
+
+  it("halves its share after four timeouts only if the leader has lost its view", () => {
+    const rounds = atFullSpeed(4);
+    const waiting = (views: number) => () => {
+      rounds.view += views;
+      return 4 * TIMEOUT_MS + 1;
+    };
+    expect(rounds.play(3, waiting(0))).to.deep.equal([64, 63, 63]);
+    expect(rounds.play(3, waiting(1))).to.deep.equal([63, 31, 15]);
   });
 
   it("keeps its window through one stall", () => {
@@ -102,7 +126,7 @@ describe("a client's pace", () => {
 
 describe("a paced queue", () => {
   const LIMITS = { batchOperationsMax: 1024, batchBytesMax: 1 << 18, eagerRequests: 4, requestsMax: 64 };
-  const OUTCOME = { results: [{ ok: true, value: null }], activeClients: 1 };
+  const OUTCOME = { results: [{ ok: true, value: null }], load: { clients: 1, othersBytes: 0 } };
 
   /** The first call is sent at once, and each call has 10 s. */
   function queueWith(...times: readonly number[]) {

@@ -1,4 +1,4 @@
-import { countAsAttachment, type Effect, type MessageBase, type Signed } from "@bft/core";
+import { type Effect, loadAsAttachment, type MessageBase, type Signed } from "@bft/core";
 import { EXCESS } from "./excess.js";
 import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, startTimer } from "./lie.js";
 
@@ -26,13 +26,18 @@ const RHYTHMS = {
 /** Further messages leave at once. */
 const HELD_STEPS_MAX = 1024;
 
+const FALSE_LOADS = [
+  { clients: 1, othersBytes: 0 },
+  { clients: 10_000, othersBytes: 1 << 25 },
+];
+
 const drawing = (what: Delayed) => (liar: Liar) => {
   const { random } = liar;
   const period = random.pick(RHYTHMS.periods);
   const slow = Math.floor(period * random.pick(RHYTHMS.slowShares));
   const delay = erratic(liar, what, { period, slow, timeoutShare: random.pick(RHYTHMS.timeoutShares) });
-  const count = countAsAttachment(random.pick([1, 10_000]));
-  return (...step: Parameters<Behaviour>) => delay(...step).map((effect) => withCount(effect, count));
+  const load = loadAsAttachment(random.pick(FALSE_LOADS));
+  return (...step: Parameters<Behaviour>) => delay(...step).map((effect) => withLoad(effect, load));
 };
 
 export const ERRATIC: readonly Lie[] = inGroup(
@@ -90,7 +95,7 @@ function sortOf({ kind }: Effect<MessageBase>, { message, attachment }: Signed):
   return message.kind === "status" || message.kind === "request" ? null : "votes";
 }
 
-function withCount(effect: Effect<MessageBase>, attachment: Uint8Array): Effect<MessageBase> {
-  const hasCount = effect.kind === "reply" && effect.signed.attachment !== null;
-  return hasCount ? { ...effect, signed: { ...effect.signed, attachment } } : effect;
+function withLoad(effect: Effect<MessageBase>, attachment: Uint8Array): Effect<MessageBase> {
+  const hasLoad = effect.kind === "reply" && effect.signed.attachment !== null;
+  return hasLoad ? { ...effect, signed: { ...effect.signed, attachment } } : effect;
 }

@@ -7,6 +7,7 @@ import page from "../../../core/src/protocols/one-file/pbft.js";
 import { type Delayed, erratic } from "../../../lies/src/erratic.js";
 import { delaying } from "../../../lies/src/pbft/just-in-time.js";
 import { PbftLiar } from "../../../lies/src/pbft/tools.js";
+import { gating } from "./gating.js";
 import { Programs, type Trial } from "./programs.js";
 
 const PAGE = "./pbft-on-one-page.ts";
@@ -41,7 +42,14 @@ const crawling =
     return delaying(new PbftLiar(protocolNamed("pbft"), context), { ...tactics, filler: "waiting requests", fillsEvery: 1.8 });
   };
 
-/** The time from the calls until the last answer. By default, the liars are the first leaders. */
+/** With so many, an equal share has room for only one large value. */
+const WITH_LIGHT_CLIENTS = { programs: 32 };
+const LIGHT_EVERY_MS = 700;
+
+/**
+ * The time from the calls until the last answer. By default, the liars are the first leaders. Any further programs are
+ * light clients, which make a short call now and then.
+ */
 function backlogMs(
   protocol: string,
   size: Size,
@@ -52,10 +60,20 @@ function backlogMs(
   const { valueBytes, calls } = BACKLOGS[size];
   const programs = new Programs({ protocol, seed: SEED, programs: 1, valueBytes, canShare: false, timeoutMs: 300_000, ...trial });
   if (lie !== null) for (const replica of range(trial.faults ?? 1, firstLiar)) programs.lie(replica, lie);
-  for (const _ of range(calls)) programs.call(0);
-  const ms = programs.drain();
+  const others = (trial.programs ?? 1) - 1;
+  const { scheduler } = programs.cluster;
+  function callLightly(program: number): void {
+    programs.call(program, undefined, "set a 1");
+    scheduler.after(LIGHT_EVERY_MS, () => callLightly(program));
+  }
+  for (const program of range(others, 1)) scheduler.after((LIGHT_EVERY_MS * program) / others, () => callLightly(program));
+  if (others > 0) programs.wait(LIGHT_EVERY_MS);
+  const began = programs.now;
+  let ended = 0;
+  for (const _ of range(calls)) programs.call(0, () => ended++);
+  while (ended < calls) programs.wait(10);
   expect(programs.counts.failed).to.equal(0);
-  return ms;
+  return programs.now - began;
 }
 
 describe("with f liars, a backlog is answered in time, counted from the calls", () => {
@@ -66,6 +84,9 @@ describe("with f liars, a backlog is answered in time, counted from the calls", 
     ...RHYTHMS,
     "a crawl just within the rule of fairness": crawling(0.65),
     "a crawl just within the limit": crawling(3.8),
+    "early pre-prepares whose batches come late": gating("header", 5_500),
+    "late batches that are padded with an old request": gating("padding", 5_500),
+    "a wait that the client sees as four timeouts, but no backup does": gating("header", 6_020),
   };
 
   for (const size of SIZES) {
@@ -74,6 +95,12 @@ describe("with f liars, a backlog is answered in time, counted from the calls", 
         const bound = boundMs(size, faults);
         for (const [name, lie] of Object.entries(LIES)) expect(backlogMs("pbft", size, lie, { faults }), name).to.be.below(bound);
       });
+
+    it(`PBFT keeps its bound with ${size}, beside light clients`, () => {
+      const bound = boundMs(size);
+      for (const [name, lie] of Object.entries({ ...RHYTHMS, "400 ms before each": inRhythm("proposals", 1, 1, 400) }))
+        expect(backlogMs("pbft", size, lie, WITH_LIGHT_CLIENTS), name).to.be.below(bound);
+    });
 
     it(`PBFT keeps its bound with ${size}, against drawn rhythms and tactics`, () => {
       const bound = boundMs(size);
@@ -97,6 +124,13 @@ describe("with f liars, a backlog is answered in time, counted from the calls", 
   for (const [protocol, size] of crossed(BYZANTINE.slice(1), SIZES))
     it(`${protocol} takes at most twice as long as without pacing, with ${size}`, () => {
       const totalMs = (trial: Partial<Trial>) => sum(Object.values(RHYTHMS), (lie) => backlogMs(protocol, size, lie, trial));
+      expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
+    });
+
+  for (const protocol of matrix(BYZANTINE.slice(1), (each) => each === "hotstuff"))
+    it(`${protocol} takes at most twice as long as without pacing, beside light clients`, () => {
+      const totalMs = (trial: Partial<Trial>) =>
+        sum(Object.values(RHYTHMS), (lie) => backlogMs(protocol, "large values", lie, { ...WITH_LIGHT_CLIENTS, ...trial }));
       expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
     });
 

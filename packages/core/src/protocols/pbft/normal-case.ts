@@ -216,7 +216,7 @@ export function executeNext(r: ReplicaState): boolean {
     r.viewTimer.executed += requests.length;
     // If the batch has run out of steps, some of its late requests were not executed, and will count again.
     r.viewTimer.late += r.config.handlesLoad ? Math.min(late, requests.length) : late;
-    noteLeftOut(r, slot, batch);
+    noteLeftOut(r, slot, batch, outcome);
   }
   r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });
   enterEpoch(r);

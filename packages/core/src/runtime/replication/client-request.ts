@@ -2,6 +2,7 @@ import { ascending, clamp, distinct, range, without } from "../../base/collectio
 import type { ReplicaId, SessionId, View } from "../../base/ids.js";
 import type { Signed } from "../../base/messages.js";
 import { firstWith, stakeOfOne } from "../../base/stakes.js";
+import type { ReportedLoad } from "./active-clients.js";
 import type { ClientConfig } from "./client-types.js";
 import type { Reply, Request } from "./messages.js";
 
@@ -10,8 +11,8 @@ export interface Pending {
   readonly timer: string;
   readonly request: Signed<Request>;
   readonly replies: Map<ReplicaId, Reply>;
-  /** The numbers of active clients that came with the replies (active-clients.ts). */
-  readonly counts: Map<ReplicaId, number>;
+  /** What the replies have said about the cluster's load. */
+  readonly loads: Map<ReplicaId, ReportedLoad>;
   accepted: Reply | null;
   sentToAll: boolean;
   /** True once the request has gone to a leader that the client learned of later. */

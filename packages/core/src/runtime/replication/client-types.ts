@@ -99,8 +99,8 @@ export interface Outcome {
   readonly agreed: readonly ReplicaId[];
   readonly disagreed: readonly Readonly<{ replica: ReplicaId; results: readonly OperationResult[]; seq: SeqNum }>[];
   readonly silent: readonly ReplicaId[];
-  /** How many clients the cluster serves at present (active-clients.ts). Null until enough replicas have said so. */
-  readonly activeClients: number | null;
+  /** The present number of clients, and the bytes of the others so far. Null until enough replicas have said so. */
+  readonly load: ServedLoad | null;
 }
 
 export type ClientDropReason =
@@ -111,3 +111,6 @@ export type ClientDropReason =
   | "results-count"
   | "successor-not-proven"
   | "duplicate";
+
+/** What the cluster has served (active-clients.ts). `clients` includes this client, and `othersBytes` doesn't. */
+export type ServedLoad = Readonly<{ clients: number; othersBytes: number }>;

@@ -3,7 +3,7 @@ import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type V
 import type { Ports, Signed, SignedOf } from "../../base/messages.js";
 import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.js";
 import { isWireText } from "../../base/wire/text.js";
-import { confirmedCount, countIn } from "./active-clients.js";
+import { confirmedLoad, LoadTotal, loadIn } from "./active-clients.js";
 import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
@@ -64,7 +64,7 @@ export class Client {
   #wasLatestResent = false;
   /** The highest timestamp of an answered request that was ordered. */
   #lastAnswered = 0;
-  #activeClients: number | null = null;
+  readonly #load = new LoadTotal();
   #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
@@ -131,7 +131,7 @@ export class Client {
     const pending = this.#pending.get(reply.timestamp);
     if (!pending?.accepted) return false;
     // If a liar was among the first to reply, only a late reply can confirm the number of active clients.
-    if (pending.counts.size > 0 && confirmedCount(this.#config, pending.counts) === null) return false;
+    if (pending.loads.size > 0 && confirmedLoad(this.#config, pending.loads) === null) return false;
     const { client, session } = pending.request.message;
     return reply.client === client && reply.session === session && equalReplies(reply, pending.accepted);
   }
@@ -182,7 +182,7 @@ export class Client {
       inOrder,
       timer,
       replies: new Map(),
-      counts: new Map(),
+      loads: new Map(),
       accepted: null,
       sentToAll: false,
       isRedirected: false,
@@ -229,7 +229,7 @@ export class Client {
         ...pending,
         request,
         replies: new Map(),
-        counts: new Map(),
+        loads: new Map(),
         sentToAll: true,
         retryMs: this.#config.retryMs,
       };
@@ -263,7 +263,7 @@ export class Client {
     // Only the first reply counts, so a replica gains nothing by changing its answer.
     if (pending.replies.has(from)) return drop("duplicate");
     pending.replies.set(from, reply);
-    this.#noteCount(pending, from, countIn(signed.attachment));
+    this.#noteLoad(pending, from, reply, signed.attachment);
     this.#accept(pending, reply);
     if (pending.accepted !== null || this.#silent(pending).length > 0) return;
     if (isPreferring(pending)) this.#askAll(pending);
@@ -294,10 +294,12 @@ export class Client {
     for (const pending of this.#pending.values()) if (pending.accepted === null) this.#send(leader, pending);
   }
 
-  #noteCount({ counts }: Pending, from: ReplicaId, count: number | null): void {
-    if (count === null) return;
-    counts.set(from, count);
-    this.#activeClients = confirmedCount(this.#config, counts) ?? this.#activeClients;
+  #noteLoad({ loads }: Pending, from: ReplicaId, { seq }: Reply, attachment: Uint8Array | null): void {
+    const load = loadIn(attachment);
+    if (load === null) return;
+    loads.set(from, { seq, ...load });
+    const confirmed = confirmedLoad(this.#config, loads);
+    if (confirmed !== null) this.#load.add(confirmed);
   }
 
   /** §4.1: once f+1 replicas report a result, it is correct (see `ClientRules.answers`). */
@@ -428,7 +430,7 @@ export class Client {
     }
     const view = viewOfReplies(this.#config, pending, agreed);
     const silent = this.#silent(pending);
-    return { timestamp, operations, results, seq, ordered, view, agreed, disagreed, silent, activeClients: this.#activeClients };
+    return { timestamp, operations, results, seq, ordered, view, agreed, disagreed, silent, load: this.#load.total };
   }
 
   /**

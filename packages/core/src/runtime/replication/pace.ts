@@ -1,22 +1,19 @@
-import { sum } from "../../base/collections.js";
-import { utf8Length } from "../../base/wire/text.js";
+import { bytesOfAnswer, bytesOfRequest, FIXED_BYTES } from "./active-clients.js";
 import type { Outcome } from "./client-types.js";
 
 // A request that waits in the cluster causes more work, because its client resends it and the replicas relay it. A call
 // that waits in its client costs nothing. So a client limits the bytes in its unanswered requests to a window
 // (docs/adr/0200 and 0201). The window is the larger of two amounts:
 //
-// - The client's share of the room that any cluster has. It depends on the number of clients that the replicas serve
+// - The client's share of the room that any cluster has. It depends on the load that the replicas serve
 //   (active-clients.ts), and not on the latency. So a leader that delays requests keeps getting them, the backups see
-//   that they wait, and the protocol's timers judge the leader.
+//   that they wait, and the protocol's timers judge the leader. Each client gets an equal share, or more if the others
+//   leave theirs unused.
 // - As much as the cluster answers without delay, as in delay-based congestion control for TCP. A liar can withhold
 //   this amount, but that leaves the share.
 //
 // A slow service might need longer for the shares than the timers allow. So the share halves after a wait that no
 // leader survives. One request can always be open, so the window can't help if there are too many clients.
-
-/** Besides its text, a request or an operation counts as this many bytes. An operation can be costly to execute. */
-const FIXED_BYTES = { request: 6 << 10, operation: 2 << 10 } as const;
 
 const WINDOW = {
   /** Room for eight short requests. A one-file protocol times them as a backlog (`backlog` in request-pool.ts). */
@@ -36,8 +33,11 @@ const SHARE = {
   growth: 8,
   /** Replicas of earlier releases don't count their clients. A cluster has this many identities by default. */
   unknownClients: 32,
-  /** A leader that lets a request wait for so many view timeouts loses its view (docs/maintainers/patience.md). */
-  timeoutsMax: 4,
+  /**
+   * A leader loses its view once the backups have seen a request wait for four view timeouts. They might see less than
+   * the client does, but no leader survives eight (docs/maintainers/patience.md).
+   */
+  timeoutsMax: { inLaterView: 4, inSameView: 8 },
   halvingsMax: 6,
   /** After an answer this quick, twice the share is still answered within one timeout. */
   timeoutsToDouble: 0.5,
@@ -59,10 +59,14 @@ export interface SentRequest {
   readonly openBytes: number;
   /** That of the latest answer, or 0. */
   readonly earlierLatencyMs: number;
+  /** The bytes that the cluster had served to other clients. */
+  readonly othersBytes: number;
+  /** The highest view of any answer. */
+  readonly view: number;
 }
 
 /** What a `Pace` learns from an answer. */
-export type PacedOutcome = Pick<Outcome, "results" | "activeClients">;
+export type PacedOutcome = Pick<Outcome, "results" | "load" | "view">;
 
 /** Decides how many requests a client may have unanswered. Times are milliseconds of any steady clock. */
 export class Pace {
@@ -81,6 +85,8 @@ export class Pace {
   #halvings = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   /** A short request can have a long answer. So each request also counts the size of the recent answers. */
   #answerBytes = 0;
+  #othersBytes = 0;
+  #view = 0;
 
   constructor(viewTimeoutMs: number) {
     this.#viewTimeoutMs = viewTimeoutMs;
@@ -105,29 +111,30 @@ export class Pace {
 
   /** Later, give the result to `answered` or `failed`. */
   sent(operations: readonly string[], nowMs: number): SentRequest {
-    const operationBytes = sum(operations, (operation) => FIXED_BYTES.operation + utf8Length(operation));
-    const bytes = FIXED_BYTES.request + operationBytes + this.#answerBytes;
+    const bytes = bytesOfRequest(operations) + this.#answerBytes;
     this.#forgetUnused(nowMs);
     this.#openBytes += bytes;
     this.#openRequests += 1;
-    return { atMs: nowMs, bytes, openBytes: this.#openBytes, earlierLatencyMs: this.#latestMs };
+    const known = { earlierLatencyMs: this.#latestMs, othersBytes: this.#othersBytes, view: this.#view };
+    return { atMs: nowMs, bytes, openBytes: this.#openBytes, ...known };
   }
 
-  answered(request: SentRequest, { results, activeClients }: PacedOutcome, nowMs: number): void {
+  answered(request: SentRequest, { results, load, view }: PacedOutcome, nowMs: number): void {
     const latencyMs = nowMs - request.atMs;
     if (2 * this.#openBytes >= this.#window) this.#usedAtMs = nowMs;
+    if (view !== null && view > this.#view) this.#view = view;
+    this.#adjustHalvings(request, nowMs);
+    const shareBytes = this.#shareBytes(request, load, nowMs);
     this.#release(request);
     this.#latestMs = latencyMs;
     this.#leastMs = Math.min(this.#leastMs, latencyMs);
     this.#expectedMs = Math.min(latencyMs, request.earlierLatencyMs);
-    const answerBytes = sum(results, ({ value }) => value?.length ?? 0);
-    this.#answerBytes = Math.max(answerBytes, Math.floor(this.#answerBytes / 2));
-    this.#adjustHalvings(request, nowMs);
+    this.#answerBytes = Math.max(bytesOfAnswer(results), Math.floor(this.#answerBytes / 2));
 
-    const clients = this.#mostClients(request, activeClients ?? SHARE.unknownClients, nowMs);
-    const shareBytes = SHARE.totalBytes / clients / 2 ** this.#halvings.count;
     const grownBytes = Math.max(this.#window, SHARE.growth * request.openBytes);
     this.#window = Math.max(Math.min(shareBytes, grownBytes), this.#timelyBytes(request, latencyMs));
+    // A client with 64 short requests uses little of a large share, but this answer alone justifies its window.
+    if (this.#window <= Math.min(shareBytes, SHARE.growth * request.openBytes)) this.#usedAtMs = nowMs;
   }
 
   /** The client has stopped resending the request. */
@@ -146,6 +153,21 @@ export class Pace {
     return Math.max(this.#window, Math.min(2, headroom) * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
   }
 
+  /**
+   * Beyond the equal share, all clients grow by the same factor until the room is full. If each took all the room that
+   * is free, they would overfill it together.
+   */
+  #shareBytes(request: SentRequest, load: PacedOutcome["load"], nowMs: number): number {
+    const roomBytes = SHARE.totalBytes / 2 ** this.#halvings.count;
+    const equalPart = 1 / this.#mostClients(request, load?.clients ?? SHARE.unknownClients, nowMs);
+    if (load === null) return equalPart * roomBytes;
+    this.#othersBytes = load.othersBytes;
+    // What the others have got during one round trip is about what they have open.
+    const othersBytes = Math.max(0, load.othersBytes - request.othersBytes);
+    const ownBytes = Math.max(request.openBytes, this.#openBytes);
+    return Math.max(equalPart, ownBytes / (ownBytes + othersBytes)) * roomBytes;
+  }
+
   /** If a client's requests are in adjacent batches, only the first of them shows how many others came before. */
   #mostClients({ atMs }: SentRequest, count: number, nowMs: number): number {
     if (atMs >= this.#clients.sinceMs) this.#clients = { now: 0, before: this.#clients.now, sinceMs: nowMs };
@@ -154,11 +176,12 @@ export class Pace {
   }
 
   /** Takes at most one step in a round trip. */
-  #adjustHalvings({ atMs }: SentRequest, nowMs: number): void {
+  #adjustHalvings({ atMs, view }: SentRequest, nowMs: number): void {
     if (atMs < this.#halvings.atMs) return;
     const timeouts = (nowMs - atMs) / this.#viewTimeoutMs;
     const { count } = this.#halvings;
-    if (timeouts > SHARE.timeoutsMax && count < SHARE.halvingsMax) this.#halvings = { count: count + 1, atMs: nowMs };
+    const timeoutsMax = this.#view > view ? SHARE.timeoutsMax.inLaterView : SHARE.timeoutsMax.inSameView;
+    if (timeouts > timeoutsMax && count < SHARE.halvingsMax) this.#halvings = { count: count + 1, atMs: nowMs };
     if (timeouts < SHARE.timeoutsToDouble && count > 0) this.#halvings = { count: count - 1, atMs: nowMs };
   }
 

@@ -78,6 +78,8 @@ export class RequestPool {
   #removed = 0;
   /** For each client, the value of `#removed` when one of its requests was last removed. */
   readonly #lastRemoved = new Map<ClientId, number>();
+  /** The latest interval in which a batch has run out of steps. */
+  cutShortIn = 0;
   #intervals = 0;
   #idleIntervals = 0;
   /** A request is late if it has waited since this interval or an earlier one. */
@@ -324,6 +326,7 @@ export class RequestPool {
 
   putBack(key: RequestKey): void {
     const waiting = this.#waiting.get(key);
+    this.cutShortIn = this.intervals;
     if (waiting !== undefined) waiting.wasSkipped = true;
     if (waiting === undefined || !waiting.proposed || waiting.isPostponed) return;
     this.#mark(waiting, false);

@@ -6,6 +6,7 @@ import { callOrdered, NO_OPERATION } from "../../state/service-calls.js";
 import type { Arrival, ExecutedRequest } from "../machine.js";
 import type { SkippedRequest } from "../trace/events.js";
 import { operationName } from "../trace/telling.js";
+import { bytesOfAnswer, bytesOfRequest } from "./active-clients.js";
 import type { CachedReply, Place } from "./client-table.js";
 import type { ReplicaConfig } from "./config.js";
 import { authorOf, isKnownAuthor, joinerIn } from "./epochs.js";
@@ -60,8 +61,8 @@ export function onFetchSession(r: AnyReplica, { client }: FetchSession, via: Pri
 }
 
 export function reply(r: AnyReplica, view: View, { client, session }: Place, executed: CachedReply, ordered = true): void {
-  const count = r.config.resistsDelays && ordered ? r.activeClients.attachmentFor(client) : null;
-  r.reply(client, { kind: "reply", view, client, session, ordered, ...executed }, count);
+  const load = r.config.resistsDelays && ordered ? r.activeClients.attachmentFor(client) : null;
+  r.reply(client, { kind: "reply", view, client, session, ordered, ...executed }, load);
 }
 
 /**
@@ -165,7 +166,7 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
     const { client, timestamp, operations } = request;
     const reply: CachedReply = { timestamp, seq, results };
     clients.record(request, reply);
-    if (r.config.resistsDelays) r.activeClients.noteExecuted(client, seq);
+    if (r.config.resistsDelays) r.activeClients.noteExecuted(client, seq, bytesOfRequest(operations) + bytesOfAnswer(results));
     executed.push({ client, timestamp, operations, results, ...(isShared(request) && { shared: true }) });
     onExecuted(request, reply);
   };

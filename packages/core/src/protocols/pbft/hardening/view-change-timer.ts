@@ -1,6 +1,9 @@
 import { clamp, sum } from "../../../base/collections.js";
+import type { SeqNum } from "../../../base/ids.js";
+import { utf8Length } from "../../../base/wire/text.js";
 import type { Batch } from "../../../runtime/replication/batch.js";
 import { requestKey } from "../../../runtime/replication/request-pool.js";
+import type { BatchOutcome } from "../../../runtime/replication/requests.js";
 import { viewReasonText } from "../../../runtime/trace/view-reasons.js";
 import type { Slot } from "../log.js";
 import type { ReplicaState, ViewChangeTimer } from "../state.js";
@@ -143,21 +146,29 @@ function tooSlow(r: ReplicaState): string | null {
  * fit. One large request can cut a batch short, but then soon fills a batch itself. So the rule applies only while no
  * batch is half full. Unlike in Aardvark, which counts pre-prepares, the request must have waited for a round trip
  * when the pre-prepare arrived, because a pipeline's pre-prepares can overtake a relayed request.
+ *
+ * A lying primary could propose many batches at once, and then let them commit one by one. So a pre-prepare counts as
+ * having arrived only once a correct primary's pipeline would have had room for it.
  */
-export function noteLeftOut(r: ReplicaState, { proposedIn }: Slot, batch: Batch): void {
+export function noteLeftOut(r: ReplicaState, { seq, proposedIn }: Slot, batch: Batch, { requests }: BatchOutcome): void {
   const { config, viewTimer, pool } = r;
-  if (!config.resistsDelays || r.isPrimary || pool.size === 0 || proposedIn?.view !== r.view) return;
-  if (isHalfFull(r, batch)) viewTimer.halfFullIn = pool.intervals;
+  if (!config.resistsDelays || r.isPrimary || pool.size === 0) return;
+  const next = r.log.peek((seq + config.pipelineDepth) as SeqNum);
+  if (next?.proposedIn) next.proposedIn = { ...next.proposedIn, interval: pool.intervals };
+  if (proposedIn?.view !== r.view) return;
+  if (isHalfFull(r, batch, requests)) viewTimer.halfFullIn = pool.intervals;
   const longest = pool.longestLeftOut();
   if (longest === null || r.state.clients.isPast(longest.request)) return;
-  const wholeIntervals = proposedIn.interval - Math.max(longest.since, viewTimer.halfFullIn) - 1;
+  const wholeIntervals = proposedIn.interval - Math.max(longest.since, viewTimer.halfFullIn, pool.cutShortIn) - 1;
   if (wholeIntervals * config.statusIntervalMs >= ROUND_TRIP_SHARE * timeoutMs(r))
     viewTimer.leftOut = requestKey(longest.request);
 }
 
-function isHalfFull({ config }: ReplicaState, { bytes, commands }: Batch): boolean {
-  const operations = sum(commands, (command) => command.operations.length);
-  return 2 * bytes.length > config.batchBytesMax || 2 * operations > config.batchOperationsMax;
+/** Only the executed requests count, because a lying primary could pad its batches with old ones. */
+function isHalfFull({ config }: ReplicaState, batch: Batch, executed: BatchOutcome["requests"]): boolean {
+  const operations = executed.flatMap((request) => request.operations);
+  const bytes = executed.length === batch.commands.length ? batch.bytes.length : sum(operations, utf8Length);
+  return 2 * bytes > config.batchBytesMax || 2 * operations.length > config.batchOperationsMax;
 }
 
 function unfair(r: ReplicaState): string | null {
