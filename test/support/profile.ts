@@ -1,5 +1,8 @@
 // How much the tests try. CI does little work with a fixed seed, so that a commit always gets the same verdict. The nightly tier
 // runs the same files at their full size, with a new seed.
+//
+// A test that says "some run shows this" must not depend on the luck of a new seed. So `seeds` and `SEEDS` always begin with the
+// seeds of CI: if those runs show it, then the runs of every night show it too.
 
 const profile = process.env["BFT_TEST_PROFILE"] || "ci";
 if (profile !== "ci" && profile !== "nightly") throw new RangeError(`BFT_TEST_PROFILE must be ci or nightly, not ${profile}`);
@@ -10,15 +13,18 @@ if (!/^[1-9]\d{0,4}$/.test(seed)) throw new RangeError(`BFT_TEST_SEED must be a 
 /** The seed of fast-check and of all campaigns. A test that uses it must pass with every seed. */
 export const SEED = Number(seed);
 
+/** The seed of CI, and then `SEED` if that is another one. */
+export const SEEDS: readonly number[] = [...new Set([1, SEED])];
+
 /** Chooses a size, such as a number of runs or a list of protocols. */
 export function scaled<T>(ci: T, nightly: T): T {
   return profile === "ci" ? ci : nightly;
 }
 
-/** Returns consecutive seeds for a campaign. They begin at 1 in CI, and each other `SEED` has its own. */
+/** Returns the seeds of a campaign: 1 to `ciCount`, and then the consecutive seeds that belong to `SEED`. */
 export function seeds(ciCount: number, nightlyCount: number): readonly number[] {
-  const first = 1 + (SEED - 1) * nightlyCount;
-  return Array.from({ length: scaled(ciCount, nightlyCount) }, (_, index) => first + index);
+  const from = (first: number, length: number) => Array.from({ length }, (_, index) => first + index);
+  return [...new Set([...from(1, ciCount), ...from(1 + (SEED - 1) * nightlyCount, scaled(ciCount, nightlyCount))])];
 }
 
 /** Returns all rows of a matrix in the nightly tier, and the chosen ones in CI. */

@@ -4,6 +4,7 @@ import { type PbftMessage, pbftCodec } from "@bft/core/pbft";
 import { raftCodec } from "@bft/core/raft";
 import { expect } from "chai";
 import fc from "fast-check";
+import { SEEDS } from "../../../test/support/profile.js";
 import {
   batchNamed,
   certificateOf,
@@ -25,13 +26,14 @@ const refusal = (payload: Uint8Array) => {
 describe("the codec", () => {
   it("encodes and decodes every kind of message", () => {
     const kinds = new Set<string>();
-    fc.assert(
-      fc.property(anyMessage, (message) => {
-        kinds.add(message.kind);
-        expect(pbftCodec.decode(pbftCodec.encode(message))).to.deep.equal({ ok: true, message });
-      }),
-      { numRuns: 600 },
-    );
+    for (const seed of SEEDS)
+      fc.assert(
+        fc.property(anyMessage, (message) => {
+          kinds.add(message.kind);
+          expect(pbftCodec.decode(pbftCodec.encode(message))).to.deep.equal({ ok: true, message });
+        }),
+        { seed, numRuns: 600 },
+      );
     expect([...kinds].sort()).to.deep.equal(KINDS);
   });
 

@@ -3,6 +3,7 @@ import { bytesEqual, decodeWire, encodeWire, fromHex, utf8Length, type WireValue
 import { expect } from "chai";
 import fc from "fast-check";
 import { anyLengthText } from "../../../test/support/long-texts.js";
+import { SEEDS } from "../../../test/support/profile.js";
 import { quotedLength } from "../src/base/wire/text.js";
 import { plainDecode } from "./support/plain-decoder.js";
 
@@ -76,19 +77,20 @@ describe("the fast paths for bytes agree with plain loops", () => {
   it("on the value of a payload, or the reason to refuse it", () => {
     const outcomes = new Set<string>();
     const anyLimits = fc.record({ depthMax: fc.nat(5), itemsMax: fc.nat(60) });
-    fc.assert(
-      fc.property(wireValue, fc.array(patch, { maxLength: 2 }), anyLimits, (value, patches, limits) => {
-        const bytes = encodeWire(value);
-        for (const [place, others] of patches) {
-          const at = place % bytes.length;
-          bytes.set(others.subarray(0, bytes.length - at), at);
-        }
-        const decoded = decodeWire(bytes, limits);
-        deepStrictEqual(decoded, plainDecode(bytes, limits));
-        outcomes.add(decoded.ok ? "ok" : decoded.error.code);
-      }),
-      { numRuns: 3000 },
-    );
+    for (const seed of SEEDS)
+      fc.assert(
+        fc.property(wireValue, fc.array(patch, { maxLength: 2 }), anyLimits, (value, patches, limits) => {
+          const bytes = encodeWire(value);
+          for (const [place, others] of patches) {
+            const at = place % bytes.length;
+            bytes.set(others.subarray(0, bytes.length - at), at);
+          }
+          const decoded = decodeWire(bytes, limits);
+          deepStrictEqual(decoded, plainDecode(bytes, limits));
+          outcomes.add(decoded.ok ? "ok" : decoded.error.code);
+        }),
+        { seed, numRuns: 3000 },
+      );
     expect(outcomes, "success, and all eight reasons").to.have.lengthOf(9);
   });
 });

@@ -1,11 +1,13 @@
 import { CrashPoints } from "@bft/search";
 import { expect } from "chai";
-import { SEED, scaled } from "../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../test/support/profile.js";
 
 function usedIn(protocol: string, runs: number, crashes?: number) {
-  const search = new CrashPoints({ protocol, f: 1 }, { seed: SEED, crashes });
-  while (search.runs < runs) expect(search.next()).to.equal(null);
-  return [...search.used];
+  return SEEDS.flatMap((seed) => {
+    const search = new CrashPoints({ protocol, f: 1 }, { seed, crashes });
+    while (search.runs < runs) expect(search.next()).to.equal(null);
+    return [...search.used];
+  });
 }
 
 describe("crashes at chosen moments", () => {

@@ -5,7 +5,7 @@ import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { type Finding, planFor, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { SEED, scaled } from "../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../test/support/profile.js";
 import { Strategy } from "../src/driver/strategy.js";
 import { processesOf, signedBy } from "../src/replicas/processes.js";
 import { AsynchronousMachineView } from "../src/targets/machines/asynchronous.js";
@@ -13,19 +13,27 @@ import { MachineCluster } from "../src/targets/machines/cluster.js";
 import { PbftForger } from "../src/targets/machines/pbft-forger.js";
 import { TUNING } from "../src/tuning/table.js";
 
-function searched(pins: Pins, views: number, liars?: number, seed = SEED) {
+function searched(pins: Pins, views: number, liars: number | undefined, seed: number) {
   const search = viewSearchFor(pins, { seed, liars });
   let found: Finding | null = null;
   while (found === null && search.views < views) found = search.next();
   return { found, search };
 }
 
+/** Searches with each seed, and expects no finding. */
+function searchesInVain(protocol: string, views: number) {
+  return SEEDS.map((seed) => {
+    const { found, search } = searched({ protocol, f: 1 }, views, undefined, seed);
+    expect([found, search.unconfirmed]).to.deep.equal([null, 0]);
+    return search;
+  });
+}
+
 describe("the search view by view on real machines", () => {
   for (const protocol of PROTOCOL_NAMES)
     it(`breaks no rule of ${protocol}, and goes on from earlier views`, () => {
-      const { found, search } = searched({ protocol, f: 1 }, scaled(60, 240));
-      expect([found, search.unconfirmed]).to.deep.equal([null, 0]);
-      expect(search.deepest).to.be.greaterThan(3);
+      const depths = searchesInVain(protocol, scaled(60, 240)).map(({ deepest }) => deepest);
+      expect(Math.max(...depths)).to.be.greaterThan(3);
     });
 
   it("lets the twins of a lying primary show the backups different batches", () => {
@@ -42,9 +50,7 @@ describe("the search view by view on real machines", () => {
   });
 
   it("uses the faults of disks, checkpoints and a timely adversary against PBFT", () => {
-    const { found, search } = searched({ protocol: "pbft", f: 1 }, scaled(450, 1_500));
-    expect([found, search.unconfirmed]).to.deep.equal([null, 0]);
-    expect([...search.used]).to.include.members([
+    expect(searchesInVain("pbft", scaled(450, 1_500)).flatMap(({ used }) => [...used])).to.include.members([
       "crashes-within-steps",
       "power-failures",
       "lost-disks",

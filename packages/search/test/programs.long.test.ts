@@ -5,7 +5,7 @@ import { type Pins, PROBES, parseTranscript, shrinkSteps, simulate, writeTranscr
 import { judge, type Program, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { SEED, scaled } from "../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../test/support/profile.js";
 import { SmallEngine } from "../../sim/test/program/small-engine.js";
 import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
 import { protocolOf } from "../../sim/test/program/support.js";
@@ -74,16 +74,14 @@ describe("the search for programs", () => {
   });
 
   it("finds no fork in a correct engine, although twins, lies and restarts take effect", () => {
-    const { found, search } = searched(
-      protocolOf("correct", () => new SmallTendermint()),
-      scaled(60, 120),
-      SAFETY,
-      { seed: SEED },
-    );
-    expect(found).to.equal(null);
-    expect(search.target.counts.program.lies).to.include.keys("twin", "false-round");
-    expect([...search.used]).to.include.members(["restarts", "restarts-after-promises"]);
-    expect(search.target.counts.program.different).to.equal(null);
+    const protocol = protocolOf("correct", () => new SmallTendermint());
+    const used = SEEDS.flatMap((seed) => {
+      const { found, search } = searched(protocol, scaled(60, 120), SAFETY, { seed });
+      expect(found).to.equal(null);
+      expect(search.target.counts.program.different).to.equal(null);
+      return [...search.used, ...Object.keys(search.target.counts.program.lies)];
+    });
+    expect(used).to.include.members(["twin", "false-round", "restarts", "restarts-after-promises"]);
   });
 
   it("finds the stall of an engine that never resends, and few runs shrink it", () => {

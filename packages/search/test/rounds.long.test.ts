@@ -6,7 +6,7 @@ import { type Finding, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { SEED, scaled } from "../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../test/support/profile.js";
 import bullshark from "../../core/src/protocols/one-file/bullshark.js";
 import mysticeti from "../../core/src/protocols/one-file/mysticeti.js";
 import { added } from "../../sim/test/flaws/play.js";
@@ -26,9 +26,9 @@ const expectFork = (found: Finding | null) =>
 describe("the search round by round", () => {
   for (const protocol of ["bullshark", "mysticeti"])
     it(`finds nothing in ${protocol}, with liars, restarts and timely rounds`, () => {
-      const { search, found } = searched({ protocol, replicas: 4 }, scaled(100, 400), SEED);
-      expect(found).to.equal(null);
-      expect([...search.used]).to.include.members(["liars", "restarts", "timely-order"]);
+      const all = SEEDS.map((seed) => searched({ protocol, replicas: 4 }, scaled(100, 400), seed));
+      for (const { found } of all) expect(found).to.equal(null);
+      expect(all.flatMap(({ search }) => [...search.used])).to.include.members(["liars", "restarts", "timely-order"]);
     });
 
   it("finds the fork of aleo-commit, its transcript repeats it, and the repair survives it", () => {

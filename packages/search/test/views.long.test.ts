@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import { distinct, range, sum, type TraceEvent } from "@bft/core";
+import { range, sum, type TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
@@ -100,10 +100,8 @@ describe("the search view by view", () => {
     it(`writes scripts for ${name} that real replicas follow, also after steps that it has taken back`, async () => {
       const protocol = added(name, (await import(inProject(`test/fixtures/protocols/${name}.js`))).default);
       const setting = new Setting({ protocol, f: 1 });
-      // Few runs execute anything. So the nightly tier also has the seeds of CI, of which some do.
-      const chosen = distinct([...range(4, 1), ...seeds(4, 12)]);
       for (const play of [played, overturned])
-        expect(sum(chosen, (seed) => expectSameInSimulator(play(setting, seed), seed))).to.be.greaterThan(0);
+        expect(sum(seeds(4, 12), (seed) => expectSameInSimulator(play(setting, seed), seed))).to.be.greaterThan(0);
     }).timeout(300_000);
 
   it("rewinds a run until only one replica has its latest decision", () => {

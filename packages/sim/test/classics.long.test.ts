@@ -81,7 +81,6 @@ describe("classics in the simulator", () => {
     const classic = CLASSICS[name as ClassicName];
 
     it(`plays the transcript of a random attack on ${name} as the search does`, () => {
-      // Only one attack in thirty breaks Ben-Or, and each seed of the nightly tier must draw one.
       const broken = seeds(60, 400).filter((seed) => {
         const attack = randomAttack(classic, replicas, new Random(seed));
         const expected = play(classic, attack);

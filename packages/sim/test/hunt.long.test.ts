@@ -4,31 +4,31 @@ import { seeds } from "../../../test/support/profile.js";
 import { HUNTED } from "./support/hunted.js";
 
 const seedsOf = (protocol: string) => seeds(HUNTED[protocol] ?? 0, 30);
-const rangeOf = (some: readonly number[]) => `seeds ${some[0]} to ${some.at(-1)}`;
+
+/** The runs of CI's seeds must reach these numbers by themselves. */
+function expectVariety(protocol: string, seen: Readonly<Record<string, number>>): void {
+  for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(HUNTED[protocol] / 4);
+}
 
 describe("a hunt with at most f liars", () => {
-  const seen = { executed: 0, view: 0, crashes: 0, transfers: 0, lies: 0 };
-
   const hunted = seedsOf("pbft");
 
-  it(`finds no violation in ${rangeOf(hunted)}`, () => {
+  it(`finds no violation in ${hunted.length} runs with view changes, crashes, state transfers and lies`, () => {
+    const seen = { executed: 0, view: 0, crashes: 0, transfers: 0, lies: 0 };
     for (const seed of hunted) {
       const { violation, stats } = simulate(drawPlan(seed, {}));
       if (violation !== null) expect.fail(`${violation.checker}: ${violation.what}\nsee: bft sim replay --seed ${seed}`);
       for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += stats[key];
     }
-  });
-
-  it("includes view changes, crashes, state transfers and lies", () => {
-    expect(seen.executed).to.be.greaterThan(5 * hunted.length);
-    for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(hunted.length / 4);
+    expect(seen.executed).to.be.greaterThan(5 * HUNTED.pbft);
+    expectVariety("pbft", seen);
   });
 });
 
 describe("a hunt with many clients", () => {
   const hunted = seeds(3, 9);
 
-  it(`finds no violation in ${rangeOf(hunted)}`, () => {
+  it(`finds no violation in ${hunted.length} runs`, () => {
     const sizes = { clients: 12, requests: 60, pipeline: 1, batch: 32, "batch-bytes": 8_192, steps: 0 };
     const crowd = { ...sizes, trouble: 300, "delay-ms": 50, "timeout-ms": 600 };
     const pinned = Object.entries(crowd)
@@ -48,7 +48,7 @@ describe("a hunt with many clients", () => {
       if (violation !== null)
         expect.fail(`${violation.checker}: ${violation.what}\nsee: bft sim replay --seed ${seed} ${pinned}`);
     }
-    expect(spared).to.be.greaterThan(hunted.length);
+    expect(spared).to.be.greaterThan(3);
   });
 });
 
@@ -56,7 +56,7 @@ for (const protocol of ["hotstuff", "tendermint"] as const)
   describe(`a hunt in ${protocol} with at most f liars`, () => {
     const hunted = seedsOf(protocol);
 
-    it(`finds no violation in ${rangeOf(hunted)}`, () => {
+    it(`finds no violation in ${hunted.length} runs`, () => {
       const seen = { executed: 0, crashes: 0, lies: 0 };
       for (const seed of hunted) {
         const { violation, stats } = simulate(drawPlan(seed, { protocol }));
@@ -64,7 +64,7 @@ for (const protocol of ["hotstuff", "tendermint"] as const)
           expect.fail(`${violation.checker}: ${violation.what}\nsee: bft sim replay --protocol ${protocol} --seed ${seed}`);
         for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += stats[key];
       }
-      for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(hunted.length / 4);
+      expectVariety(protocol, seen);
     });
   });
 
@@ -72,7 +72,7 @@ for (const protocol of ["multipaxos", "raft"] as const) {
   describe(`a hunt in ${protocol}`, () => {
     const hunted = seedsOf(protocol);
 
-    it(`finds no violation in ${rangeOf(hunted)}`, () => {
+    it(`finds no violation in ${hunted.length} runs`, () => {
       const seen = { executed: 0, view: 0, crashes: 0, transfers: 0 };
       for (const seed of hunted) {
         const { violation, stats } = simulate(drawPlan(seed, { protocol }));
@@ -81,8 +81,8 @@ for (const protocol of ["multipaxos", "raft"] as const) {
         expect(stats.lies, "nobody lies unless it is pinned").to.equal(0);
         for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += stats[key];
       }
-      expect(seen.executed).to.be.greaterThan(5 * hunted.length);
-      for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(hunted.length / 4);
+      expect(seen.executed).to.be.greaterThan(5 * HUNTED[protocol]);
+      expectVariety(protocol, seen);
     });
 
     it("finds that one equivocating replica breaks agreement", () => {

@@ -3,7 +3,7 @@ import { addClassic } from "@bft/core/protocols";
 import type { ClassicOptions } from "@bft/search/classics";
 import { expect } from "chai";
 import fc from "fast-check";
-import { matrix, scaled } from "../../support/profile.js";
+import { matrix, SEEDS, scaled } from "../../support/profile.js";
 import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.js";
 import { generatedClassic } from "./classics/generated.js";
 import { weakenedCopiesOf } from "./classics/weakened.js";
@@ -25,7 +25,7 @@ function checkGenerated(numRuns: number): void {
     addClassic("./generated.js", classic);
     played += playedFindings("./generated.js", { ...size, seed, liars: [seed % 2, 3].slice(0, size.faults) }, 1_000).length;
   });
-  fc.assert(law, { numRuns });
+  for (const seed of SEEDS) fc.assert(law, { seed, numRuns });
   expect(played).to.be.above(numRuns);
 }
 

@@ -1,6 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
 import fc from "fast-check";
+import { SEEDS } from "../../../../test/support/profile.js";
 import { drawChart } from "../../src/chart/draw.js";
 import { chartMermaid } from "../../src/chart/mermaid.js";
 import type { Selection } from "../../src/chart/selection.js";
@@ -100,24 +101,25 @@ const selection: fc.Arbitrary<Selection> = fc.oneof(
 describe("the chart of random events", () => {
   it("can be drawn without errors", () => {
     let charts = 0;
-    fc.assert(
-      fc.property(
-        fc.array(event, { minLength: 5, maxLength: 80, size: "max" }),
-        selection,
-        kind("pbft", "raft", "multipaxos"),
-        (events, wanted, protocol) => {
-          const result = drawChart({ protocol, replicas: 4, faults: 1 }, wanted, (observe) => events.forEach(observe));
-          if (!result.ok) return;
-          charts += 1;
-          const { chart } = result;
-          for (const { sentRow, arrivedRow } of chart.messages)
-            expect(arrivedRow ?? sentRow).to.be.within(sentRow, chart.rows.length - 1);
-          for (const line of chartLines(chart, 80)) expect(lineWidth(line)).to.be.at.most(80);
-          for (const render of [chartSvg, chartMermaid]) expect(render(chart)).to.not.match(/\bNaN\b|\bundefined\b/);
-        },
-      ),
-      { numRuns: 500 },
-    );
+    for (const seed of SEEDS)
+      fc.assert(
+        fc.property(
+          fc.array(event, { minLength: 5, maxLength: 80, size: "max" }),
+          selection,
+          kind("pbft", "raft", "multipaxos"),
+          (events, wanted, protocol) => {
+            const result = drawChart({ protocol, replicas: 4, faults: 1 }, wanted, (observe) => events.forEach(observe));
+            if (!result.ok) return;
+            charts += 1;
+            const { chart } = result;
+            for (const { sentRow, arrivedRow } of chart.messages)
+              expect(arrivedRow ?? sentRow).to.be.within(sentRow, chart.rows.length - 1);
+            for (const line of chartLines(chart, 80)) expect(lineWidth(line)).to.be.at.most(80);
+            for (const render of [chartSvg, chartMermaid]) expect(render(chart)).to.not.match(/\bNaN\b|\bundefined\b/);
+          },
+        ),
+        { seed, numRuns: 500 },
+      );
     expect(charts, "enough of the runs have a chart").to.be.above(100);
   });
 });

@@ -3,6 +3,7 @@ import { newModel, observe, type WatchAction } from "@bft/cluster/model/observe"
 import { range } from "@bft/core";
 import { expect } from "chai";
 import fc from "fast-check";
+import { SEEDS } from "../../../../test/support/profile.js";
 import {
   facts,
   isBusy,
@@ -206,7 +207,7 @@ describe("the dashboard's verdict and its notes", () => {
       const wrong = sentencesOf(world).filter((each) => !isTrue(world, each));
       expect(wrong, wrong.join(". ")).to.deep.equal([]);
     }
-    fc.assert(fc.property(worlds, check), { numRuns: 3000 });
+    for (const seed of SEEDS) fc.assert(fc.property(worlds, check), { seed, numRuns: 3000 });
     expect([...unused].map(([text]) => text)).to.deep.equal([]);
   });
 

@@ -6,7 +6,7 @@ import { runEach } from "../support/crash-hunt-seeds.js";
 const SEEDS = seeds(40, 400);
 
 describe("Raft without any timing assumptions", () => {
-  it(`stays safe (seeds ${SEEDS[0]} to ${SEEDS.at(-1)})`, () => {
+  it(`stays safe (${SEEDS.length} seeds)`, () => {
     runEach(SEEDS, (seed) => explore(RAFT, seed, { wait: "election", tick: "heartbeat" }));
   });
 });

@@ -24,7 +24,7 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { behaviourOf, behavioursOf } from "@bft/lies";
 import { expect } from "chai";
-import { matrix, SEED } from "../../../../test/support/profile.js";
+import { matrix, SEEDS } from "../../../../test/support/profile.js";
 import { portsOf } from "../../../core/test/support/keys.js";
 import { ANY_ORDER } from "../../../core/test/support/session.js";
 import { contextOf } from "../support.js";
@@ -179,8 +179,9 @@ describe("a liar among crash-tolerant replicas", () => {
         let [executed, read, refused] = [0, 0, 0];
         // After a huge term, Raft soon falls silent, so enough messages take more runs.
         const casts = range(name === "huge-view" ? 5 : 1).flatMap(() => castsWith(name));
-        for (const [seed, cast] of casts.entries()) {
-          const chaos = new Chaos(protocol, new Map(cast), seed + SEED - 1);
+        const runs = SEEDS.flatMap((first) => casts.map((cast, index) => ({ cast, seed: first + index - 1 })));
+        for (const { cast, seed } of runs) {
+          const chaos = new Chaos(protocol, new Map(cast), seed);
           for (let i = 0; i < STEPS; i++) chaos.step();
           executed += chaos.executed;
           read += chaos.messages.read;

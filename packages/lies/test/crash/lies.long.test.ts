@@ -2,7 +2,7 @@ import { getOrCreate, type TraceEvent } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
 import { type SimulationReport, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { crossed, seeds } from "../../../../test/support/profile.js";
+import { crossed, scaled, seeds } from "../../../../test/support/profile.js";
 import {
   acceptorRestarts,
   atWork,
@@ -192,7 +192,8 @@ describe("lies in different protocols", () => {
     for (const [name, liar] of crossed(RANDOM, protocol === "raft" ? [0, 1] : [1, 0]))
       it(`\`${name}\` by replica ${liar} causes no exception (${protocol})`, () => {
         let lies = 0;
-        for (const seed of seeds(name === "flood" ? 2 : 4, RARE.includes(name) ? 4 : 16)) {
+        const runs = scaled(name === "flood" ? 2 : 4, RARE.includes(name) ? 4 : 16);
+        for (const seed of seeds(runs, runs)) {
           const broken: string[] = [];
           const plan = planOf({ protocol, situation: leaderStops, seed, core: [], liar: { replica: liar, behaviour: name } });
           const watch = (event: TraceEvent) => void (event.kind === "broke" && broken.push(event.error));

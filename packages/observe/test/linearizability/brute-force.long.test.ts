@@ -2,7 +2,7 @@ import type { OperationResult } from "@bft/core";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
 import fc from "fast-check";
-import { scaled } from "../../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../../test/support/profile.js";
 import { check, Sequential, serviceNamed } from "./support.js";
 
 /** Tries every order of the requests, with and without each unanswered one. */
@@ -116,16 +116,17 @@ describe("the linearizability search", () => {
   for (const [title, service, pieces, answeredOfTen] of cases)
     it(`agrees with brute force on random histories of ${title}`, () => {
       const seen = new Set<boolean>();
-      fc.assert(
-        fc.property(histories(pieces, answeredOfTen), (history) => {
-          const holds = linearizable(history, service);
-          seen.add(holds);
-          const verdict = check(history, service);
-          expect(verdict.verdict).to.equal(holds ? "linearizable" : "violated");
-          if (verdict.verdict === "violated") expect(linearizable(verdict.offending, service)).to.equal(false);
-        }),
-        { numRuns: scaled(200, 1_400) },
-      );
+      for (const seed of SEEDS)
+        fc.assert(
+          fc.property(histories(pieces, answeredOfTen), (history) => {
+            const holds = linearizable(history, service);
+            seen.add(holds);
+            const verdict = check(history, service);
+            expect(verdict.verdict).to.equal(holds ? "linearizable" : "violated");
+            if (verdict.verdict === "violated") expect(linearizable(verdict.offending, service)).to.equal(false);
+          }),
+          { seed, numRuns: scaled(200, 1_400) },
+        );
       expect([...seen]).to.have.members([true, false]);
     });
 });

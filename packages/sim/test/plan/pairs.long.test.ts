@@ -1,7 +1,7 @@
 import { range, stakeOf, type TraceEvent, truthy, without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { matrix, seeds } from "../../../../test/support/profile.js";
+import { matrix, SEEDS, seeds } from "../../../../test/support/profile.js";
 import { canCombine, FEATURES, type Feature } from "../../src/plan/features.js";
 import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
@@ -80,21 +80,29 @@ function played(drawn: Plan) {
 
 const pairsOf = (features: readonly Feature[]) => features.flatMap((a, index) => features.slice(index + 1).map((b) => [a, b]));
 
+/** Plays those plans that can add one of the `wanted` pairs or milestones. Returns the ones that no plan had. */
+function missingAfter(protocol: string, wanted: readonly string[], chosen: readonly number[]): readonly string[] {
+  const missing = new Set(wanted);
+  for (const seed of chosen) {
+    const absent = without(LOADS, ...drawLoads(seed, {}));
+    const canAddPair = [...missing].some((pair) => !absent.some((load) => pair.includes(load)));
+    if (!canAddPair) continue;
+    const { features, struck } = played(drawPlan(seed, { protocol, mode: "mixed" }));
+    for (const each of [...pairsOf(features), ...struck]) missing.delete(String(each));
+  }
+  return [...missing];
+}
+
 describe("mixed plans", () => {
   for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "raft")) {
     const possible = pairsOf(FEATURES).filter((pair) => canCombine(protocol, pair));
 
     it(`run all ${possible.length} pairs of features that ${protocol} can have, and strike at each milestone`, function () {
       this.timeout(0);
-      const missing = new Set([...possible.map(String), ...MILESTONES]);
-      for (const seed of seeds(SEEDS_MAX, SEEDS_MAX)) {
-        const absent = without(LOADS, ...drawLoads(seed, {}));
-        const canAddPair = [...missing].some((pair) => !absent.some((load) => pair.includes(load)));
-        if (!canAddPair) continue;
-        const { features, struck } = played(drawPlan(seed, { protocol, mode: "mixed" }));
-        for (const each of [...pairsOf(features), ...struck]) missing.delete(String(each));
-      }
-      expect([...missing]).to.deep.equal([]);
+      const all = [...possible.map(String), ...MILESTONES];
+      // The plans of a new seed must break no rule either, but may miss a pair.
+      const [missing] = SEEDS.map((seed) => missingAfter(protocol, all, range(SEEDS_MAX, 1 + (seed - 1) * SEEDS_MAX)));
+      expect(missing).to.deep.equal([]);
     });
   }
 
