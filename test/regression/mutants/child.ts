@@ -35,16 +35,14 @@ function hunted(simulator: Simulator, ground: Ground, limits: Limits): Report {
     if (!parsed.ok) return { kind: "failed", why: parsed.error };
     const { plan } = parsed.transcript;
     report({ kind: "running", seed: plan.seed });
-    // A search has chosen the time limit to suit the timers of its run.
+    // A hunt has already chosen the time limit of its transcript.
     return simulated(simulator, plan.seed, ground.kind === "scenario" ? hurried(plan) : plan, limits);
   }
   const { kind, seeds, pins } = ground;
   for (const seed of seeds) {
     report({ kind: "running", seed });
     const result =
-      kind === "random-plans"
-        ? simulated(simulator, seed, hurried(simulator.drawPlan(seed, pins)), limits)
-        : searched(simulator, seed, kind, { f: 1, ...pins });
+      kind === "random-plans" ? drawn(simulator, seed, pins, limits) : searched(simulator, seed, kind, { f: 1, ...pins });
     if (result.kind === "caught") return result;
   }
   return { kind: "survived" };
@@ -54,6 +52,15 @@ function simulated({ simulate }: Simulator, seed: number, plan: Plan, limits: Li
   const { violation } = simulate(plan, null, [() => ending(limits)]);
   if (violation === null || violation.checker === END) return { kind: "survived" };
   return { kind: "caught", by: caughtBy(seed, violation) };
+}
+
+function drawn(simulator: Simulator, seed: number, pins: Pins, limits: Limits): Report {
+  const plan = hurried(simulator.drawPlan(seed, pins));
+  const result = simulated(simulator, seed, plan, limits);
+  if (result.kind !== "caught") return result;
+  const purpose = "The mutants that name this plan in seeds.json break a rule in it.";
+  const transcript = simulator.writeTranscript({ purpose, plan, violated: null, trace: null });
+  return { kind: "caught", by: { ...result.by, transcript } };
 }
 
 function searched(simulator: Simulator, seed: number, search: Search, pins: Pins): Report {

@@ -16,15 +16,18 @@ export interface Catch {
   readonly what: string;
   /** In virtual time. Recorded catches do not have it. */
   readonly atMs?: number;
-  /** The search that has found the run. Any change of a search gives its seeds other runs, so `transcript` has the run. */
+  /** The search that has found the run, unless it is a random plan or a scenario. */
   readonly search?: Search;
+  /** The run of a new catch. Its seed stands for another run as soon as a search, a lie or a fault changes. */
   readonly transcript?: string;
+  /** Of a recorded random plan: its name in the folder `plans`. Mutants that the same plan catches share the file. */
+  readonly plan?: string;
 }
 
 /** The runs in which a mutant is hunted. */
 export type Ground = Readonly<
   | { kind: "random-plans" | Search; seeds: readonly number[]; pins: Pins }
-  /** A `scenario` was written by hand, and a `transcript` by a search. */
+  /** A `scenario` was written by hand, and a `transcript` by a hunt. */
   | { kind: "scenario" | "transcript"; text: string }
   /** Everything within so many views, for at most so much processor time. */
   | { kind: "complete"; pins: Pins; views: number; timeouts: number; ms: number }

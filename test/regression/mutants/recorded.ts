@@ -1,5 +1,6 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { groupBy } from "@bft/core";
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { groupBy, without } from "@bft/core";
 import { inProject } from "../../support/project.js";
 import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.js";
 import { SCRIPTED } from "./catalogue/pinned.js";
@@ -8,11 +9,14 @@ import type { Mutant } from "./mutant.js";
 
 const seedsFile = inProject("test", "regression", "mutants", "seeds.json");
 const transcriptOf = (mutant: string) => inProject("test", "regression", "mutants", "transcripts", `${mutant}.txt`);
+const plansFolder = inProject("test", "regression", "mutants", "plans");
+const planFile = (plan: string) => `${plansFolder}/${plan}.txt`;
 
 /** The one run that has caught the mutant. */
-export function groundBy(mutant: Mutant, { seed, search, transcript }: Catch): Ground {
-  if (search === undefined) return groundOf(mutant, [seed]);
-  return { kind: "transcript", text: transcript ?? readFileSync(transcriptOf(mutant.name), "utf8") };
+export function groundBy(mutant: Mutant, { plan, transcript }: Catch): Ground {
+  if (SCRIPTED.has(mutant.name)) return groundOf(mutant, []);
+  const file = plan === undefined ? transcriptOf(mutant.name) : planFile(plan);
+  return { kind: "transcript", text: transcript ?? readFileSync(file, "utf8") };
 }
 
 /** Returns the first run that catches each mutant, as found by the last hunt. */
@@ -23,22 +27,31 @@ export function readCatches(): Map<string, Catch> {
 /** Replaces the record of a mutant, or deletes it if `by` is null. Also removes mutants that have left the catalogue. */
 export function recordCatch(mutant: string, by: Catch | null): void {
   const catches = readCatches();
-  if (by?.search === undefined) rmSync(transcriptOf(mutant), { force: true });
-  if (by?.transcript !== undefined) writeFileSync(transcriptOf(mutant), by.transcript);
+  rmSync(transcriptOf(mutant), { force: true });
   if (by === null) catches.delete(mutant);
   else {
-    const { seed, search, checker, what } = by;
-    catches.set(mutant, { seed, ...(search && { search }), checker, what });
+    const { seed, checker, what } = by;
+    catches.set(mutant, { seed, ...saveRun(mutant, by), checker, what });
   }
   // In the order of their names, so that the file stays the same if a mutant moves in the catalogue.
   const known = [...catches].filter(([name]) => MUTANTS.some((each) => each.name === name)).sort(([a], [b]) => (a < b ? -1 : 1));
   writeFileSync(seedsFile, `${JSON.stringify(Object.fromEntries(known), null, 2)}\n`);
+  const inUse = known.map(([, { plan }]) => `${plan}.txt`);
+  for (const file of without(readdirSync(plansFolder), ...inUse)) rmSync(`${plansFolder}/${file}`);
+}
+
+/** Returns the fields by which `groundBy` finds the run again. A scenario has its own file already. */
+function saveRun(mutant: string, { seed, search, transcript }: Catch): Pick<Catch, "search" | "plan"> {
+  if (transcript === undefined) return {};
+  const plan = `${seed}-${createHash("sha256").update(transcript).digest("hex").slice(0, 6)}`;
+  writeFileSync(search === undefined ? planFile(plan) : transcriptOf(mutant), transcript);
+  return search === undefined ? { plan } : { search };
 }
 
 export function describeMutant(mutant: Mutant, found: Catch | undefined): string {
   const script = SCRIPTED.get(mutant.name);
   const pinned = Object.entries(pinsOf(mutant)).map(([option, value]) => ` ${option}=${value}`);
-  const drawn = found?.search === undefined ? `seed ${found?.seed}` : `a transcript of the search ${found.search}`;
+  const drawn = found?.search === undefined ? `plan ${found?.plan}` : `a transcript of the search ${found.search}`;
   const how = script === undefined ? `${drawn}${pinned.join("")}` : `scenario ${script}`;
   const result = found === undefined ? "survives" : `caught by ${found.checker}, ${how}`;
   return `${mutant.name} (${mutant.section}): ${mutant.what}; ${result}`;

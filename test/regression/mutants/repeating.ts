@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
+import { drawPlan, parseTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { HUNTED } from "../../../packages/sim/test/support/hunted.js";
-import { SEED } from "../../support/profile.js";
 import { type Catch, type Ground, hunt } from "./hunt.js";
 import type { Mutant } from "./mutant.js";
 import { groundBy, readCatches } from "./recorded.js";
@@ -17,10 +18,11 @@ export async function replay(mutant: Mutant): Promise<Catch | null> {
 }
 
 /** Whether the simulator's own tests have this run. They give the cluster more time to recover. */
-function isCovered({ protocol }: Mutant, { seed, checker }: Catch, ground: Ground): boolean {
-  const isPlain =
-    ground.kind === "random-plans" && Object.keys(ground.pins).every((option) => ["protocol", "rests"].includes(option));
-  return isPlain && SEED === 1 && seed <= (HUNTED[protocol] ?? 0) && checker !== "liveness";
+function isCovered({ protocol }: Mutant, { seed, checker, plan }: Catch, ground: Ground): boolean {
+  if (plan === undefined || !("text" in ground) || seed > (HUNTED[protocol] ?? 0) || checker === "liveness") return false;
+  const saved = parseTranscript(ground.text);
+  const hunted = drawPlan(seed, { protocol, rests: false });
+  return saved.ok && isDeepStrictEqual({ ...saved.transcript.plan, heal: hunted.heal }, hunted);
 }
 
 /** Repeats the recorded runs of these mutants. Call it inside `describe`. */

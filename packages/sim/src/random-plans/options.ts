@@ -126,7 +126,7 @@ function drawScene(seed: number, pins: Pins) {
 const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) => pins[name] === undefined);
 
 /**
- * By default, seeds up to 200 lack these features, because the planted bugs' seeds.json relies on their runs.
+ * By default, seeds up to 200 lack these features, because tests and examples rely on their runs.
  */
 const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
