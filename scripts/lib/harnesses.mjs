@@ -25,6 +25,7 @@ export const HARNESSES = {
   campaign: {
     named: {
       mutants: harness("test/regression/mutants/main.ts", "does the simulator find the bugs that we plant in the core?"),
+      screens: harness("packages/cli/test/account/campaign.ts", "is everything true that the screens say about new random runs?"),
       sweep: harness("test/campaigns/crashes/main.ts", "does a cluster survive a crash at each of its writes?", ENDS_LEFTOVERS),
       soak: harness("test/campaigns/soak/main.ts", "does a real cluster survive hours of faults?"),
       members: harness("test/campaigns/soak/members.ts", "does a cluster survive reconfigurations under load and faults?"),

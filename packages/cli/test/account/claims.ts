@@ -1,6 +1,7 @@
 import { range, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { answerIn, type Said, Truth } from "./truth.js";
+import { answerIn, type RequestId, type Said, Truth } from "./truth.js";
+import { idsIn, matches, pattern } from "./words.js";
 
 /** Where a sentence stands. Outside the figure, it can be about any view. */
 export interface Place {
@@ -9,37 +10,14 @@ export interface Place {
   /** 0 for a proposal, and 1 or 2 for a vote. */
   readonly place: number;
   /** The request that the screen follows. After a fork, the other side has another one. */
-  readonly request: { readonly client: string; readonly timestamp: number } | null;
+  readonly request: RequestId | null;
   readonly quorum: number;
   readonly answers: number;
 }
 
-const IDS = "[Rr]eplicas? (\\d+(?:(?:, | and | to )\\d+)*)";
-const QUOTED = '(?:(?:two|3) copies of )?"[^"]*"(?: then "[^"]*"| and \\d+ more)?';
-const UNQUOTED =
-  "(?:made-up proposal|proposal of unknown content|proposal without new requests|replica's request to join|empty proposal)";
-const NAME = `((?:(?:another |a falsified )?${QUOTED}|(?:an?|another) ${UNQUOTED})(?: \\(\\d+\\))?)`;
-const SEQ = "(?:[Ss]equence number|[Ii]ndex|[Ii]nstance|[Hh]eight)";
-/** How a request was skipped. The reason after it follows from the replica's own table. */
-const HOW = `(as a repeat of ${SEQ} \\d+|for good|for now)(?:: [\\w ]+)?`;
 /** The role of a proposer, with its view if it has been replaced. */
 const ROLE = "the \\w+(?: of the earlier \\w+ (\\S+))?";
-const VALUE = '"?([^"]*)"?';
 
-export function idsIn(text: string): number[] {
-  return text.split(/, | and /).flatMap((part) => {
-    const [first = 0, last = first] = part.split(" to ").map(Number);
-    return range(last - first + 1, first);
-  });
-}
-
-export const pattern = (text: string, flags = "") =>
-  new RegExp(
-    text.replaceAll("HOW", HOW).replaceAll("IDS", IDS).replaceAll("NAME", NAME).replaceAll("SEQ", SEQ).replaceAll("VALUE", VALUE),
-    flags,
-  );
-const parts = (text: string, each: string) =>
-  [...text.matchAll(pattern(each, "g"))].map((match) => match.slice(1) as [string, string, string]);
 const every = (ids: string, holds: (id: number) => boolean) => idsIn(ids).every(holds);
 
 function placeOf({ truth }: Place, name: string): number {
@@ -47,7 +25,7 @@ function placeOf({ truth }: Place, name: string): number {
 }
 
 function hasSent({ truth, view }: Place, place: number, from: string, text: string): boolean {
-  const versions = parts(text, "NAME to IDS");
+  const versions = matches(text, "NAME to IDS");
   const isSent = (name: string, to: number) =>
     truth.messages(place, view, name).some((each) => each.from === Number(from) && each.to.includes(to));
   const named = versions.flatMap(([, ids]) => idsIn(ids));
@@ -69,8 +47,8 @@ function hasSaid({ truth, view }: Place, id: number, kind: string): boolean {
 }
 
 const hasDiverged = ({ truth }: Place, text: string) =>
-  parts(text, "IDS executed NAME").every(([ids, name]) => every(ids, (id) => truth.hasExecuted(id, name))) &&
-  parts(text, "IDS skipped NAME").every(([ids, name]) => every(ids, (id) => truth.hasSkipped(id, name))) &&
+  matches(text, "IDS executed NAME").every(([ids, name]) => every(ids, (id) => truth.hasExecuted(id, name))) &&
+  matches(text, "IDS skipped NAME").every(([ids, name]) => every(ids, (id) => truth.hasSkipped(id, name))) &&
   new Set(text.split(", but ").map((part) => part.replace(pattern("IDS"), ""))).size > 1;
 
 function isMissing(p: Place, at: number, id: number, why: string): boolean {
@@ -91,6 +69,7 @@ const hasProposed = ({ truth, view }: Place, id: string, name: string) =>
 
 function hasRole({ truth, view }: Place, earlier?: string): boolean {
   if (earlier === undefined) return true;
+  if (view === null) return false;
   const proposedAt = Math.min(...truth.messages(0, view).map(({ at }) => at));
   return earlier === viewName(view) && truth.all("view-entered").some((next) => next.view > view && next.at <= proposedAt);
 }
@@ -122,7 +101,7 @@ const CLAIMS: readonly Claim[] = [
   [
     "The next step began before this request",
     ({ truth }) => {
-      const askedAt = truth.all("invoked").at(-1).at;
+      const askedAt = truth.all("invoked").at(-1)?.at ?? 0;
       return truth.all("sent").some(({ at, statement }) => at < askedAt && !("digest" in statement));
     },
   ],
@@ -218,7 +197,7 @@ const CLAIMS: readonly Claim[] = [
     ({ truth, view, place, quorum }, text) =>
       // A replica gets only two prepares, because the third vote is the pre-prepare.
       !(truth.run.protocol === "pbft" && text.includes(" prepares ")) &&
-      parts(text, "IDS gets? (\\d+) \\w+ for NAME").every(
+      matches(text, "IDS gets? (\\d+) \\w+ for NAME").every(
         ([ids, count, name]) =>
           Number(count) === quorum && every(ids, (id) => truth.voters(id, place, view, name).length >= quorum),
       ),
@@ -234,13 +213,13 @@ const CLAIMS: readonly Claim[] = [
       Number(needed) === p.quorum &&
       Number(count) < p.quorum &&
       (p.place < 0 || p.truth.voters(Number(at), p.place, p.view, null).length >= Number(count)) &&
-      parts(missing, "IDS \\(([^)]*)\\)").every(([ids, why]) => every(ids, (id) => isMissing(p, Number(at), id, why))),
+      matches(missing, "IDS \\(([^)]*)\\)").every(([ids, why]) => every(ids, (id) => isMissing(p, Number(at), id, why))),
   ],
   [
     "It takes (\\d+) .*, but replica (\\d+), the next primary, has only (\\d+)\\. Missing: (.*)",
     ({ truth, view, quorum }, needed, at, count, missing) => {
       const askers = truth.askers(Number(at), view);
-      const lacking = parts(missing, "IDS \\(").flatMap(([ids]) => idsIn(ids));
+      const lacking = matches(missing, "IDS \\(").flatMap(([ids]) => idsIn(ids));
       return (
         Number(needed) === quorum &&
         Number(at) === (view ?? 0) % truth.run.replicas &&
@@ -309,8 +288,13 @@ const CLAIMS: readonly Claim[] = [
     "The client has no answer: it needs .*",
     ({ truth, request }) => {
       const answers = truth.all("answered").filter(({ seq }) => seq === truth.seq);
-      const isOpen = ({ client, timestamp }) => !answers.some((each) => each.client === client && each.timestamp === timestamp);
-      return isOpen(request) && (answers.length === 0 || truth.executed.some(({ requests }) => requests.some(isOpen)));
+      const isOpen = ({ client, timestamp }: RequestId) =>
+        !answers.some((each) => each.client === client && each.timestamp === timestamp);
+      return (
+        request !== null &&
+        isOpen(request) &&
+        (answers.length === 0 || truth.executed.some(({ requests }) => requests.some(isOpen)))
+      );
     },
   ],
   [
@@ -332,7 +316,7 @@ const CLAIMS: readonly Claim[] = [
   [
     "(?:So far, the lie has failed|The lie failed): (.*)",
     ({ truth, quorum }, why) => {
-      const [name] = parts(why, "only NAME got them")[0] ?? [];
+      const [name] = matches(why, "only NAME got them")[0] ?? [];
       const hasQuorum = (id: number) => truth.voters(id, 1, null, name ?? null).length >= quorum;
       return (
         !truth.hasDiverged && !why.includes(" prepares") && (name === undefined || range(truth.run.replicas).some(hasQuorum))
@@ -411,16 +395,20 @@ const CLAIMS: readonly Claim[] = [
 
 const COMPILED = CLAIMS.map(([text, holds]) => [pattern(`^${text}\\.?$`), holds] as const);
 
-/** How often each claim has been checked. */
-export const used = CLAIMS.map(([text]) => ({ text, count: 0 }));
+const sentencesIn = (text: string) => text.split(/(?<=\.) (?=[A-Z])(?!Missing)/);
+const claimOf = (sentence: string) => COMPILED.find(([known]) => known.test(sentence));
 
 /** Returns the sentences of `text` that are false, or that no claim knows. */
 export function falseSentences(text: string, place: Place): readonly string[] {
-  return text.split(/(?<=\.) (?=[A-Z])(?!Missing)/).filter((sentence) => {
-    const index = COMPILED.findIndex(([known]) => known.test(sentence));
-    const [known, holds] = COMPILED[index] ?? [];
+  return sentencesIn(text).filter((sentence) => {
+    const [known, holds] = claimOf(sentence) ?? [];
     const groups = known?.exec(sentence.replace(/\.$/, ""))?.slice(1);
-    if (used[index] !== undefined) used[index].count += 1;
     return groups === undefined || !holds?.(place, ...groups);
   });
+}
+
+/** Returns the patterns of the claims that none of these texts makes. */
+export function unusedClaims(texts: Iterable<string>): readonly string[] {
+  const used = new Set([...texts].flatMap(sentencesIn).map(claimOf));
+  return CLAIMS.flatMap(([text], index) => (used.has(COMPILED[index]) ? [] : text));
 }

@@ -1,3 +1,4 @@
+import type { Fault } from "@bft/basics/faults";
 import type { TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Account, Ledger, rulesOf } from "@bft/observe/account";
@@ -33,8 +34,8 @@ export function accountsAfter(
   return ledger.takeChanged().flatMap((seq) => ledger.accountOf(seq) ?? []);
 }
 
-export const lying = (behaviour: string, ...replicas: number[]): Order => ({ kind: "byzantine", replicas, behaviour });
-export const killing = (...replicas: number[]): Order => ({ kind: "kill", replicas });
+export const lying = (behaviour: string | null, ...replicas: number[]): Fault => ({ kind: "byzantine", replicas, behaviour });
+export const killing = (...replicas: number[]): Fault => ({ kind: "kill", replicas });
 
 /** The dashboard after these orders, at the end of its replay of the newest number. */
 export function showing(state: DashboardState, orders: readonly (Order | string)[]): DashboardState {

@@ -1,10 +1,6 @@
 import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH, without } from "@bft/core";
-import { historyItems } from "../../src/dashboard/history/history.js";
-import { lineText } from "../../src/terminal/line.js";
-import { idsIn, pattern } from "./claims.js";
-import type { RandomRun } from "./random-run.js";
-import { answerIn, Truth } from "./truth.js";
-import { watched } from "./watched.js";
+import { answerIn, type Of, Truth } from "./truth.js";
+import { idsIn, matches, pattern } from "./words.js";
 
 type HistoryClaim = readonly [pattern: string, holds: (truth: Truth, ...groups: string[]) => boolean];
 
@@ -41,7 +37,11 @@ function hasCommitted({ run, events, seq }: Truth, before: string): boolean {
   return +before === seq - 1 && new Truth(run, +before, events).executed.some(({ chain }) => chain?.at(-1)?.seq === seq);
 }
 
-const isLate = ({ executed }, id) => executed.find(({ replica }) => replica === id).at > executed[0].at + 1000;
+function isLate({ executed }: Truth, id: number): boolean {
+  const [first] = executed;
+  const own = executed.find(({ replica }) => replica === id);
+  return own !== undefined && first !== undefined && own.at > first.at + 1000;
+}
 
 /** The clauses after a request's name. `truth` is about its number. */
 const CLAUSES: readonly HistoryClaim[] = [
@@ -65,7 +65,7 @@ const CLAUSES: readonly HistoryClaim[] = [
 /** A crash after the decision has had no part in it. */
 function hasCrashedInTime(truth: Truth, id: number): boolean {
   const decision = truth.executed.find(({ replica }) => !truth.wasSetToLie(replica)) ?? truth.executed.at(-1);
-  return truth.all("crashed").some(({ replica, at }) => replica === id && at <= decision.at);
+  return truth.all("crashed").some(({ replica, at }) => replica === id && decision !== undefined && at <= decision.at);
 }
 
 function isRequestTrue(truth: Truth, text: string): boolean {
@@ -77,7 +77,7 @@ function isRequestTrue(truth: Truth, text: string): boolean {
   const [name = "", value] = first.replace(": the client accepted a wrong answer", "").split(" → ");
   const isAnswered =
     value === undefined || truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value);
-  const isOfBatch = ({ requests, skipped = [] }) =>
+  const isOfBatch = ({ requests, skipped = [] }: Of<"executed">) =>
     skipped.length > 0 &&
     [...requests.map(({ operations }) => operations[0]), ...skipped.map(({ operation }) => operation)].includes(name);
   const isOneOfMany = truth.executed.some(isOfBatch);
@@ -103,7 +103,7 @@ function areLinksTrue(truth: Truth, text: string, what?: string): boolean {
   return (
     all.length > 0 &&
     all.every(
-      ([, among, from = among, to = among, back]) =>
+      ([, among = "", from = among, to = among, back]) =>
         hasChanged(truth, from, to, what) && (back === undefined || hasChanged(truth, to, from, what)),
     )
   );
@@ -142,10 +142,10 @@ const CLAIMS: readonly HistoryClaim[] = [
   [
     "A race: (.*)\\.",
     (truth, text) =>
-      [...text.matchAll(/client (\d+) (?:got "([^"]*)"|has no answer) for "([^"]*)"/g)].every(([, client, value, operation]) => {
+      matches(text, 'client (\\d+) (?:got "([^"]*)"|has no answer) for "([^"]*)"').every(([client, value, operation]) => {
         const request = truth.all("invoked").find((each) => each.client === +client && each.operations[0] === operation);
-        const answer = truth.all("answered").find((each) => each.client === +client && each.timestamp === request.timestamp);
-        return (answer && answerIn(answer)) === value;
+        const answer = truth.all("answered").find((each) => each.client === +client && each.timestamp === request?.timestamp);
+        return request !== undefined && (answer && answerIn(answer)) === value;
       }),
   ],
   [
@@ -222,10 +222,3 @@ function holds(claims: readonly HistoryClaim[], truth: Truth, text: string): boo
 }
 
 export const isTrueItem = (truth: Truth, text: string) => holds(CLAIMS, truth, text);
-
-/** Returns the items of the dashboard's history that are false, or that no claim knows. */
-export function falseHistory(run: RandomRun): readonly string[] {
-  const truth = new Truth(run, 0, run.events);
-  const items = historyItems(watched(run.events, run.protocol, 1, { columns: 80, rows: 24 }), 100, 200);
-  return items.map(({ sentences }) => sentences.map(lineText).join(" ")).filter((text) => !holds(CLAIMS, truth, text));
-}

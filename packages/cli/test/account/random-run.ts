@@ -1,9 +1,15 @@
+import type { Fault } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
-import { clientId, clientPrincipal, messageIdOf, range, type Signed, type TraceEvent } from "@bft/core";
+import { range, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf, simPorts } from "@bft/lies";
-import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
+import { behavioursOf } from "@bft/lies";
+import { type Account, Ledger, type Rules, rulesOf } from "@bft/observe/account";
+import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
+import type { DashboardState } from "../../src/dashboard/state.js";
 import { killing, lying } from "./examples.js";
+import { noteMessage, type Played, type Proposal, type Quorum } from "./played.js";
+import type { Script, TimedStep } from "./script.js";
+import { watched } from "./watched.js";
 
 const LIES = [
   "equivocate",
@@ -15,32 +21,12 @@ const LIES = [
   "two-faced-votes",
   "invent-operation",
 ];
-const HASHING = simPorts(clientPrincipal(clientId(0)));
 
-type Proposal = Readonly<{ view: number; seq: number; digest: string }>;
+/** For each protocol, its share of the random runs. */
+export const RUN_SHARES = { pbft: 26, raft: 8, multipaxos: 6, hotstuff: 5, tendermint: 5 };
 
-/** Notes the proposals in a short new-view, which its events omit. */
-export function noteShortForm(shortForms: Map<string, readonly Proposal[]>, signed: Signed): void {
-  if (signed.kind !== "short-new-view") return;
-  const { prePrepares } = signed.message as unknown as { prePrepares: readonly { message: Proposal }[] };
-  const proposals = prePrepares.map(({ message }) => message);
-  shortForms.set(messageIdOf(signed), proposals);
-}
-
-export interface RandomRun {
-  readonly protocol: string;
-  readonly replicas: number;
-  readonly events: readonly TraceEvent[];
-  /** The operations in each batch, read from the bytes on the network. */
-  readonly contents: ReadonlyMap<string, readonly string[]>;
-  /** By message id: the proposals in each short new-view, also read from the network. */
-  readonly shortForms?: ReadonlyMap<string, readonly Proposal[]>;
-  /** By replica and number: the voters that the machine itself has in its quorums. */
-  readonly quorums: ReadonlyMap<string, { view: number; digest: string | null; commits: readonly number[] }>;
-}
-
-/** Faults that chance seldom combines. Each list has the orders before the first, second and third request. */
-export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = {
+/** Faults that chance seldom combines. Each list has the faults before the first, second and third request. */
+export const RARE_FAULTS: Readonly<Record<string, readonly (readonly Fault[])[]>> = {
   "a partition into halves": [
     [
       {
@@ -69,28 +55,73 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = 
   "a lie after a restart": [[killing(0)], [{ kind: "restart", replicas: [0] }, lying("equivocate", 1)]],
 };
 
-/** A few requests, and before each of them perhaps a crash, a restart, a lie or a cut. A `script` chooses these. */
-export function randomRun(protocol: string, seed: number, script?: readonly (readonly Order[])[]): RandomRun {
+/** A few requests and faults in a cluster with f = 1. Unlike in a `Lecture`, a fault can hit the middle of a request. */
+export class Run implements Played {
+  readonly replicas: number;
+  readonly rules: Rules;
+  readonly contents = new Map<string, readonly string[]>();
+  readonly shortForms = new Map<string, readonly Proposal[]>();
+  readonly quorums = new Map<string, Quorum>();
+  readonly deeds = [];
+  readonly cluster: SimulatedCluster;
+  readonly protocol: string;
+  readonly #seed: number;
+  readonly #steps: TimedStep[] = [];
+  #submitted = 0;
+
+  constructor(protocol: string, seed: number) {
+    const quiet = quietPlan({ protocol, faults: 1, service: "kv", seed });
+    const plan = {
+      ...quiet,
+      settings: { ...quiet.settings, statusIntervalMs: 700 },
+      network: { ...quiet.network, delayMsMax: 9 },
+    };
+    [this.protocol, this.#seed, this.replicas] = [protocol, seed, plan.replicas];
+    this.rules = rulesOf(protocol, plan.replicas, 1);
+    this.cluster = new SimulatedCluster(plan, { detail: true, sent: ({ signed }) => noteMessage(this, signed) });
+    this.cluster.runTo(protocolNamed(protocol).toleratesLies ? 50 : 3000);
+  }
+
+  get events(): readonly TraceEvent[] {
+    return this.cluster.events;
+  }
+
+  get script(): Script {
+    return { stage: "run", protocol: this.protocol, faults: 1, seed: this.#seed, settings: {}, steps: [...this.#steps] };
+  }
+
+  play(step: TimedStep["step"], waitMs = 0): void {
+    const { cluster } = this;
+    const { now } = cluster;
+    this.#steps.push({ step, waitMs });
+    if (typeof step === "string") cluster.at(now + 1, { kind: "submit", client: ++this.#submitted % 2, operations: [step] });
+    else if (typeof step === "object" && step.kind !== "race" && step.kind !== "give-up") cluster.at(now, step);
+    else throw new RangeError("a run has only faults and single requests; play this script as a lecture");
+    if (waitMs === 0) return;
+    cluster.runTo(now + waitMs);
+    for (const id of range(this.replicas))
+      for (const slot of cluster.status(id)?.slots ?? [])
+        if (slot.committed && slot.prepared) this.quorums.set(`${id} ${slot.seq}`, slot);
+  }
+}
+
+export function playedRun({ protocol, seed, steps }: Script): Run {
+  const run = new Run(protocol, seed);
+  for (const { step, waitMs } of steps) run.play(step, waitMs);
+  return run;
+}
+
+/** Three requests, and before each of them perhaps a crash, a restart, a lie or a cut, unless `faults` chooses these. */
+export function randomRun(protocol: string, seed: number, faults?: readonly (readonly Fault[])[]): Run {
   const random = new Random(seed, "account");
-  const quiet = quietPlan({ protocol, faults: 1, service: "kv", seed });
-  const plan = { ...quiet, settings: { ...quiet.settings, statusIntervalMs: 700 }, network: { ...quiet.network, delayMsMax: 9 } };
-  const contents = new Map<string, readonly string[]>();
-  const shortForms = new Map<string, readonly Proposal[]>();
-  const cluster = new SimulatedCluster(plan, {
-    detail: true,
-    sent({ signed }) {
-      noteShortForm(shortForms, signed);
-      for (const { digest, operations } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
-        contents.set(digest, operations);
-    },
-  });
-  const ids = range(plan.replicas);
+  const run = new Run(protocol, seed);
+  const ids = range(run.replicas);
   const lies = LIES.filter((lie) => behavioursOf(protocol).some(({ name }) => name === lie));
-  const fault = (): Order => {
+  const fault = (): Fault => {
     const replicas = [random.chance(0.4) ? 0 : random.pick(ids)];
-    const down = ids.filter((id) => !cluster.world.replicas[id]?.up);
+    const down = ids.filter((id) => !run.cluster.world.replicas[id]?.up);
     const behaviour = random.pick(lies);
-    return random.pick<Order>([
+    return random.pick<Fault>([
       { kind: "kill", replicas },
       { kind: "restart", replicas: down.length > 0 ? down : replicas },
       { kind: "byzantine", replicas: behaviour === "collude" ? [0, 1] : replicas, behaviour },
@@ -98,19 +129,34 @@ export function randomRun(protocol: string, seed: number, script?: readonly (rea
       random.chance(0.5) ? { kind: "partition", groups: [replicas] } : { kind: "heal" },
     ]);
   };
-  const quorums = new Map();
-  let now = protocolNamed(protocol).toleratesLies ? 50 : 3000;
   for (const count of range(3, 1)) {
-    cluster.runTo(now);
-    for (const order of script?.[count - 1] ?? []) cluster.at(now, order);
-    if (script === undefined && random.chance(0.8)) cluster.at(now, fault());
-    cluster.at(now + 1, { kind: "submit", client: count % 2, operations: [count === 2 ? "get x" : `set x ${count}`] });
+    for (const chosen of faults?.[count - 1] ?? []) run.play(chosen);
+    if (faults === undefined && random.chance(0.8)) run.play(fault());
     // Some faults come in the middle of a request.
-    now += random.pick(script === undefined ? [12, 150, 150, 2400] : [150, 2400, 4000]);
-    cluster.runTo(now);
-    for (const id of ids)
-      for (const slot of cluster.status(id)?.slots ?? [])
-        if (slot.committed && slot.prepared) quorums.set(`${id} ${slot.seq}`, slot);
+    run.play(
+      count === 2 ? "get x" : `set x ${count}`,
+      random.pick(faults === undefined ? [12, 150, 150, 2400] : [150, 2400, 4000]),
+    );
   }
-  return { protocol, replicas: plan.replicas, events: cluster.events, contents, shortForms, quorums };
+  return run;
+}
+
+/** What the screens know after the first `events` of a run. Only the last look has a dashboard. */
+export interface Look {
+  readonly events: readonly TraceEvent[];
+  readonly accounts: readonly Account[];
+  readonly dashboard: DashboardState | null;
+}
+
+/** Looks once in the middle of the run, between two moments, and once at its end. */
+export function looksAt({ protocol, rules, events }: Played): readonly Look[] {
+  const ledger = new Ledger(rules);
+  const accounts = () => range(12, 1).flatMap((seq) => ledger.accountOf(seq) ?? []);
+  const middle = events.findIndex(({ at }) => at > (events[events.length >> 1]?.at ?? 0));
+  const looks: Look[] = [];
+  for (const [index, event] of events.entries()) {
+    if (index === middle) looks.push({ events: events.slice(0, index), accounts: accounts(), dashboard: null });
+    ledger.observe(event);
+  }
+  return [...looks, { events, accounts: accounts(), dashboard: watched(events, protocol, 1, { columns: 80, rows: 24 }) }];
 }

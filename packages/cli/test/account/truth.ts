@@ -1,7 +1,8 @@
 import { EMPTY_DIGEST, getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import type { RandomRun } from "./random-run.js";
+import type { Played } from "./played.js";
 
-type Of<Kind> = Extract<TraceEvent, { kind: Kind }>;
+export type Of<Kind> = Extract<TraceEvent, { kind: Kind }>;
+export type RequestId = Readonly<{ client: number | string; timestamp: number }>;
 
 /** One proposal or vote that a replica signed. `place` is 0 for a proposal, and 1 or 2 for a vote. */
 export interface Said {
@@ -19,13 +20,13 @@ const byKind = new WeakMap<readonly TraceEvent[], ReadonlyMap<string, readonly T
 
 /** What really happened to one number, looked up in the plain list of events. It shares no code with the account. */
 export class Truth {
-  readonly run: RandomRun;
+  readonly run: Played;
   readonly seq: number;
   readonly events: readonly TraceEvent[];
   readonly said: Said[] = [];
   readonly executed: readonly Of<"executed">[];
 
-  constructor(run: RandomRun, seq: number, events: readonly TraceEvent[]) {
+  constructor(run: Played, seq: number, events: readonly TraceEvent[]) {
     [this.run, this.seq, this.events] = [run, seq, events];
     this.executed = this.all("executed").filter((event) => event.seq === seq);
     for (const { id, at, replica: from, to, statement: s } of this.all("sent")) {
@@ -37,7 +38,7 @@ export class Truth {
       };
       const values = s.kind === "accept" ? s.values : s.kind === "new-view" ? s.prePrepares : [];
       for (const value of values) if (value.seq === seq && "view" in s) add(0, s.view, value.digest);
-      for (const value of run.shortForms?.get(id) ?? []) if (value.seq === seq) add(0, value.view, value.digest);
+      for (const value of run.shortForms.get(id) ?? []) if (value.seq === seq) add(0, value.view, value.digest);
       if (!("digest" in s)) continue;
       if (s.seq === seq) add({ "pre-prepare": 0, prepare: 1, accepted: 1, commit: 2 }[s.kind], s.view, s.digest);
       const earlier = this.said.find((each) => each.place === 0 && each.view === s.view && each.to.includes(from));
@@ -92,7 +93,7 @@ export class Truth {
   hasTaken(replica: number, { id, from }: Pick<Said, "id" | "from">): boolean {
     if (from === replica) return true;
     // A short new-view is of no use until the replica has rebuilt the whole one.
-    const [short] = this.run.shortForms?.get(id) ?? [];
+    const [short] = this.run.shortForms.get(id) ?? [];
     if (short && !this.all("view-entered").some((event) => event.replica === replica && event.view === short.view)) return false;
     return this.all("took").some((event) => event.id === id && event.replica === replica);
   }
@@ -113,7 +114,7 @@ export class Truth {
     const place = Math.max(...this.said.map((each) => each.place));
     const votes = this.messages(place, null).filter((each) => each.digest === execution.digest && this.hasTaken(replica, each));
     const counts = [...groupBy(votes, ({ view }) => view).values()].map((some) => new Set(some.map(({ from }) => from)).size);
-    return this.wasFaulty(replica) || counts.every((count) => count < (this.run.rules?.quorum ?? this.run.replicas - 1));
+    return this.wasFaulty(replica) || counts.every((count) => count < this.run.rules.quorum);
   }
 
   hasSkipped(replica: number, name: string): boolean {
@@ -169,7 +170,7 @@ export class Truth {
 
   /** For what no trace shows, such as a pause. */
   hasSuffered(replica: number, kind: string): boolean {
-    return this.run.deeds?.some((deed) => deed.replica === replica && deed.kind === kind) ?? false;
+    return this.run.deeds.some((deed) => deed.replica === replica && deed.kind === kind);
   }
 
   /** True if the replica has crashed or was cut off. What it hears while it catches up is in no account. */

@@ -16,7 +16,7 @@ import { pictureOf } from "../../src/dashboard/picture.js";
 import { initialState } from "../../src/dashboard/state.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
 import { running } from "../../src/running/running.js";
-import { historyOf } from "../account/lecture-claims.js";
+import { historyOf } from "../account/screens.js";
 import { prepareCluster } from "../support/prepare.js";
 import { screenOf } from "../support/screens.js";
 

@@ -6,9 +6,8 @@ import { notesOf } from "../../src/dashboard/overview/notes.js";
 import { statusLines } from "../../src/status/report.js";
 import { lineText } from "../../src/terminal/line.js";
 import { killing, lying } from "../account/examples.js";
-import { explanationOf } from "../account/explain-claims.js";
 import { Lecture } from "../account/lecture.js";
-import { headlineOf, historyOf } from "../account/lecture-claims.js";
+import { explanationOf, headlineOf, historyOf } from "../account/screens.js";
 import { textOf } from "../support/screens.js";
 
 const ALL = [0, 1, 2, 3];

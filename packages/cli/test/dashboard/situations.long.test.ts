@@ -8,7 +8,7 @@ import { notesOf } from "../../src/dashboard/overview/notes.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import { killing, lying } from "../account/examples.js";
 import { Lecture } from "../account/lecture.js";
-import { headlineOf, historyOf } from "../account/lecture-claims.js";
+import { headlineOf, historyOf } from "../account/screens.js";
 import { textOf } from "../support/screens.js";
 
 const HEAL = { kind: "heal" };

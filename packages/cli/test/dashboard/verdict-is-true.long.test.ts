@@ -19,7 +19,7 @@ import {
 import { titleLine, verdictLines } from "../../src/dashboard/headline.js";
 import { notesOf } from "../../src/dashboard/overview/notes.js";
 import { lineText } from "../../src/terminal/line.js";
-import { idsIn, pattern } from "../account/claims.js";
+import { idsIn, pattern } from "../account/words.js";
 import { dashboard } from "../support/screens.js";
 
 const CONDITIONS = [

@@ -1,0 +1,45 @@
+import { without } from "@bft/core";
+import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { expect } from "chai";
+import { matrix, seeds } from "../../../../test/support/profile.js";
+import { frameOf } from "../../src/dashboard/picture.js";
+import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.js";
+import { randomLecture } from "./lecture.js";
+import { looksAt, RARE_FAULTS, RUN_SHARES, type Run, randomRun } from "./random-run.js";
+import { drawPictures } from "./screens.js";
+import { scriptText } from "./script.js";
+
+function expectLawsIn(run: Run): void {
+  const looks = looksAt(run);
+  expect(brokenLawsOfRun(run, looks), scriptText(run.script)).to.deep.equal([]);
+  for (const { accounts, events } of looks) for (const account of accounts) drawPictures(account, { ...run, events });
+}
+
+function expectLawsInLecture(protocol: string, faults: number, seed: number): void {
+  let known = [];
+  for (const lecture of randomLecture(protocol, faults, seed)) {
+    const { accounts } = lecture.state;
+    expect(brokenLawsOfLecture(lecture, without(accounts, ...known)), scriptText(lecture.script)).to.deep.equal([]);
+    known = accounts;
+    frameOf(lecture.shown);
+  }
+}
+
+// The saved scripts obey these laws too, so CI needs only a few random runs.
+describe("the screens obey the exact laws, and throw nothing", () => {
+  for (const [protocol, share] of Object.entries(RUN_SHARES))
+    it(`in random runs of ${protocol}`, () => {
+      for (const seed of seeds(1, 10 * share)) expectLawsIn(randomRun(protocol, seed));
+    });
+
+  for (const [name, faults] of matrix(Object.entries(RARE_FAULTS), ([name]) => name === "two liars with a plan"))
+    it(`with ${name}`, () => {
+      for (const seed of seeds(1, 8)) expectLawsIn(randomRun("pbft", seed, faults));
+    });
+
+  for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "pbft" || name === "raft"))
+    for (const faults of matrix([1, 2], (each) => each === 1))
+      it(`after each step of a random lecture (${protocol}, f = ${faults})`, () => {
+        for (const seed of seeds(1, faults === 1 ? 60 : 10)) expectLawsInLecture(protocol, faults, seed);
+      });
+});
