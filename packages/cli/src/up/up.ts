@@ -7,8 +7,8 @@ import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
 import { type EndWatch, watchForEnd } from "@bft/cluster/lifecycle/lock";
-import type { NodesRequest } from "@bft/cluster/lifecycle/nodes";
-import { type PreparedCluster, type UpRequest, withPreparedCluster } from "@bft/cluster/lifecycle/prepare";
+import { type PreparedCluster, withPreparedCluster } from "@bft/cluster/lifecycle/prepare";
+import type { UpRequest } from "@bft/cluster/lifecycle/settings";
 import { tooFewText } from "@bft/cluster/model/classic";
 import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
 import { stopOwn } from "@bft/cluster/running/stop";
@@ -45,7 +45,7 @@ export const startFlags = {
   dashboard: switchFlag("show the dashboard when running in a terminal", { default: true, allowNo: true }),
 };
 
-type RunRequest = UpRequest & NodesRequest & Record<"detach" | "dashboard", boolean>;
+type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
 
 export function runCluster(request: RunRequest, { output, signals }: Context): Promise<number> {
   const { dir, detach, dashboard } = request;

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
-import type { UpRequest } from "@bft/cluster/lifecycle/prepare";
+import type { UpRequest } from "@bft/cluster/lifecycle/settings";
 import { expect } from "chai";
 import { verifyEvidence } from "../../src/evidence/evidence.js";
 import { refuseIdleCrypto } from "../../src/status/unauthenticated.js";

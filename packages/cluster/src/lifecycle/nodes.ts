@@ -8,43 +8,18 @@ import {
   killNodes,
   loadSystem,
   type NodeCluster,
-  type NodesOptions,
   nodesIn,
   requireProgram,
   sourceOf,
 } from "@bft/nodes";
 import { ClusterPaths, clusterExists, obstacleTo, refuseTaken } from "@bft/replica";
-
-/** The flags of `bft up` that only its own replicas understand. */
-const NOT_FOR_NODES = [
-  "protocol",
-  "service",
-  "port",
-  "regions",
-  "view-timeout",
-  "durability",
-  "reads",
-  "trace",
-  "crypto",
-  "clients",
-  "auth",
-  "metrics",
-] as const;
-
-/** The flags of `bft up` that concern nodes. Those that the user did not give are undefined. */
-export interface NodesRequest extends Omit<NodesOptions, "node"> {
-  readonly dir: string;
-  readonly fresh: boolean;
-  readonly node?: string | undefined;
-}
-
-type Request = NodesRequest & Partial<Record<(typeof NOT_FOR_NODES)[number], unknown>>;
+import { flagNotForNodes, type UpRequest } from "./settings.js";
 
 /**
  * Returns null if the user wants a cluster of bft's own replicas.
  * @param refuseIfInUse throws if such a cluster in the folder must not be deleted
  */
-export async function prepareNodes(request: Request, refuseIfInUse: () => Promise<void>) {
+export async function prepareNodes(request: UpRequest, refuseIfInUse: () => Promise<void>) {
   const { dir, fresh, node, app } = request;
   const at = dirFlag(dir);
   if (areNodesRunning(dir)) {
@@ -53,7 +28,7 @@ export async function prepareNodes(request: Request, refuseIfInUse: () => Promis
   }
   if (obstacleTo(dir, new ClusterPaths(dir).supervisor) === null) await killNodes(dir);
   const there = fresh ? null : nodesIn(dir);
-  const flag = NOT_FOR_NODES.find((name) => request[name] !== undefined);
+  const flag = flagNotForNodes(request);
   if (there !== null) {
     if (flag !== undefined) throw misuse(`the cluster in ${dir} runs nodes, which have no --${flag}; ${REPLACE}`);
     await refuseIfOther(request, there);
@@ -76,7 +51,7 @@ export async function prepareNodes(request: Request, refuseIfInUse: () => Promis
 
 const REPLACE = "to replace it and delete its data, add --fresh";
 
-async function refuseIfOther({ node, app, faults, stakes }: NodesRequest, { dir, config }: NodeCluster): Promise<void> {
+async function refuseIfOther({ node, app, faults, stakes }: UpRequest, { dir, config }: NodeCluster): Promise<void> {
   const next = node === undefined ? `${REPLACE} --node ${shellWord(config.node)}` : REPLACE;
   const refuse = (flag: string, is: string) => new CliError(`other-${flag}`, `the cluster in ${dir} ${is}; ${next}`);
   // An application with a space or a slash is a command, and runs in that folder. Others are built into the node.

@@ -8,11 +8,8 @@ import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed } fr
 import { type BuiltService, builtModule, defaultExportOf } from "@bft/modules";
 import { nodesIn } from "@bft/nodes";
 import {
-  type Backup,
-  type ClusterChanges,
   type ClusterConfig,
   ClusterPaths,
-  type CreateClusterOptions,
   changeCluster,
   clusterExists,
   contentOf,
@@ -33,19 +30,8 @@ import {
 } from "@bft/replica";
 import { type AnyCluster, refuseIfEnded } from "../folder/cluster.js";
 import { lockCluster } from "./lock.js";
-import { type NodesRequest, prepareNodes } from "./nodes.js";
-import { refuseFlagsOfClassics, refuseUnfitFlags } from "./single-shot.js";
-
-/** What `bft up` or `bft restore` asks for. Options that the user did not give are undefined. */
-export interface UpRequest extends ClusterChanges, Pick<CreateClusterOptions, "protocol" | "stakes" | "auth" | "crypto"> {
-  readonly dir: string;
-  readonly faults?: number | undefined;
-  /** Only for a single-shot protocol. */
-  readonly replicas?: number | undefined;
-  readonly service?: string | undefined;
-  readonly fresh: boolean;
-  readonly backup?: Backup;
-}
+import { prepareNodes } from "./nodes.js";
+import { asksForChange, refuseFlagsOfClassics, refuseUnfitFlags, type UpRequest } from "./settings.js";
 
 /** How the caller shows a note, and inspects a user's code. This package can't import `testing`, which does that. */
 export interface UpHelpers {
@@ -59,7 +45,7 @@ export type PreparedCluster = Readonly<{ cluster: AnyCluster; created: boolean }
 
 /** Creates, resumes or replaces a cluster of either kind. Holds its lock until `start` ends, or calls `unlock`. */
 export async function withPreparedCluster<T>(
-  request: UpRequest & NodesRequest,
+  request: UpRequest,
   helpers: UpHelpers,
   start: (prepared: PreparedCluster, unlock: () => void) => Promise<T>,
 ): Promise<T> {
@@ -143,7 +129,7 @@ function refuseIfNameless(dir: string): void {
 
 /** Finds the replicas by their folders, because cluster.json can be damaged. */
 function refuseIfRunning(request: UpRequest): void {
-  const { dir, fresh, reads, durability, trace, regions, clients, basePort, metrics, roundMs, viewChangeMs } = request;
+  const { dir, fresh } = request;
   const at = dirFlag(dir);
   const all = replicasIn(dir);
   const running = all.filter((id) => replicaProcess(dir, id) !== null);
@@ -152,9 +138,7 @@ function refuseIfRunning(request: UpRequest): void {
   const refuse = (how: string, next: string) =>
     new CliError("already-running", `the cluster in ${dir} is already running${how}; ${next}`);
   if (fresh) throw refuse("", `stop it first with: bft down${at}`);
-  const settings = [reads, durability, trace, regions, clients, basePort, metrics, roundMs, viewChangeMs];
-  if (settings.some((setting) => setting !== undefined))
-    throw refuse("", `to change its settings, stop it first with: bft down${at}`);
+  if (asksForChange(request)) throw refuse("", `to change its settings, stop it first with: bft down${at}`);
   if (down.length === 0) throw refuse("", `watch it with: bft dashboard${at}`);
   const them = down.length === 1 ? "it" : "them";
   throw refuse(` without ${replicasNamed(down)}`, `start ${them} with: bft restart ${down.join(",")}${at}`);
