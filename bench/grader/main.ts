@@ -106,15 +106,13 @@ async function firstLoss(variant: Runner): Promise<Omit<Result, "name">> {
         continue;
       }
       addSimProtocol(protocol);
-      const { failure, wasLiedTo } = judge(protocol, plan, each.test);
+      const { failure, wasLiedTo } = judge(plan, each.test);
       lies.set(each.test, (lies.get(each.test) ?? 0) + Number(wasLiedTo));
       if (failure === null) continue;
       each.found += 1;
       return { caught: each.name, because: failure.what };
     } catch (error) {
       return { caught: each.name, because: String(error) };
-    } finally {
-      protocol.end?.();
     }
   }
   for (const { name, test } of worlds)
@@ -148,7 +146,7 @@ function savedFields(): readonly string[] {
   const protocol = programProtocol("watched", watched);
   addSimProtocol(protocol);
   const [{ test, world }] = worlds as [(typeof worlds)[number]];
-  judge(protocol, planOf(protocol, test, world, 1), test);
+  judge(planOf(protocol, test, world, 1), test);
   return [...fields];
 }
 

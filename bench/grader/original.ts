@@ -53,14 +53,13 @@ export class Original<World extends TestWorld> {
     const known = this.#worlds.get(world);
     if (known !== undefined) return known;
     addSimProtocol(this.#protocol);
-    judge(this.#protocol, plan, world.test);
+    judge(plan, world.test);
     const copies = this.#taken();
     this.#worlds.set(world, copies);
     return copies;
   }
 
   #taken(): readonly Transcript[] {
-    this.#protocol.end?.();
     const copies = this.#copies;
     this.#copies = [];
     return copies;

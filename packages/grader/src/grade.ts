@@ -55,12 +55,12 @@ export async function firstFailure({ protocol, programs, choice }: Grading, test
     await setImmediate();
     const plan = planOf(protocol, test, world - 1, choice.seed);
     programs.hasHung = false;
-    const { failure, wasLiedTo, answered } = judge(protocol, plan, test);
+    const { failure, wasLiedTo, answered, run } = judge(plan, test);
     if (failure !== null) {
       if (programs.isTimeUp()) return unfinished(choice, passed, worlds.length);
       // Repeat a failed world to see whether the program is deterministic.
       // Skip that if the program hung, because it would take long.
-      const difference = programs.hasHung ? null : protocol.whyDifferent(() => judge(protocol, plan, test));
+      const difference = programs.hasHung ? null : run.whyDifferent(() => judge(plan, test).run);
       return { world, because: difference ?? failure.what };
     }
     hasHeardLie ||= wasLiedTo;

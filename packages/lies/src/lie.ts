@@ -48,6 +48,8 @@ export interface LiarContext {
   readonly guessesNames?: boolean;
   /** The requests of the latest `bft submit --race`. A liar knows all of them before its replica gets the first. */
   readonly rivals?: () => readonly Signed<Request>[];
+  /** Set in a simulated run of a program, whose further replicas must start within that run. */
+  readonly run?: { readonly core: Protocol } | undefined;
 }
 
 export class Liar<M extends MessageBase = MessageBase> {

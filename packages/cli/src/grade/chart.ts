@@ -122,7 +122,7 @@ function behaviourOf(id: number, { liars, twins, actions }: Plan): string | null
 export function programPage(protocol: ProgramProtocol): string {
   const plan = shortStory(protocol.core.name);
   const events: TraceEvent[] = [];
-  const { failure } = judge(protocol, plan, {}, (event) => events.push(event));
+  const { failure } = judge(plan, {}, (event) => events.push(event));
   const chart = chartOfWorld(plan, events, "Three requests, and then the leader dies");
   return chartPage(chart, failure);
 }

@@ -16,14 +16,14 @@ const [PRINTS_SHOWN, MESSAGES_SHOWN] = [100, 8];
  */
 export function storyOf({ protocol, programs, choice }: Grading, result: TestResult, world: number, columns: number) {
   const test = testOf(result);
-  const plan = smallest(planOf(protocol, test, world - 1, choice.seed), (each) => judge(protocol, each, test).failure);
+  const plan = smallest(planOf(protocol, test, world - 1, choice.seed), (each) => judge(each, test).failure);
   const events: TraceEvent[] = [];
   const prints: Readonly<{ at: number; replica: number; text: string }>[] = [];
   const liars = lyingReplicas(plan);
   programs.onPrint = (replica, text) => {
     if (!liars.includes(replica) && text.trim() !== "") prints.push({ at: events.at(-1)?.at ?? 0, replica, text });
   };
-  const { failure, answered, wasLiedTo } = judge(protocol, plan, test, (event) => events.push(event));
+  const { failure, answered, wasLiedTo } = judge(plan, test, (event) => events.push(event));
   programs.onPrint = null;
 
   const remarks: string[] = [];

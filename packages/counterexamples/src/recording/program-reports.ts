@@ -1,5 +1,6 @@
 import { distinct, type Effect, groupBy, type Signed } from "@bft/core";
 import { blocksIn, type Said, type SimProtocol } from "@bft/sim";
+import type { ProgramRun } from "@bft/sim/program";
 import type { Letter, MessageFields, RecordedExecution, RecordedReaction, ReportedMessage } from "./notes.js";
 import { NIL, type Saying, UNKNOWN } from "./reading.js";
 
@@ -57,20 +58,20 @@ export class ProgramReports {
     if (vote !== undefined && parent === undefined) this.votes.push({ from: signer.id, block: vote, tick });
   }
 
-  /** For a message of the latest step. Undefined unless the protocol is a program. */
-  about(protocol: SimProtocol, signed: Signed, id: string): ReportedMessage | undefined {
-    const place = protocol.placeOf?.(signed);
+  /** For a message of the latest step. Undefined for requests and replies. */
+  about(run: ProgramRun, signed: Signed, id: string): ReportedMessage | undefined {
+    const place = run.placeOf(signed);
     if (place === undefined) return undefined;
     // Programs that were written for the course have their own names for heights and rounds.
-    const topic = this.hasRounds ? place : (protocol.topicOf?.(signed) ?? place);
+    const topic = this.hasRounds ? place : run.journal.topicOf(signed);
     const { type, round } = topic;
     return {
       type,
       round,
       height: topic.height || place.height,
-      value: protocol.valueIn?.(signed) ?? null,
-      lie: protocol.lieIn?.(id),
-      invention: protocol.inventionIn?.(signed),
+      value: run.valueIn(signed) ?? null,
+      lie: run.lieIn(id),
+      invention: run.inventionIn(signed),
       blocks: blocksIn((signed.message as Said).body),
     };
   }
@@ -90,7 +91,7 @@ export function sayingsOf(
   seq: number,
 ): (reported: ReportedMessage, from: number) => Saying {
   const all = letters.flatMap(({ program }) => program ?? []);
-  const phases = all.length === 0 ? [] : (protocol.phases?.() ?? []);
+  const phases = all.length === 0 ? [] : (protocol.program?.phases() ?? []);
   const withValues = distinct(all.flatMap(({ type, value }) => (value === null ? [] : type)));
   // In a chain, messages can be about views alone.
   const hasHeights = all.some(({ height }) => height !== all[0]?.height);

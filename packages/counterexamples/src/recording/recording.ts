@@ -96,6 +96,10 @@ export class RunRecording implements Watcher {
     return this.#afterFaults?.restarts ?? [];
   }
 
+  get programRun(): World["programRun"] {
+    return this.#world?.programRun;
+  }
+
   /** The timers of a replica that run at the end. */
   timersOf(replica: number): readonly RunningTimer[] {
     return this.#world?.replicas[replica]?.timers.all() ?? [];
@@ -103,7 +107,7 @@ export class RunRecording implements Watcher {
 
   readonly onWorld = (world: World): void => {
     this.#world = world;
-    if (this.#onExchange !== null) world.protocol.overhear?.(this.#onExchange, this.#needsLogs);
+    if (this.#onExchange !== null) world.programRun?.overhear(this.#onExchange, this.#needsLogs);
     this.#afterFaults = world.plan.heal.withinMs === undefined ? new AfterFaults(world) : null;
   };
 
@@ -131,7 +135,7 @@ export class RunRecording implements Watcher {
     const cause = input.kind === "timer-fired" ? input.timer : letter;
     this.#afterFaults?.onStep(this.#now, replica, cause, effects);
     const remembered = isKept ? (machine.remembered?.() ?? this.reports.memoryOf(process)) : undefined;
-    const place = isKept && this.#world?.protocol.placeOf === undefined ? placeOf(machine) : undefined;
+    const place = isKept && this.programRun === undefined ? placeOf(machine) : undefined;
     const started = typeof cause === "string" ? this.#timers.get(`${process} ${cause}`) : undefined;
     const timer = started && { ms: started.ms, ranMs: this.#now.at - started.at };
     const reaction = { ...this.#now, replica, isCopy: process !== replica, cause, timer, honest: news, remembered, place };
@@ -140,9 +144,9 @@ export class RunRecording implements Watcher {
     this.lastSteps.set(replica, reaction);
     this.reports.noteDecisions(reaction, effects);
     this.reports.noteDoubleVotes(reaction, effects);
-    const ownMessagesAfter = this.#world?.protocol.ownMessagesAfter;
-    if (ownMessagesAfter !== undefined)
-      for (const signed of range(effects.length + 1).flatMap(ownMessagesAfter)) this.reports.noteVote(signed, this.#tick);
+    const { programRun } = this;
+    const toItself = programRun ? range(effects.length + 1).flatMap((done) => programRun.ownMessagesAfter(done)) : [];
+    for (const signed of toItself) this.reports.noteVote(signed, this.#tick);
     if (isKept) this.reactions.push(reaction);
     for (const effect of effects) {
       if (effect.kind === "executed") this.#executing.set(effect.requests, { reaction, proof: machine.proofOf?.(effect.seq) });
@@ -204,7 +208,7 @@ export class RunRecording implements Watcher {
     const key = keyOf(signed);
     return getOrCreate(this.#byId, key, () => {
       const isHonest = this.#honest.has(key);
-      const program = this.#world === null ? undefined : this.reports.about(this.#world.protocol, signed, messageIdOf(signed));
+      const program = this.programRun && this.reports.about(this.programRun, signed, messageIdOf(signed));
       if (program !== undefined) this.reports.noteVote(signed, this.#tick);
       const isBroadcast = this.#broadcast.has(signed);
       const known = { from: signed.signer.id, signed, reaction, isHonest, isBroadcast, lastSent: this.#tick, program };

@@ -32,7 +32,7 @@ export function decisiveStepOf(
   const last = own.at(-1);
   if (last === undefined) return null;
   const ofStart = own.filter(({ start }) => start === last.start);
-  const sinceStart = simProtocolNamed(slice.plan.protocol).withLogs?.(ofStart) ?? ofStart;
+  const sinceStart = simProtocolNamed(slice.plan.protocol).program?.withLogs(ofStart) ?? ofStart;
   const step = sinceStart.filter(({ tick }) => tick === last.tick);
   return {
     replica: pointer.from,

@@ -151,8 +151,8 @@ export class Script {
    */
   get actionsBeforeExecution(): number {
     return this.#once("actions", () => {
-      this.#trial({ faults: 0, happens: [...REQUEST, ...at(100, ask(0, "set a 2"))], core: [], endsAt: 200 });
-      return this.#protocol.journal().actionsBefore;
+      const { run } = this.#trial({ faults: 0, happens: [...REQUEST, ...at(100, ask(0, "set a 2"))], core: [], endsAt: 200 });
+      return run.journal.actionsBefore;
     });
   }
 
@@ -191,7 +191,7 @@ export class Script {
   }
 
   #trial(trouble: Trouble) {
-    return judge(this.#protocol, worldOf(this.#protocol.core.name, 1, { network: STEADY, happens: REQUEST, ...trouble }), {});
+    return judge(worldOf(this.#protocol.core.name, 1, { network: STEADY, happens: REQUEST, ...trouble }), {});
   }
 }
 

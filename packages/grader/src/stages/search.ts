@@ -39,5 +39,5 @@ function search(protocol: ProgramProtocol, { runs, f = 1, ...freedoms }: Freedom
     if (!found.violation.isAtLimit) return found.plan;
   }
   const last = adversary.target.latestPlan;
-  return last !== null && judge(protocol, last, {}).failure === null ? last : null;
+  return last !== null && judge(last, {}).failure === null ? last : null;
 }

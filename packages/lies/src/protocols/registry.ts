@@ -36,7 +36,8 @@ export function behaviourOf(protocol: ProtocolName, name: string) {
   const lies = liesFor(protocol);
   const custom = () => (core.classic === undefined ? customLie(name) : customClassicLie(core.classic, name));
   const lie = isCustomModule(name) ? custom() : lies.find((each) => each.name === name);
-  if (lie !== undefined) return { ...lie, create: (context: LiarContext) => lie.create(new Liar(core, context)) };
+  if (lie !== undefined)
+    return { ...lie, create: (context: LiarContext) => lie.create(new Liar(context.run?.core ?? core, context)) };
   const names = lies.map((each) => each.name).join(", ");
   throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${names}`);
 }

@@ -60,7 +60,8 @@ export interface Processes {
   /** One request of each client. */
   readonly requests: readonly Arrival[];
   partsOf(replica: number): { readonly config: ReplicaConfig; readonly ports: Ports; readonly service: Service };
-  start(replica: number, records?: readonly Uint8Array[]): Live;
+  /** @param core that of a run, if the protocol is a program */
+  start(replica: number, records?: readonly Uint8Array[], core?: Protocol): Live;
   topicOf(signed: Signed): Topic;
   eventsOf(replica: number, cause: Cause, effects: Effects): readonly UntimedEvent[];
   lieIn(withLiars: Plan, receiver: number, cause: Cause): readonly UntimedEvent[];
@@ -82,10 +83,10 @@ export function processesOf(plan: Plan): Processes {
     return { config, ports: simPorts(replicaPrincipal(self)), service: serviceOf(plan) };
   }
 
-  function start(replica: number, records: readonly Uint8Array[] = []): Live {
+  function start(replica: number, records: readonly Uint8Array[] = [], core = protocol): Live {
     const { config, ports, service } = partsOf(replica);
     const saved = { ...NOTHING_SAVED, records: [...records], session: 1 as SessionId };
-    const machine = protocol.replica(config, ports, service, saved);
+    const machine = core.replica(config, ports, service, saved);
     return { machine, records: [...records], timers: new Set() };
   }
 

@@ -1,11 +1,10 @@
-import { objectOf, type ReplicaConfig, range } from "@bft/core";
+import { invariant, objectOf, type ReplicaConfig, range } from "@bft/core";
 import { commonLies, type Effects, inGroup, type Lie, twin, withoutMessages } from "@bft/lies";
 import type { Declaration } from "../program/declaration.js";
-import type { Journal } from "../program/journal.js";
 import { found, hasEvidence, isEvidence, isRequest, replaced } from "../program/json.js";
 import { TWIN } from "../program/lie-effects.js";
 import { canonical, type Json, type ProgramMessage } from "../program/lines.js";
-import type { Program } from "../program/program.js";
+import { ProgramRun } from "../program/run.js";
 import { Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, EDITS, withEachNumber, withNonsense, withNumbers } from "./edits.js";
 import { FALSE_WORLDS } from "./false-world.js";
@@ -88,11 +87,7 @@ const WITHOUT_EDITS = [TWIN, "silent", "some", "withhold", "delay", "stale-repla
 export const UNFIT = "unfit";
 
 /** A lie that the program offers replaces one of ours with the same name. */
-export function liesFor(
-  declared: Declaration | null,
-  launch: () => Program["ask"],
-  currentJournal: () => Journal,
-): readonly Lie<ProgramMessage>[] {
+export function liesFor(declared: Declaration | null): readonly Lie<ProgramMessage>[] {
   const offered = declared === null ? inGroup(UNFIT, SEARCH_LIES) : inGroup("told by the program", offeredLies(declared));
   const ours = LIES.map((each) =>
     declared?.signs !== true || WITHOUT_EDITS.includes(each.name)
@@ -102,8 +97,9 @@ export function liesFor(
   return [...ours.filter(({ name }) => !offered.some((each) => each.name === name)), ...offered].map((each) => ({
     ...each,
     create(liar) {
-      const journal = currentJournal();
-      return journal.effects.watch(each.name, each.create(new Deceiver(liar, journal, launch)));
+      const { run } = liar.context;
+      invariant(run instanceof ProgramRun, "a program lies only within a run");
+      return run.journal.effects.watch(each.name, each.create(new Deceiver(liar, run.journal, () => run.launch())));
     },
   }));
 }

@@ -46,6 +46,7 @@ export {
   shown,
   UnrunnableError,
 } from "../program/program.js";
+export type { ProgramRun } from "../program/run.js";
 export type { Topic } from "../program/topic.js";
 export { UNFIT } from "../program-lies/index.js";
 export { FALSE_PROOFS } from "../program-lies/invented/chain.js";
@@ -54,6 +55,7 @@ export { SUPPORT, UNSIGNED } from "../program-lies/invented/forger.js";
 export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
 export { addSimProtocol } from "../protocols/registry.js";
 export { drawPlan } from "../random-plans/draw.js";
+export { programRunOf } from "../world/world.js";
 export { type Conditions, judge, liesIn } from "./judge.js";
 export { FIRST_LINE, isProgramProtocol, type ProgramProtocol, programProtocol, whyUnusable } from "./protocol.js";
 export type { Habits } from "./rounds/habits.js";

@@ -3,8 +3,9 @@ import { behaviourOf } from "@bft/lies";
 import { type EventKind, type EventOf, FLOOD, flood, type Knowledge, prompt, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { idOf } from "../program/lines.js";
+import type { ProgramRun } from "../program/run.js";
 import { simulate } from "../run/simulate.js";
-import type { ProgramProtocol } from "./protocol.js";
+import { programRunOf, type World } from "../world/world.js";
 
 export interface Conditions {
   /** Each answer must come within this time. */
@@ -32,29 +33,29 @@ export interface Judgement {
   readonly wasLiedTo: boolean;
   readonly answered: number;
   readonly all: EventsByKind;
+  readonly run: ProgramRun;
 }
 
 /** @throws InvariantError if the simulator failed, and not the program */
-export function judge(
-  protocol: ProgramProtocol,
-  plan: Plan,
-  { promptMs, isRandom }: Conditions,
-  onEvent?: (event: TraceEvent) => void,
-): Judgement {
+export function judge(plan: Plan, { promptMs, isRandom }: Conditions, onEvent?: (event: TraceEvent) => void): Judgement {
   const liars = lyingReplicas(plan).map((id) => `replica ${id}`);
   const events: TraceEvent[] = [];
+  let run!: ProgramRun;
+  const onWorld = (world: World) => {
+    run = programRunOf(world);
+  };
   const observe = (event: TraceEvent) => {
     if (KEPT.includes(event.kind as Kept)) events.push(event);
     if (event.kind === "took" && liars.includes(event.via) && !liars.includes(`replica ${event.replica}`))
-      protocol.journal().hearLiar(event.replica, event.id);
+      run.journal.hearLiar(event.replica, event.id);
     onEvent?.(event);
   };
   const rules = isRandom ? [] : [(knowledge: Knowledge) => flood(FLOOD.stages, knowledge)];
   if (promptMs !== undefined) rules.push(() => prompt(promptMs));
-  const { violation, stats } = simulate(plan, observe, rules);
+  const { violation, stats } = simulate(plan, observe, rules, { onWorld });
   const all = <K extends Kept>(kind: K) => events.filter((event) => event.kind === kind) as EventOf<K>[];
   const failure = violation && { ...violation, what: EXPLANATIONS[violation.checker]?.(violation, all) ?? violation.what };
-  return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered, all };
+  return { failure, wasLiedTo: run.journal.wasLiedTo, answered: stats.answered, all, run };
 }
 
 /** By the name of the checker. Without an explanation, students see the checker's own text. */

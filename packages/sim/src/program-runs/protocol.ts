@@ -9,25 +9,24 @@ import {
   type Protocol,
   requestsText,
   resultsText,
-  type Signed,
   type UntimedEvent,
   untimedEventText,
 } from "@bft/core";
 import { deliveredOnce, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
-import { Conversation, Shortcuts } from "../program/conversation.js";
+import { Shortcuts } from "../program/conversation.js";
 import type { Declaration } from "../program/declaration.js";
-import { type ExchangeListener, overheard, withLogs, withRole } from "../program/exchanges.js";
-import { isAboutFields } from "../program/field-adapter.js";
+import { withLogs } from "../program/exchanges.js";
 import { Journal } from "../program/journal.js";
 import { TWIN } from "../program/lie-effects.js";
-import { codec, type Line, type ProgramMessage, type Said, telling } from "../program/lines.js";
-import { describeRecord, NOTHING_RETAINED, programMachine } from "../program/machine.js";
+import { codec, type Line, type ProgramMessage, telling } from "../program/lines.js";
+import { describeRecord, NOTHING_RETAINED } from "../program/machine.js";
 import { Processes } from "../program/processes.js";
-import { type Program, ProgramError, readActions, shown } from "../program/program.js";
+import { type Program, ProgramError, readActions } from "../program/program.js";
+import { ProgramRun } from "../program/run.js";
 import { liesFor } from "../program-lies/index.js";
-import type { SimProtocol } from "../protocols/sim-protocol.js";
+import type { SimProgram, SimProtocol } from "../protocols/sim-protocol.js";
 import { ANY, NO_STOPS } from "../random-plans/options.js";
 import { type Habits, habitsOf } from "./rounds/habits.js";
 import { roundsPlan } from "./rounds/plan.js";
@@ -80,9 +79,7 @@ function modeFor(declared: Declaration | null, random: Random, { behaviour = ANY
 }
 
 export interface ProgramProtocol extends SimProtocol {
-  readonly whyDifferent: NonNullable<SimProtocol["whyDifferent"]>;
-  /** The journal of the latest run. */
-  readonly journal: () => Journal;
+  readonly program: SimProgram;
   /** The times that scripts have measured for this program, by name. */
   readonly measured: Map<string, number>;
   /** Null if the program doesn't declare what it tolerates. */
@@ -94,7 +91,7 @@ export interface ProgramProtocol extends SimProtocol {
 }
 
 export function isProgramProtocol(protocol: SimProtocol): protocol is ProgramProtocol {
-  return "habits" in protocol;
+  return protocol.program !== undefined;
 }
 
 /** An extra copy of the program runs first, only to say what the program tolerates. */
@@ -105,24 +102,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   const shortcuts = declared !== null && probe.askAll !== undefined ? new Shortcuts(processes) : null;
   const toleratesLies = declared?.tolerates !== "crashes";
   const quorums = toleratesLies ? byzantineQuorums : majorityQuorums;
-  /** Each run begins with a new one. */
-  let journal: Journal;
   let measuredHabits: Habits | null = null;
-  let listener: ExchangeListener | null = null;
-  let needsLogs = false;
-  // A program that measures its coverage would count the ticks that never come.
-  const mayForecast = () => journal.run.now() > journal.run.plan.heal.at && declared?.uses.includes("role") !== true;
-  const launch = (process: number | null = null) => {
-    let { ask } = shortcuts === null || needsLogs ? processes.take() : new Conversation(shortcuts, mayForecast);
-    if (listener !== null) ask = overheard(ask, process, listener, needsLogs || shortcuts === null);
-    if (declared?.uses.includes("role")) ask = withRole(ask, process, journal);
-    const { answers } = journal;
-    return (line: string) => {
-      const answer = ask(line);
-      if (!isAboutFields(line)) answers.push({ line, answer });
-      return answer;
-    };
-  };
   const core: ProgramCore = {
     name,
     title: name,
@@ -146,63 +126,32 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       quorum,
       asks: "all",
     }),
-    replica: (...settings) => programMachine(launch(), journal, ...settings),
-  };
-  const protocol = {
-    core,
-    replicaIn: (process, ...settings) => programMachine(launch(process), journal, ...settings),
-    overhear(given, withLogs) {
-      listener = given;
-      needsLogs = withLogs;
+    replica() {
+      throw new RangeError(`${name} is a program, so its replicas run only in the ordinary simulator`);
     },
-    withLogs: (exchanges) => withLogs(exchanges, processes),
-    lies: liesFor(declared, launch, () => journal),
-    checkers: [sameDecisions, deliveredOnce, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
-    bounds: () => NOTHING_RETAINED,
+  };
+  const shared = { core, processes, shortcuts, renew };
+  const program: SimProgram = {
+    begin: (plan, now, canAsk) => new ProgramRun(shared, new Journal({ plan, declared, quorums, now, canAsk })),
+    forbidsRestarts: declared?.restarts === false,
     pins: (random, given) => ({
       ...pinsFor(core, declared, random, given),
       ...(toleratesLies && modeFor(declared, random, given)),
     }),
-    ...(toleratesLies && { planByRounds }),
-    placeOf: (signed) => (signed.kind === "message" ? journal.placeOf(signed as Signed<Said>) : undefined),
-    topicOf: (signed) => journal.topicOf(signed),
-    gateOf: (signed) => journal.gateOf(signed),
-    ownMessagesAfter: (effects) => journal.ownMessages.filter(({ after }) => after === effects).map(({ signed }) => signed),
-    valueIn: (signed) => journal.voteIn(signed) ?? (declared === null ? journal.requestIn(signed) : undefined),
-    phases: () => declared?.phases ?? habits().phases,
-    lieIn: (id) => journal.effects.lieIn(id),
-    inventionIn: (signed) => journal.inventionIn(signed),
-    tested: () => ({ lies: journal.effects.counts, heights: journal.blocks.count }),
-    canStayBehind: true,
-    forbidsRestarts: declared?.restarts === false,
-    needsDetail: true,
-    describeRecord,
     canHappen,
-    textOf(event) {
-      const lie = event.kind === "sent" || event.kind === "took" ? journal?.effects.lieIn(event.id) : undefined;
-      return lie === undefined ? programText(event) : `${programText(event)} (a lie: ${lie})`;
-    },
-    begin(plan, now, canAsk) {
-      listener = null;
-      needsLogs = false;
-      if (shortcuts !== null) shortcuts.whySpoiled = null;
-      journal = new Journal({ plan, declared, quorums, now, canAsk });
-    },
-    whySpoiled: () => shortcuts?.whySpoiled ?? null,
-    whyDifferent(repeat) {
-      const first = journal;
-      renew();
-      repeat();
-      const difference = differenceBetween(first, journal);
-      if (difference !== null) shortcuts?.distrust();
-      return difference;
-    },
-    end() {
-      shortcuts?.endRun();
-      processes.endRun();
-    },
+    planByRounds: toleratesLies ? planByRounds : null,
+    describeRecord,
+    textOf: programText,
+    phases: () => declared?.phases ?? habits().phases,
+    withLogs: (exchanges) => withLogs(exchanges, processes),
+  };
+  const protocol = {
+    core,
+    lies: liesFor(declared),
+    checkers: [sameDecisions, deliveredOnce, singleVotes, tooEarly, (knowledge) => flood(FLOOD.anywhere, knowledge)],
+    bounds: () => NOTHING_RETAINED,
   } satisfies SimProtocol<ProgramMessage>;
-  return { ...(protocol as unknown as ProgramProtocol), journal: () => journal, measured: new Map(), declared, habits, renew };
+  return { ...(protocol as unknown as SimProtocol), program, measured: new Map(), declared, habits, renew };
 
   function renew(): void {
     processes.renew();
@@ -210,11 +159,9 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   }
 
   function habits(): Habits {
-    const latest = journal;
     processes.isMeasuring = true;
-    measuredHabits ??= habitsOf(name, () => journal);
+    measuredHabits ??= habitsOf(name);
     processes.isMeasuring = false;
-    journal = latest;
     return measuredHabits;
   }
 
@@ -224,34 +171,6 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     const pins = pinsFor(core, declared, random, { f: random.chance(0.05) ? 2 : 1, ...given });
     return roundsPlan(seed, { habits: habits(), declared, pins }, hasTwins, given);
   }
-}
-
-const SHOWN_BEFORE_DIFFERENCE = 40;
-
-function differenceBetween({ answers: first, run }: Journal, { answers: second }: Journal): string | null {
-  const place = first.findIndex(({ answer }, index) => answer !== second[index]?.answer);
-  const [before, now] = [first[place], second[place]];
-  if (before === undefined || now === undefined || before.line !== now.line) return null;
-  const common = [...before.answer].findIndex((letter, index) => letter !== now.answer[index]);
-  const start = Math.max(0, common - SHOWN_BEFORE_DIFFERENCE);
-  const [one, other] = [before, now].map(({ answer }) => shown(`${start === 0 ? "" : "…"}${answer.slice(start)}`));
-  const rule =
-    run.declared !== null
-      ? `Its random numbers must follow from the "seed" in "init", and it must not use a clock, threads, or the order of a map. ${likelyCause(before.answer, now.answer, run.declared)}`
-      : "It must not use a clock, random numbers, or the order of a set.";
-  return `The program does not always do the same. When it read ${shown(before.line)}, it answered ${one} the first time, and ${other} the second time. ${rule}`;
-}
-
-/** Judges by how two answers to the same line differ. */
-function likelyCause(one: string, other: string, { resets }: Declaration): string {
-  const letters = (answer: string) => [...answer].sort().join("");
-  const withoutBytes = (answer: string) => answer.replace(/"[\w+/=-]{24,}"/g, "");
-  const reset = resets ? ' If it repeats without "resets", a variable outlives "init".' : "";
-  if (letters(one) === letters(other))
-    return `Only the order differs, so look for threads, or for a map, also one that is created before main.${reset}`;
-  if (withoutBytes(one) === withoutBytes(other))
-    return `Only encoded bytes differ, so look for randomised signatures (ECDSA and RSA-PSS, but not Ed25519), a new key, a timestamp, or a map that is created before main.${reset}`;
-  return `Also look for randomised signatures, and for variables that are set before main.${reset}`;
 }
 
 /** False for a fault whose trigger never occurs in a user's program, such as a stable checkpoint. */

@@ -32,8 +32,6 @@ export class Shortcuts {
   readonly processes: Processes;
   /** While this is set, nothing is answered from an earlier run. */
   needsProcesses = false;
-  /** Why the latest run counts for nothing. */
-  whySpoiled: string | null = null;
   #isTrusted = true;
   #trials = 0;
   #savedTrips = ACCOUNT.atFirst;
@@ -101,6 +99,7 @@ export class Shortcuts {
 export class Conversation {
   readonly #shortcuts: Shortcuts;
   readonly #mayForecast: () => boolean;
+  readonly #onSpoiled: (why: string) => void;
   readonly #history: Turn[] = [];
   /** Null once a batch of ticks has failed. */
   #forecast: TickForecast | null = new TickForecast();
@@ -109,8 +108,12 @@ export class Conversation {
   /** The turns that are known in advance, the next one last. */
   #ahead: Turn[] = [];
 
-  /** @param mayForecast false while faults can break the rhythm */
-  constructor(shortcuts: Shortcuts, mayForecast: () => boolean) {
+  /**
+   * @param mayForecast false while faults can break the rhythm
+   * @param onSpoiled hears why the run counts for nothing
+   */
+  constructor(shortcuts: Shortcuts, mayForecast: () => boolean, onSpoiled: (why: string) => void) {
+    this.#onSpoiled = onSpoiled;
     this.#shortcuts = shortcuts;
     this.#mayForecast = mayForecast;
   }
@@ -163,7 +166,7 @@ export class Conversation {
   #currentProcess(): TakenProcess {
     this.#process ??= this.#shortcuts.processAfter(this.#history);
     if (this.#process !== null) return this.#process;
-    this.#shortcuts.whySpoiled = `The program ${NO_TAKEOVER}, so bft could not finish this run.`;
+    this.#onSpoiled(`The program ${NO_TAKEOVER}, so bft could not finish this run.`);
     throw new ProgramError(NO_TAKEOVER);
   }
 }

@@ -40,15 +40,18 @@ function withStakes(seed: number, pins: Pins): Pins {
 }
 
 function planOfMode(seed: number, { like, ...given }: Pins): Plan {
-  const own = simProtocolNamed(given.protocol ?? DEFAULT_PROTOCOL).pins?.(new Random(seed, "options of the protocol"), given);
+  const own = simProtocolNamed(given.protocol ?? DEFAULT_PROTOCOL).program?.pins(
+    new Random(seed, "options of the protocol"),
+    given,
+  );
   const pinned = { ...own, ...given };
   // Mixed plans are short anyway, and choose their own size.
   if (pinned.mode === "mixed") return mixedPlan(seed, pinned);
   const alike = like === undefined ? pinned : optionsLike(seed, like, pinned);
   const pins = alike.size === "small" ? smallPins(seed, alike) : alike;
   const { mode, rounds, f, protocol } = drawOptions(seed, pins);
-  const { planByRounds } = simProtocolNamed(protocol);
-  if (planByRounds !== undefined && (mode === "twins" || mode === "views")) return planByRounds(seed, mode === "twins", given);
+  const planByRounds = simProtocolNamed(protocol).program?.planByRounds;
+  if (planByRounds && (mode === "twins" || mode === "views")) return planByRounds(seed, mode === "twins", given);
   switch (mode) {
     case "twins":
       if (pins.stakes !== undefined)

@@ -55,7 +55,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   const changes = changesOf(draft);
   const faults = [...troubles(draft), ...extra, ...changes, ...mishapsOf(draft, changes)];
   const work = [...submissions(draft, faults), ...aroundBlackouts(draft, faults)];
-  const { canHappen = () => true } = simProtocolNamed(protocol);
+  const { program } = simProtocolNamed(protocol);
   const actions = [
     ...work,
     ...hiccups(draft, work),
@@ -63,7 +63,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
     ...(draft.changes > 0 ? codeOrders(draft) : []),
     ...revocations(draft),
     ...backups(draft),
-  ].filter(canHappen);
+  ].filter((action) => program?.canHappen(action) ?? true);
   // Checkers judge delays only in such runs. In the others, clients without a pace cause more concurrency.
   const isUndisturbed = drop === 0 && late === 0 && actions.every(({ kind }) => kind === "submit");
   return {
@@ -122,7 +122,8 @@ function healOf(draft: Draft): Heal {
   const { seed, protocol, system, clients, correct, faulty, core } = draft;
   const isTooBusy = draft.healed === "busy" && clients > BUSY_CLIENTS_MAX && draft["answer-bytes"] < SMALL_ANSWER_BYTES;
   const healed = isTooBusy ? "few" : draft.healed;
-  const { canStayBehind } = simProtocolNamed(protocol);
+  // A program passes once all clients have their answers, even if some replicas never catch up.
+  const canStayBehind = simProtocolNamed(protocol).program !== undefined;
   const usual: Heal = {
     at: draft.trouble,
     core,

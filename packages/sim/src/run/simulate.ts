@@ -11,8 +11,8 @@ import {
 } from "@bft/observe";
 import { finished, type Pausable } from "../base/pausable.js";
 import { lyingReplicas, type Plan, quietPlan } from "../plan/plan.js";
+import type { ProgramRun, Tested } from "../program/run.js";
 import { simProtocolNamed } from "../protocols/registry.js";
-import type { Tested } from "../protocols/sim-protocol.js";
 import { operated } from "../world/clusters.js";
 import type { Step } from "../world/environment.js";
 import { startGateways } from "../world/gateways.js";
@@ -43,6 +43,8 @@ export interface SimulationReport {
   readonly instance?: InstanceRun;
   /** The situations that the run has covered. */
   readonly situations: readonly string[];
+  /** Only for a program. Unlike the other fields, this is no plain data. */
+  readonly programRun?: ProgramRun;
 }
 
 /** How much has happened in one simulated run. */
@@ -119,7 +121,8 @@ export function* simulating(
     fruitless.observe(event);
     if (violation !== null || fruitless.isHopeless) world.end();
   };
-  const detail = onEvent !== null || simProtocolNamed(plan.protocol).needsDetail === true;
+  // The checkers of programs need the detailed events, which are otherwise created only for people.
+  const detail = onEvent !== null || simProtocolNamed(plan.protocol).program !== undefined;
   const world = new World(plan, observe, detail, watcher.onFlight);
   world.isWatched = onEvent !== null;
   world.onStep = watcher.onStep;
@@ -147,12 +150,13 @@ export function* simulating(
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??
     counted(brokenCall(clients, simulatedMs)) ??
     counted(history.finish(simulatedMs));
-  const spoiled = world.protocol.whySpoiled?.() ?? null;
+  const { programRun } = world;
+  const spoiled = programRun?.whySpoiled ?? null;
   if (spoiled !== null) {
     violation = null;
     unconfirmed = spoiled;
   }
-  const tested = world.protocol.tested?.();
+  const tested = programRun?.tested;
   const stats = {
     simulatedMs,
     delivered,
@@ -176,6 +180,7 @@ export function* simulating(
     stats,
     ...(checks instanceof InstanceChecks && { instance: checks.run() }),
     situations: [...coverage.situations],
+    ...(programRun && { programRun }),
   };
 }
 
@@ -208,9 +213,9 @@ function requireCheckers({ protocol, without = [] }: Plan, known: readonly strin
   throw new RangeError(`${protocol} has no checker "${unknown.slice(0, 40)}"; its checkers are: ${names}`);
 }
 
-/** Repeats the run that has just ended. Returns what a user's program did differently this time, or null. */
-export function whyDifferent(plan: Plan): string | null {
-  return simProtocolNamed(plan.protocol).whyDifferent?.(() => void simulate(plan)) ?? null;
+/** Repeats a run. Returns what a user's program did differently this time, or null. */
+export function whyDifferent({ plan, programRun }: SimulationReport): string | null {
+  return programRun?.whyDifferent(() => simulate(plan).programRun) ?? null;
 }
 
 /** The world stops a run that has delivered too many messages. The other rules can't judge such an unfinished run. */

@@ -124,7 +124,7 @@ export class SimStage implements Stage {
   }
 
   async close(): Promise<void> {
-    this.#cluster.world.protocol.end?.();
+    this.#cluster.world.programRun?.end();
   }
 
   #follow(event: TraceEvent): void {

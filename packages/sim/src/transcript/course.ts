@@ -88,7 +88,7 @@ export class CourseWatcher implements Watcher {
       if (effect.kind === "start-timer") this.#timeouts.set(extended(checksum, effect.timer), rounded(effect.delayMs / rate));
   };
 
-  #inputText({ protocol }: World, { process, machine, input }: Step): string {
+  #inputText({ protocol, programRun }: World, { process, machine, input }: Step): string {
     // With another leader, the same faults hit another role, even if no message shows that.
     if (input.kind === "start") return `start ${machine.inspect().primary} ${this.#lastEffects.get(process) ?? ""}`;
     if (input.kind === "timer-fired") return "timer";
@@ -96,8 +96,8 @@ export class CourseWatcher implements Watcher {
     const id = messageIdOf(signed);
     if (via.role === "replica" && this.#randomLiars.includes(via.id)) return id;
     const sender = principalName(signed.signer);
-    const topic = protocol.topicOf?.(signed);
-    if (topic !== undefined) return [sender, topic.type, topic.height, topic.round, protocol.lieIn?.(id)].join();
+    const topic = programRun?.journal.topicOf(signed);
+    if (topic !== undefined) return [sender, topic.type, topic.height, topic.round, programRun?.lieIn(id)].join();
     const { plain, words } = protocol.core;
     const fields: Record<string, unknown> = { ...(plain?.read(signed.message) ?? signed.message) };
     const place = [fields[words.seq] ?? fields["seq"], fields[words.view] ?? fields["view"]];

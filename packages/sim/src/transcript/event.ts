@@ -8,13 +8,21 @@ export function formatEvent(event: TraceEvent, text = untimedEventText(event)): 
   return `${time.padStart(9)} ms  ${actor(event).padEnd(10)}  ${text}`;
 }
 
-/** The result is null for events that the protocol omits. */
-export function formatterFor(protocol: string): (event: TraceEvent) => string | null {
-  const { textOf = untimedEventText } = simProtocolNamed(protocol);
+/**
+ * The result is null for events that the protocol omits.
+ * @param lieIn names the lie in a program's message
+ */
+export function formatterFor(
+  protocol: string,
+  lieIn: (id: string) => string | undefined = () => undefined,
+): (event: TraceEvent) => string | null {
+  const textOf = simProtocolNamed(protocol).program?.textOf ?? untimedEventText;
   const named = usesRuntime(protocol) ? namingDrops() : (event: TraceEvent) => event;
   return (event) => {
     const text = textOf(named(event));
-    return text === null ? null : inWordsOf(protocol, formatEvent(event, text));
+    if (text === null) return null;
+    const lie = event.kind === "sent" || event.kind === "took" ? lieIn(event.id) : undefined;
+    return inWordsOf(protocol, formatEvent(event, lie === undefined ? text : `${text} (a lie: ${lie})`));
   };
 }
 

@@ -65,7 +65,7 @@ function observe(plan: Plan): Observed {
         drops.set(messageIdOf(input.signed), effect.reason);
   };
   const report = simulate(plan, null, [], { onWorld: watcher.onWorld, onStep });
-  return watcher.world?.protocol.whySpoiled?.() ? observe(plan) : { report, watcher, drops };
+  return report.programRun?.whySpoiled ? observe(plan) : { report, watcher, drops };
 }
 
 /** Looks for the same violation in runs whose times follow the new timeout. Such a run never counts as passed. */

@@ -80,7 +80,7 @@ export function tracedRun(
     onEvent(event);
   });
   const end = report.violation?.at ?? Number.POSITIVE_INFINITY;
-  const format = formatterFor(plan.protocol);
+  const format = formatterFor(plan.protocol, (id) => report.programRun?.lieIn(id));
   return { report, trace: events.flatMap((event) => (event.at <= end ? (format(event) ?? []) : [])) };
 }
 

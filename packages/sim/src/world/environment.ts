@@ -1,5 +1,6 @@
 import type { Effect, Input, Machine, Ports, Principal, Signed, UntimedEvent } from "@bft/core";
 import type { Plan } from "../plan/plan.js";
+import type { ProgramRun } from "../program/run.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { Cluster, Clusters, Following, Member, Succeeded } from "./clusters.js";
 import type { Breach } from "./limits.js";
@@ -9,6 +10,8 @@ import type { Scheduler } from "./scheduler.js";
 export interface Environment {
   readonly plan: Plan;
   readonly protocol: SimProtocol;
+  /** Set if the protocol is a program. */
+  readonly programRun: ProgramRun | undefined;
   readonly scheduler: Scheduler;
   /** If true, the trace also has faults, timers, and the fate of each message. */
   readonly detail: boolean;

@@ -23,7 +23,7 @@ export function recover(world: World): void {
   // A script that itself stops a replica has asked for its restart.
   const isScripted = (id: number) => plan.actions.some((action) => "replica" in action && action.replica === id);
   const hasFailed = (id: number) => replicas[id]?.up === false && !isScripted(id);
-  if (world.protocol.forbidsRestarts && [...plan.heal.core, ...deaf].some(hasFailed)) return world.end();
+  if (world.protocol.program?.forbidsRestarts && [...plan.heal.core, ...deaf].some(hasFailed)) return world.end();
   const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
   world.ambushes.length = 0;
   world.strikes.clear();

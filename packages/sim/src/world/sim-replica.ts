@@ -23,6 +23,7 @@ import {
   withHeard,
   without,
 } from "@bft/core";
+import type { LiarContext } from "@bft/lies";
 import { type Behaviour, simulatedLiar } from "@bft/lies";
 import { countWork, throwIfCut } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";
@@ -203,8 +204,8 @@ export abstract class SimReplica {
     const ports = work?.counting(plain) ?? plain;
     const session = (this.incarnation + LIVES_MAX * this.joined.number) as SessionId;
     const settings = [this.#configIn(cluster), ports, cluster.service, { ...saved, session }] as const;
-    const { replicaIn, core } = this.world.protocol;
-    return replicaIn?.(this.process, ...settings) ?? core.replica(...settings);
+    const { programRun, protocol } = this.world;
+    return (programRun?.replicaIn(this.process, ...settings) as Machine | undefined) ?? protocol.core.replica(...settings);
   }
 
   /** If `crashAtDisk` interrupts `run`, the process ends. */
@@ -255,8 +256,9 @@ export abstract class SimReplica {
     const own = { config: this.#config, ports: world.portsOf(this.principal, cluster), service: cluster.service };
     const earlier = cluster === this.joined ? [] : this.earlier.heard.slice();
     const guessesNames = world.plan.settings.fuzzedRounds === undefined;
+    const context = { ...own, earlier, guessesNames, run: world.programRun as LiarContext["run"] };
     this.#lie = behaviour === null ? null : { name: behaviour, accomplices };
-    this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, { ...own, earlier, guessesNames });
+    this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, context);
   }
 
   remembered(): Readonly<Record<string, unknown>> | undefined {
@@ -312,7 +314,7 @@ export abstract class SimReplica {
     this.#measure(machine, input, honest);
     const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
     if (!sameItems(effects, honest)) this.lies += 1;
-    if (this.world.protocol.describeRecord !== undefined)
+    if (this.world.programRun !== undefined)
       for (const effect of effects) if (effect.kind === "persist") this.journal.unwritten.add(effect.record);
     let done = 0;
     this.#tellOwnMessages(done);
@@ -328,9 +330,9 @@ export abstract class SimReplica {
   }
 
   #tellOwnMessages(effects: number): void {
-    const { detail, isWatched, protocol } = this.world;
+    const { detail, isWatched, protocol, programRun } = this.world;
     if (!detail || !isWatched || this.isLying) return;
-    for (const signed of protocol.ownMessagesAfter?.(effects) ?? [])
+    for (const signed of programRun?.ownMessagesAfter(effects) ?? [])
       this.tell(protocol.core.telling.ofInput({ kind: "message", signed, via: this.principal }, this.id, this.cluster.replicas));
   }
 
@@ -360,7 +362,7 @@ export abstract class SimReplica {
    */
   #tryToRecover(): void {
     // Skip liars, whose disks can contain anything, and users' programs, which are slow to start.
-    if (this.lies > 0 || this.world.protocol.end !== undefined) return;
+    if (this.lies > 0 || this.world.programRun !== undefined) return;
     const { log } = this.journal;
     this.journal.flush();
     if (log !== null) this.orBreak(() => this.#machineIn(this.cluster, this.#open(log)));
@@ -430,7 +432,7 @@ export abstract class SimReplica {
   }
 
   #tellRecord(record: Uint8Array, sync: boolean): void {
-    const text = this.world.protocol.describeRecord?.(record);
+    const text = this.world.protocol.program?.describeRecord(record);
     // Each execution already has its own event.
     if (text !== undefined && text.action !== "execute") this.tell({ kind: "wrote", replica: this.id, ...text, sync });
   }
@@ -488,7 +490,9 @@ export abstract class SimReplica {
       this.crashes += 1;
       this.tell({ kind: "crashed", replica: this.id });
     }
-    const lost = [...destroyed, ...this.journal.unwritten].flatMap((each) => this.world.protocol.describeRecord?.(each) ?? []);
+    const lost = [...destroyed, ...this.journal.unwritten].flatMap(
+      (each) => this.world.protocol.program?.describeRecord(each) ?? [],
+    );
     this.journal.unwritten.clear();
     const actions = lost.map(({ action, value }) => `${action} ${value}`);
     if (actions.length > 0) this.tell({ kind: "unwritten", replica: this.id, actions });

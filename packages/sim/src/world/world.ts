@@ -6,6 +6,7 @@ import {
   type ClientMessage,
   distinct,
   getOrCreate,
+  invariant,
   macRule,
   messageIdOf,
   type Ports,
@@ -35,6 +36,7 @@ import {
   type Telling,
   type UntimedAction,
 } from "../plan/plan.js";
+import type { ProgramRun } from "../program/run.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Adversary } from "./adversary.js";
@@ -71,6 +73,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export class World implements Environment {
   readonly plan: Plan;
   readonly protocol: SimProtocol;
+  readonly programRun: ProgramRun | undefined;
   readonly scheduler = new Scheduler();
   readonly detail: boolean;
   /** False if only checkers read the events. They need neither deliveries nor a replica's messages to itself. */
@@ -125,7 +128,7 @@ export class World implements Environment {
     this.plan = plan;
     this.protocol = simProtocolNamed(plan.protocol);
     if (plan.inputs === undefined) requireLog(plan.protocol);
-    this.protocol.begin?.(plan, () => this.scheduler.now, this.#canAsk.bind(this));
+    this.programRun = this.protocol.program?.begin(plan, () => this.scheduler.now, this.#canAsk.bind(this));
     this.detail = detail;
     this.milestones = new Milestones(plan.settings.began !== undefined && (plan.stakes === undefined || areUneven(plan.stakes)));
     this.gates = new Gates(plan.actions);
@@ -243,7 +246,7 @@ export class World implements Environment {
       for (let tasks = 1; !this.#ended && this.scheduler.step(); tasks++) if (tasks % TASKS_PER_PAUSE === 0) yield;
       for (const replica of this.replicas) replica.flush();
     } finally {
-      this.protocol.end?.();
+      this.programRun?.end();
     }
   }
 
@@ -488,8 +491,8 @@ export class World implements Environment {
     const copies = twins.flatMap((twin, copy) => (twin === to.id ? [replicas + copy] : []));
     const program = client?.program;
     const sentAt = this.scheduler.now;
-    const place = this.protocol.placeOf?.(sent);
-    const topic = place && client === null && this.gates.areInUse ? this.protocol.gateOf?.(sent) : undefined;
+    const place = this.programRun?.placeOf(sent);
+    const topic = place && client === null && this.gates.areInUse ? this.programRun?.journal.gateOf(sent) : undefined;
     for (const target of client === null ? [to.id, ...copies] : [client.process]) {
       const arrive = () => {
         const replica = to.role === "replica" && from.role === "replica" ? cluster.members[target] : undefined;
@@ -641,3 +644,9 @@ function checkLosable(protocol: string, { message, view }: UntimedAction & { kin
 }
 
 const afterEffects = (effects: number) => (effects === 0 ? "" : ` after ${effects} more effect${effects === 1 ? "" : "s"}`);
+
+/** For callers that work only with programs. */
+export function programRunOf({ programRun }: World): ProgramRun {
+  invariant(programRun !== undefined, "this world runs a program");
+  return programRun;
+}

@@ -7,8 +7,9 @@ const planOf = ({ core }, trouble = {}) => worldOf(core.name, 1, { withinMs: 110
 
 function play({ protocol, counts }, trouble) {
   Object.assign(counts, { trips: 0, starts: 0 });
-  const { violation } = simulate(planOf(protocol, trouble));
-  return { ...counts, run: JSON.stringify([violation, protocol.journal().answers]), checker: violation?.checker };
+  const { violation, programRun } = simulate(planOf(protocol, trouble));
+  const { answers } = programRun.journal;
+  return { ...counts, lines: answers.length, run: JSON.stringify([violation, answers]), checker: violation?.checker };
 }
 
 /** Plays a run with batches, and checks that it is the same as without. */
@@ -50,8 +51,8 @@ describe("the ticks of a stalled program", () => {
   it("go one by one to a program that doesn't repeat", () => {
     let drawn = 0;
     const program = ticking({ isSpeaking: (ticks) => ticks % 10 === 0, noise: () => drawn++ });
-    const { trips, checker } = play(program);
-    expect(trips).to.be.at.least(program.protocol.journal().answers.length);
+    const { trips, lines, checker } = play(program);
+    expect(trips).to.be.at.least(lines);
     expect(checker).to.equal("liveness");
   });
 });
@@ -82,8 +83,8 @@ describe("a long run of a program", () => {
   it("gets processes when bft asks whether the program repeats", () => {
     let offset = 0;
     const program = ticking({ isSpeaking: heartbeats, noise: (ticks) => (ticks > 1_050 ? offset : 0) });
-    play(program);
+    const first = simulate(planOf(program.protocol));
     offset = 1;
-    expect(whyDifferent(planOf(program.protocol))).to.include("does not always do the same");
+    expect(whyDifferent(first)).to.include("does not always do the same");
   });
 });

@@ -106,8 +106,9 @@ describe("an engine that declares what it tolerates", () => {
     let starts = 0;
     engine("unseeded", () => [CRASHES, { do: "timer", name: "election", ms: ++starts }]);
     const plan = drawPlan(1, { protocol: "unseeded" });
-    simulate(plan);
-    expect(whyDifferent(plan)).to.match(/^The program does not always do the same\. When it read .*"ms":2\}.* the first time/);
+    expect(whyDifferent(simulate(plan))).to.match(
+      /^The program does not always do the same\. When it read .*"ms":2\}.* the first time/,
+    );
   });
 });
 

@@ -20,7 +20,7 @@ describe("what a student reads about a mistake", () => {
   const because = (name: string, start: () => Program, [stage, test, world]: readonly [number, number, number]) => {
     const protocol = protocolOf(name, start);
     const about = STAGES[stage - 1]?.tests[test - 1] as StageTest;
-    return judge(protocol, planOf(protocol, about, world - 1, 1), about).failure?.what;
+    return judge(planOf(protocol, about, world - 1, 1), about).failure?.what;
   };
 
   it("names both numbers of a request that was executed again after a crash", () => {

@@ -41,7 +41,7 @@ function heardFrom(behaviour: string, asks: readonly Action[] = []): readonly (B
     core: [],
     liars: [{ replica: LIAR, behaviour }],
   };
-  expect(judge(protocol, worldOf(protocol.core.name, 1, trouble), {}).wasLiedTo).to.equal(true);
+  expect(judge(worldOf(protocol.core.name, 1, trouble), {}).wasLiedTo).to.equal(true);
   return heard;
 }
 
@@ -112,7 +112,7 @@ describe("a liar, whatever the style of the program", () => {
       core: [],
       liars: [{ replica: LIAR, behaviour: "stubborn" }],
     };
-    judge(protocol, worldOf(protocol.core.name, 1, trouble), {});
+    judge(worldOf(protocol.core.name, 1, trouble), {});
     // First the liar's honest program hears it, and then the one that speaks for the liar.
     expect(heard).to.have.length(2);
     expect(heard[0]).to.include({ view: 0 });

@@ -42,7 +42,7 @@ describe("a mistake costs points in the stage that teaches the matter", () => {
       const hasFailed = tests.some((test) =>
         test.worlds.some(
           ({ rule }, world) =>
-            (mistake.rule?.test(rule) ?? true) && judge(protocol, planOf(protocol, test, world, 1), test).failure !== null,
+            (mistake.rule?.test(rule) ?? true) && judge(planOf(protocol, test, world, 1), test).failure !== null,
         ),
       );
       expect(hasFailed).to.equal(true);

@@ -19,7 +19,7 @@ describe("the built-in PBFT as a program", () => {
         const needsLie = test.hasLiars && !EXCHANGES.test(test.title);
         let lies = 0;
         for (let world = 0; world < (test.isRandom ? RANDOM_WORLDS : test.worlds.length); world++) {
-          const { failure, wasLiedTo } = judge(protocol, planOf(protocol, test, world, SEED), test);
+          const { failure, wasLiedTo } = judge(planOf(protocol, test, world, SEED), test);
           expect(failure?.what, `${test.title}, world ${world + 1}`).to.equal(undefined);
           lies += Number(wasLiedTo);
           if (ONE_WORLD_IS_ENOUGH && (wasLiedTo || !needsLie)) break;

@@ -67,7 +67,7 @@ describe("an engine with its own bytes and signatures, in an ordinary search", (
 
   it("fails in the same way if the seed or its transcript runs again", () => {
     const { plan, violation } = firstViolation(engine("again", { mistake: "no lock" }), MISTAKES["no lock"][0]);
-    expect(whyDifferent(plan)).to.equal(null);
+    expect(whyDifferent(simulate(plan))).to.equal(null);
     const parsed = parseTranscript(writeTranscript({ purpose: "a fork", plan, violated: "agreement", trace: null }));
     expect(parsed.ok && parsed.transcript.plan.actions).to.deep.equal(plan.actions);
     expect(parsed.ok && simulate(parsed.transcript.plan).violation).to.deep.equal(violation);
@@ -139,12 +139,12 @@ describe("the lies of an engine", () => {
 
   it("are marked in the trace, beside its rounds, locks and decisions", () => {
     const protocol = engine("traced");
-    const [format, lines] = [formatterFor(protocol), [] as (string | null)[]];
+    const events: TraceEvent[] = [];
     const plan = planOf(protocol, 1, { behaviour: "other-value", mode: "views" });
     // Nobody hears a proposal in the first round. After that, the liar often leads.
     const actions = [{ at: 0, kind: "hold", height: 1, attempt: 1, message: "proposal", from: [1], to: [0, 2, 3] } as const];
-    simulate(short({ ...plan, actions }), (event: TraceEvent) => lines.push(format(event)));
-    const text = lines.join("\n");
+    const { programRun } = simulate(short({ ...plan, actions }), (event) => events.push(event));
+    const text = events.map(formatterFor(protocol, (id) => programRun.lieIn(id))).join("\n");
     for (const words of [
       /receives proposal .* \(a lie: other-value\)/,
       /enters round 1 of height/,

@@ -158,7 +158,7 @@ function replay(
 ) {
   const events = trace === undefined ? null : new LineWriter(trace, "--trace");
   events?.write(mergedHeaderLine(plan));
-  const format = json ? JSON.stringify : formatterFor(plan.protocol);
+  const format = json ? JSON.stringify : formatterFor(plan.protocol, (id) => recording.programRun?.lieIn(id));
   let now = 0;
   const writeLog: ExchangeListener = (exchange) => {
     for (const line of logEventLines(plan, now, exchange)) write(printableLines(line));
@@ -176,6 +176,5 @@ function replay(
     },
   );
   events?.flush();
-  // This compares with the latest run, so it must come before the runs of the story.
-  return { run, recording, different: whyDifferent(plan) };
+  return { run, recording, different: whyDifferent(run.report) };
 }

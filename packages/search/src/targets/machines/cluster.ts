@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import { type Effect, type Machine, type ReplicaId, type Signed, sum, type TraceEvent } from "@bft/core";
-import { asReceived, type Behaviour, behaviourOf, EXCESS, isFrom } from "@bft/lies";
+import { asReceived, type Behaviour, behaviourOf, EXCESS, isFrom, type LiarContext } from "@bft/lies";
 import { Checks } from "@bft/observe";
 import {
   type Action,
@@ -61,16 +61,17 @@ export class MachineCluster {
       this.#hasViolation ||= checks.observe(event) !== null;
       this.onEvent(event);
     };
-    const needsDetail = simProtocolNamed(plan.protocol).needsDetail === true;
+    const needsDetail = simProtocolNamed(plan.protocol).program !== undefined;
     this.processes = processes;
     this.#actions = [...plan.actions];
     this.#world = new World(plan, observe, needsDetail, (flight) => this.#onFlight(flight));
+    const programRun = this.#world.programRun as LiarContext["run"];
     this.#world.onStep = (step) => this.#onStep(step);
     this.correct = plan.heal.core.map((id) => ({ id, twin: null, machine: null, timers: new Set(), requests: new Set() }));
     this.twins = plan.liars.flatMap(({ replica: id }) =>
       [false, true].map((isSecond) => {
-        const lie = isSecond && random.chance(behaviourRate) ? anyBehaviour(processes, id, random) : null;
-        const live = processes.start(id);
+        const lie = isSecond && random.chance(behaviourRate) ? anyBehaviour(processes, id, random, programRun) : null;
+        const live = processes.start(id, [], programRun?.core);
         return { id, twin: { isSecond, live, lie }, machine: live.machine, timers: live.timers, requests: new Set<Cause>() };
       }),
     );
@@ -85,7 +86,7 @@ export class MachineCluster {
 
   /** Call this after the run. It ends the processes of a program. */
   close(): void {
-    this.#world.protocol.end?.();
+    this.#world.programRun?.end();
   }
 
   /** Whether a checker has complained. */
@@ -190,9 +191,9 @@ export class MachineCluster {
   }
 }
 
-function anyBehaviour({ plan, partsOf }: Processes, replica: number, random: Random): Behaviour {
+function anyBehaviour({ plan, partsOf }: Processes, replica: number, random: Random, programRun: LiarContext["run"]): Behaviour {
   // Such lies need many requests or much time, and would only make these runs endless.
   const { name } = random.pick(simProtocolNamed(plan.protocol).lies.filter(({ group }) => group !== EXCESS));
   const accomplices = plan.liars.map((liar) => liar.replica as ReplicaId);
-  return behaviourOf(plan.protocol, name).create({ ...partsOf(replica), state: null, random, accomplices });
+  return behaviourOf(plan.protocol, name).create({ ...partsOf(replica), state: null, random, accomplices, run: programRun });
 }

@@ -1,20 +1,19 @@
 import type { TraceEvent } from "@bft/core";
 import { lyingReplicas, type Step, type UntimedAction } from "@bft/sim";
-import type { ProgramProtocol } from "@bft/sim/program";
+import type { Habits, Journal } from "@bft/sim/program";
 import type { Freedom } from "../../driver/freedoms.js";
 
 /** Watches which kinds of crashes really happen in a run. One that is planned can come too late. */
 export class CrashWatch {
   readonly used = new Set<Freedom>();
-  readonly #program: ProgramProtocol;
+  readonly #journal: Journal;
   readonly #promises: readonly string[];
   readonly #latestSteps = new Map<number, Step["honest"]>();
   /** After how many more effects a process dies. */
   readonly #effectsLeft = new Map<number, number>();
 
-  constructor(program: ProgramProtocol) {
-    const { phases, complaints } = program.habits();
-    this.#program = program;
+  constructor({ phases, complaints }: Habits, journal: Journal) {
+    this.#journal = journal;
     this.#promises = [...phases, ...complaints];
   }
 
@@ -31,10 +30,10 @@ export class CrashWatch {
     const before = this.#latestSteps.get(process);
     const isRestart = input.kind === "start" && before !== undefined;
     // A liar that has failed starts again when the faults end. That tests nothing, because it may forget its votes.
-    if (isRestart && !lyingReplicas(this.#program.journal().run.plan).includes(replica)) {
+    if (isRestart && !lyingReplicas(this.#journal.run.plan).includes(replica)) {
       this.used.add("restarts");
       const sent = before.flatMap((effect) => (effect.kind === "send" || effect.kind === "broadcast" ? [effect.signed] : []));
-      if (sent.some((each) => this.#promises.includes(this.#program.journal().topicOf(each).type)))
+      if (sent.some((each) => this.#promises.includes(this.#journal.topicOf(each).type)))
         this.used.add("restarts-after-promises");
     }
     const left = this.#effectsLeft.get(process) ?? 0;

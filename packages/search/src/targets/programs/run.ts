@@ -2,7 +2,7 @@ import type { Random } from "@bft/basics/random";
 import { distinct, type TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
 import { factsOf, lie, type Plan, recover, shortLimitMs, World } from "@bft/sim";
-import { FILIBUSTER, type Journal, type ProgramProtocol, recoveryMs } from "@bft/sim/program";
+import { FILIBUSTER, type Journal, type ProgramRun, programRunOf, recoveryMs } from "@bft/sim/program";
 import type { Score } from "../../driver/archive.js";
 import { Strategy } from "../../driver/strategy.js";
 import { Adversary } from "./adversary.js";
@@ -55,6 +55,7 @@ export class Run implements Stage {
   readonly sight: Sight;
   readonly script: Script;
   readonly clocks: Clocks;
+  readonly program: ProgramRun;
   readonly journal: Journal;
   readonly inventor: Inventor;
   readonly crashes: CrashWatch;
@@ -77,7 +78,7 @@ export class Run implements Stage {
   #suspiciousFrom = Number.POSITIVE_INFINITY;
   #helps = 0;
 
-  constructor(program: ProgramProtocol, order: RunOrder, random: Random) {
+  constructor(order: RunOrder, random: Random) {
     const { setting } = order;
     this.setting = setting;
     this.#order = order;
@@ -85,10 +86,11 @@ export class Run implements Stage {
     this.#strategies = new Map(order.strategies);
     this.#longestPauseMs = setting.habits.timeoutMs;
     this.#heal = { withinMs: 0, ...setting.plan.heal, at: Number.POSITIVE_INFINITY };
-    this.crashes = new CrashWatch(program);
     this.#checks = new Checks(factsOf(setting.plan), [], order.without);
     this.#world = new World({ ...setting.plan, heal: this.#heal }, (event) => this.#observe(event), false);
-    this.journal = program.journal();
+    this.program = programRunOf(this.#world);
+    this.journal = this.program.journal;
+    this.crashes = new CrashWatch(setting.habits, this.journal);
     this.inventor = order.inventor;
     this.sight = new Sight(setting, this.journal);
     this.script = new Script(this.#world, (action) => this.crashes.noteAction(action));
@@ -169,7 +171,7 @@ export class Run implements Stage {
         world.scheduler.now >= this.#heal.at + this.#heal.withinMs || isFlooded() || (this.#seemsStuck && !hasRecovered);
       if (this.#hasHealed && isLate) this.suspicion ??= "liveness";
     } finally {
-      world.protocol.end?.();
+      this.program.end();
     }
   }
 

@@ -8,7 +8,7 @@ import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { withoutRecovery } from "../../driver/plan.js";
-import { workingOn } from "../../driver/referee.js";
+import { judged, workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
 import type { Survey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
@@ -139,11 +139,11 @@ export class ProgramTarget implements Target<Situation> {
       inventor: this.#inventor,
       onSituation: attempt.reached,
     };
-    const run = new Run(this.#program, { ...continued(from, attempt), ...order }, attempt.random);
+    const run = new Run({ ...continued(from, attempt), ...order }, attempt.random);
     workingOn({ script: () => run.plan, isStall: false }, () => run.play());
     this.#count(run, attempt);
     // The user should soon learn if the program doesn't repeat. The second run is the first with used processes.
-    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#repeat({ ...withoutRecovery(run.plan), without });
+    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#repeat(run, { ...withoutRecovery(run.plan), without });
     const found = this.#judge(run, without, attempt);
     if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
     for (const action of found?.plan.actions ?? [])
@@ -158,17 +158,17 @@ export class ProgramTarget implements Target<Situation> {
     const plan = { ...run.plan, without };
     const suspected = { script: () => run.plan, isStall: suspicion === "liveness" };
     if (!suspected.isStall) {
-      const found = attempt.suspect(suspicion, () => workingOn(suspected, () => this.#repeat(plan)), suspected);
+      const found = attempt.suspect(suspicion, () => workingOn(suspected, () => this.#repeat(run, plan)), suspected);
       return found && plainer(found, this.#pins.without ?? []);
     }
     if (this.#options.stalls?.suspect(run.lookOfStall) === false) return null;
     // A slow recovery is no error of the search.
-    return attempt.doubt(suspicion, () => workingOn(suspected, () => doing("confirming", () => this.#confirmStall(plan))));
+    return attempt.doubt(suspicion, () => workingOn(suspected, () => doing("confirming", () => this.#confirmStall(run, plan))));
   }
 
   /** Most slow recoveries end within the brief limit, so that one comes first. */
-  #confirmStall(plan: Plan): Finding | null {
-    const brief = this.#repeat(withBriefProgramLimit(plan));
+  #confirmStall(run: Run, plan: Plan): Finding | null {
+    const brief = this.#repeat(run, withBriefProgramLimit(plan));
     const leftOut = this.#pins.without ?? [];
     if (brief !== null && brief.violation.checker !== "liveness") {
       // The limit can shift the clients' last requests, so the violation might need the brief one.
@@ -205,10 +205,12 @@ export class ProgramTarget implements Target<Situation> {
   }
 
   /** Repeats the run in the ordinary simulator, with new processes. */
-  #repeat(plan: Plan): Finding | null {
+  #repeat(run: Run, plan: Plan): Finding | null {
     let found = null as Finding | null;
-    const difference = this.#program.whyDifferent(() => {
-      found = failing(plan);
+    const difference = run.program.whyDifferent(() => {
+      const { violation, programRun } = judged(plan);
+      found = violation && { plan, violation };
+      return programRun;
     });
     this.#different ??= difference;
     return found && !isLiarsCrash(found) ? found : null;

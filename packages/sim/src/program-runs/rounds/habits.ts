@@ -6,7 +6,7 @@ import type { Said as ProgramSaid } from "../../program/lines.js";
 import type { Topic } from "../../program/topic.js";
 import { simulate } from "../../run/simulate.js";
 import type { Step } from "../../world/environment.js";
-import type { World } from "../../world/world.js";
+import { programRunOf, type World } from "../../world/world.js";
 import { type Trouble, worldOf } from "../worlds.js";
 
 /** What a program does when all is well, and when nothing is. Plans and the search use this to aim their faults. */
@@ -54,20 +54,21 @@ interface Trial {
   readonly said: readonly Said[];
   /** The message that has led to the first decision. */
   readonly decisive: Said | undefined;
+  readonly journal: Journal;
 }
 
 /** Measures the habits in two short runs, so that an adapter need not declare them. */
-export function habitsOf(protocol: string, journal: () => Journal): Habits {
+export function habitsOf(protocol: string): Habits {
   const requests = range(REQUESTS).flatMap((index) => at(0, ask(0, `set a ${index}`)));
-  const calm = trial(protocol, journal, { happens: requests, endsAt: 0, withinMs: TRIAL_MS });
-  const { places, run, blocks } = journal();
+  const calm = trial(protocol, { happens: requests, endsAt: 0, withinMs: TRIAL_MS });
+  const { places, run, blocks } = calm.journal;
   const usual = typesOf(calm.said.filter(({ vote }) => vote !== "nil"));
   const phases = run.declared?.phases ?? phasesIn(calm);
   const firstRound = calm.said[0]?.round ?? 0;
 
   const isLater = ({ at, round }: Said) => at >= TIMEOUT_MS_MIN && round > firstRound;
   let endsAt = TRIAL_MS;
-  const { said: alone } = trial(protocol, journal, { happens: requests, endsAt, core: [] }, (said) => {
+  const { said: alone } = trial(protocol, { happens: requests, endsAt, core: [] }, (said) => {
     if (isLater(said)) endsAt = Math.min(endsAt, TIMEOUTS_WATCHED * said.at);
     return said.at > endsAt;
   });
@@ -109,11 +110,12 @@ function phasesIn({ said, decisive }: Trial): readonly string[] {
 }
 
 /** Ends with the first message for which `isLast` is true. Without a core, no replica hears another one. */
-function trial(protocol: string, journal: () => Journal, trouble: Trouble, isLast = (_: Said) => false): Trial {
+function trial(protocol: string, trouble: Trouble, isLast = (_: Said) => false): Trial {
   const said: Said[] = [];
   const byId = new Map<string, Said>();
   let decisive: Said | undefined;
   let world: World;
+  const journal = () => programRunOf(world).journal;
 
   function onStep({ process: from, input, honest }: Step): void {
     const read = input.kind === "message" ? byId.get(messageIdOf(input.signed)) : undefined;
@@ -137,5 +139,5 @@ function trial(protocol: string, journal: () => Journal, trouble: Trouble, isLas
   };
   const plan = worldOf(protocol, 1, { clients: 1, network: { delayMsMin: 5, delayMsMax: 5 }, ...trouble });
   simulate({ ...plan, without: ["too-early"] }, null, [], { onStep, onWorld });
-  return { said, decisive };
+  return { said, decisive, journal: journal() };
 }
