@@ -43,7 +43,7 @@ export interface Target<State> {
   readonly word?: "round";
   readonly counts?: Partial<Pick<Survey, "program" | "fields">>;
   /** Can give a try to another adversary than the schedule has chosen. */
-  adversaryFor?(from: State, scheduled: string | undefined): string | undefined;
+  adversaryFor?(from: State, scheduled: string): string;
   /** Plays a few views, and tells `attempt` what happens. Returns what `attempt` or the simulator has confirmed. */
   play(from: State, attempt: Try<State>): Finding | null;
 }

@@ -43,7 +43,7 @@ export class Schedule<State> {
     );
   }
 
-  choose(): Choice<State> {
+  choose(): Choice<State> & Readonly<{ adversary: string }> {
     // Lanes are compared by the end of their next try, or each would begin with one try, however small its share.
     const endOf = (lane: Lane<State>) => lane.turn + this.#swarm.common.yields.usualTryMs / shareOf(lane);
     for (;;) {

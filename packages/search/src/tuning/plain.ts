@@ -29,7 +29,7 @@ export const tries = {
   probe: 0.03,
 };
 
-/** plain/target.ts: the adversaries' shares of the work, and where their tries begin. */
+/** plain/adversaries: the adversaries' shares of the work, and where their tries begin. */
 export const adversaries = {
   smallSteps: { beginning: 1.5, dangerous: 1, rare: 1.5 },
   swings: { beginning: 2, dangerous: 1.5, rare: 1 },

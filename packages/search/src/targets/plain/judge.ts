@@ -3,8 +3,9 @@ import type { Try } from "../../driver/contract.js";
 import type { Confirmation, Finding } from "../../driver/finding.js";
 import type { Freedom } from "../../driver/freedoms.js";
 import { InvariantFindings } from "../../driver/invariants.js";
+import { countOf } from "./ballots.js";
 import type { Ending, Snapshot } from "./cluster.js";
-import { confirmEnding, confirmInvariant, hasHiddenState, unconfirmedScriptOf } from "./confirm.js";
+import { confirmEnding, confirmInvariant, hasHiddenState, inspect, unconfirmedScriptOf } from "./confirm.js";
 
 /** For a stall: its look (repeats.ts), and the correct replicas that have stopped for good, or its whole script. */
 type StallDetails = Readonly<{ look?: string | undefined; down?: readonly number[]; script?: () => Plan }>;
@@ -14,6 +15,7 @@ export class Judge {
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
   hasHiddenState = false;
   readonly #invariants = new InvariantFindings();
+  #hasInspectedDoubleVote = false;
 
   ending(attempt: Try<Snapshot>, ending: Ending, end: Snapshot): Finding | null {
     return this.suspect(attempt, ending === "broke" ? "crash" : ending, end, () => confirmEnding(end, ending));
@@ -22,6 +24,13 @@ export class Judge {
   invariants(attempt: Try<Snapshot>, end: Snapshot): Finding | null {
     const confirm = (checker: string) => confirmInvariant(end, checker);
     return this.#invariants.first(end.brokenInvariants, attempt, confirm, () => unconfirmedScriptOf(end));
+  }
+
+  /** The checkers see the first double vote after a restart at once, because the way from there to a fork can be long. */
+  afterSmallSteps(attempt: Try<Snapshot>, end: Snapshot, hasRestarted: boolean): Finding | null {
+    if (this.#hasInspectedDoubleVote || !hasRestarted || !countOf(end).hasDoubleVote) return this.invariants(attempt, end);
+    this.#hasInspectedDoubleVote = true;
+    return attempt.inspect(inspect(end));
   }
 
   suspect(

@@ -6,8 +6,11 @@ import { type Roles, Setting } from "./setting.js";
 
 type VariantName = keyof Tuning["variants"];
 
+/** For each variant, all choices of its size and its liars. */
+export type Clusters = ReadonlyMap<VariantName, readonly Roles[]>;
+
 /** The clusters that the search tries, each with all choices of its liars. tuning/plain.ts says why. */
-export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<VariantName, readonly Roles[]> {
+export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Clusters {
   const usual = new Setting(pins);
   const { replicas, faults } = usual.plan;
   const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
@@ -16,7 +19,7 @@ export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<Variant
   const larger = counts.length > 0 ? possible({ ...pins, f: faults + 1 }) : null;
   const uneven = mayGrow && usual.protocol.acceptsStakes === true ? unevenStakes(replicas).flatMap(withNeighboursSwapped) : [];
   const rolesFor = (setting: Setting | null) => rolesWith(setting, setting === null ? 0 : mostFaulty(setting.plan));
-  return new Map([
+  return new Map<VariantName, readonly Roles[]>([
     ["smallest", rolesWith(usual, liars)],
     ["withoutLiars", liars > 0 ? rolesWith(usual, 0) : []],
     ["spareReplicas", spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],

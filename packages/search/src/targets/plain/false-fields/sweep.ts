@@ -1,5 +1,4 @@
-// The other adversaries choose lies for their goals, and can overlook a field for a whole search. A sweep lies once
-// about every field that a state's messages have. The counts decide only which states get a sweep (untried.ts), and
+// The lies of a sweep (../adversaries/false-fields.ts). The counts decide only which states get a sweep (untried.ts), and
 // not what happens in it, because a route must give the same run in a later search.
 import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
