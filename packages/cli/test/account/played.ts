@@ -33,8 +33,8 @@ export interface Played {
 
 /** Notes what only the bytes of a message tell. */
 export function noteMessage({ protocol, contents, shortForms }: Played, signed: Signed): void {
-  for (const { digest, operations } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
-    contents.set(digest, operations);
+  for (const { digest, operations, isUnproven } of protocolNamed(protocol).batchesIn?.(signed, HASHING) ?? [])
+    if (!isUnproven || !contents.has(digest)) contents.set(digest, operations);
   if (signed.kind !== "short-new-view") return;
   const { prePrepares } = signed.message as unknown as { prePrepares: readonly { message: Proposal }[] };
   const proposals = prePrepares.map(({ message }) => message);
