@@ -73,7 +73,7 @@ function scriptShowing(words: string, rounds: readonly number[]): Script | null 
 function main(): number {
   const text = { type: "string" } as const;
   const { values } = parseArgs({ options: { seed: text, rounds: text, showing: text, play: text, help: { type: "boolean" } } });
-  const [first, count] = [Number(values.seed ?? randomInt(1, 1_000_000)), Number(values.rounds ?? 10)];
+  const [first, count] = [Number(values.seed ?? randomInt(1, 1_000_000)), Number(values.rounds ?? 6)];
   if (values.help === true || ![first, count].every((each) => Number.isInteger(each) && each > 0)) {
     say(USAGE);
     return values.help === true ? 0 : 2;

@@ -63,8 +63,8 @@ export class Truth {
     const [, copied, more = "0"] = /^3 copies of (.*?)(?: and (\d+) more)?$/.exec(bare(name)) ?? [];
     const operations = this.run.contents.get(digest) ?? [];
     if (copied !== undefined)
-      return operations.length === 3 + Number(more) && operations.slice(0, 3).every((each) => each === copied);
-    return bare(this.#contentOf(digest)) === bare(name);
+      return operations.length === 3 + Number(more) && operations.slice(0, 3).every((each) => isShownAs(each, copied));
+    return isShownAs(bare(this.#contentOf(digest)), bare(name));
   }
 
   #contentOf(digest: string): string {
@@ -196,6 +196,13 @@ export class Truth {
   hasReplied(replica: number, value: string): boolean {
     return this.all("replied").some((event) => event.replica === replica && event.seq === this.seq && answerIn(event) === value);
   }
+}
+
+/** A screen shows only the beginning of a long operation, and then "…". */
+function isShownAs(text: string, shown: string): boolean {
+  if (!shown.includes("…")) return text === shown;
+  const literal = shown.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  return new RegExp(`^${literal.replaceAll("…", ".+")}$`).test(text);
 }
 
 export function answerIn({ results: [first] }: Of<"replied" | "answered">): string {
