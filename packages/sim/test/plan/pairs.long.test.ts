@@ -122,7 +122,8 @@ describe("mixed plans", () => {
   }
 
   it("raise no false alarm if a migration counts the keys of a lying client", () => {
-    const plan = drawPlan(128, { protocol: "bullshark", mode: "mixed", calls: "alone" });
+    const lies = { behaviour: "split-votes", "client-behaviour": "replay-requests" };
+    const plan = drawPlan(128, { protocol: "bullshark", mode: "mixed", calls: "alone", ...lies });
     expect([plan.lyingClients.length, simulate(plan).violation]).to.deep.equal([1, null]);
   });
 
