@@ -109,6 +109,7 @@ function* commands(lecture: Lecture, truth: Truth) {
   for (const { explanation, text } of explanationsIn(lecture)) {
     yield* presentFaults(text, lecture);
     const { subject, seq, verdict } = explanation;
+    if (seq === null && text.includes("\nit contains ")) yield `gives a request the content of a number: ${text}`;
     // No execution lists a request to join, so only its number can be looked up.
     const isIt = (event: Of<"executed">) =>
       subject.kind === "request" && joinerIn(subject) === null

@@ -197,7 +197,8 @@ export function explainSlot(s: Situation): Explanation {
   const isFinal = FINAL.includes(kind) || (kind === "beyond-window" && causes.length === 0);
   const [only, ...others] = trace.account?.batches.filter(({ operations }) => operations !== null) ?? [];
   const findings = trace.account === null ? [] : liesShownBy(trace.account);
-  const named = others.length === 0 ? only?.digest : undefined;
+  // A liar can hold a request under a number, but propose another batch. That number's batch is then not the subject.
+  const named = seq !== null && others.length === 0 ? only?.digest : undefined;
   return {
     dir,
     protocol: protocol.name,
