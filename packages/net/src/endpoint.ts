@@ -13,7 +13,7 @@ export interface EndpointOptions<M extends MessageBase> extends ConnectionOption
 
 export interface EndpointObserver<M extends MessageBase> {
   /** `from` is unproven, because `signature` was not checked or is not valid. */
-  readonly onDropped?: (from: Principal, message: M["kind"], reason: string, signature: Uint8Array) => void;
+  readonly onDropped?: (from: Principal, message: M["kind"], reason: string, signature: Uint8Array, via: Principal) => void;
   /** `peer` is null until it has authenticated. `count` is the total for this peer and this reason. */
   readonly onRefused?: (peer: Principal | null, reason: string, count: number) => void;
 }
@@ -100,7 +100,7 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
       const { kind, reason, unproven } = received;
       if (kind === "dropped") this.drop(via, reason);
       else this.refuse(via, reason);
-      if (unproven) this.options.observer?.onDropped?.(unproven.from, unproven.message, reason, unproven.signature);
+      if (unproven) this.options.observer?.onDropped?.(unproven.from, unproven.message, reason, unproven.signature, via);
       if (kind === "dropped") return;
       connection.badMessages++;
       if (connection.badMessages >= this.context.limits.badMessagesMax) connection.close("too-many-bad-messages");

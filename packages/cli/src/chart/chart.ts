@@ -1,14 +1,6 @@
 import { wordsOf } from "@bft/core/protocols";
 import { isTooLate } from "@bft/observe/account";
-import { type Chart, type ChartMessage, type Lane, type MarkKind, type Phase, VIEW_PHASES } from "@bft/observe/chart";
-
-export function isOfView(phase: string): boolean {
-  return (VIEW_PHASES as readonly string[]).includes(phase);
-}
-
-export function phaseName(phase: Phase, protocol: string): string {
-  return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
-}
+import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/observe/chart";
 
 /** `ends` has two arrowheads for terminals: one points right, and one points left. */
 export const OUTCOMES = {

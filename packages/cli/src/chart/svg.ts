@@ -2,11 +2,12 @@ import { counted, prefixed, shorten } from "@bft/basics/format";
 import { clamp, distinct, EMPTY_DIGEST, getOrCreate, groupBy, range, runsOf, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/observe/chart";
+import { isOfView } from "@bft/observe/chart";
 import { contentsOf, keyOf } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
 import { wrapped } from "../terminal/rows.js";
-import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.js";
+import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.js";
 import {
   ALARM,
   along,

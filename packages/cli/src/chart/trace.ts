@@ -6,9 +6,9 @@ import { collectFiles } from "@bft/cluster/folder/collect";
 import { listed, stakesField, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart } from "@bft/observe/chart";
+import type { Selection, TraceContents } from "@bft/observe/chart/build";
+import { buildChart } from "@bft/observe/chart/build";
 import { ClusterTrace, type MergedHeader, readMerged, type TraceWindow, traceNow } from "@bft/replica";
-import { drawChart } from "./draw.js";
-import type { Selection, TraceContents } from "./selection.js";
 
 export interface TraceSource {
   readonly header: MergedHeader;
@@ -36,7 +36,7 @@ export async function chartOf(cluster: Cluster, selection: Selection): Promise<C
 /** Reading the whole trace is slow, so first try the part that `selection` needs. */
 function drawFrom(source: TraceSource, selection: Selection) {
   const draw = (needed: Selection | null) =>
-    drawChart(source.header, selection, (observe) => {
+    buildChart(source.header, selection, (observe) => {
       for (const event of source.read(needed)) observe(event);
     });
   const result = draw(selection);

@@ -7,8 +7,8 @@ import { rememberForkIn } from "@bft/cluster/look/fork-memory";
 import { isCustomModule, truthy } from "@bft/core";
 import { classicNamed, isProtocol } from "@bft/core/protocols";
 import type { Chart } from "@bft/observe/chart";
+import { type Selection, SLOTS_MAX } from "@bft/observe/chart/build";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
-import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
 import { folderCommand } from "../command-line/command.js";
 import {

@@ -1,13 +1,13 @@
 import { dirFlag } from "@bft/basics/errors";
 import { type Fault, kindsOf, type LinkImpairment } from "@bft/basics/faults";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
-import { faultWords } from "@bft/cluster/model/links";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import type { LinkChangeResult, Links, PartitionPlan } from "@bft/cluster/running/links";
 import { distinct, doubtAboutKinds, groupBy, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type LinkFault, sameFault } from "@bft/net";
+import { faultWords } from "@bft/observe/fault-words";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
 import { warnOfExcess } from "./warning.js";

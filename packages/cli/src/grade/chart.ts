@@ -1,22 +1,29 @@
 import { counted } from "@bft/basics/format";
-import { requestKey } from "@bft/cluster/account/request-key";
-import { groupBy, operationsText, type TraceEvent } from "@bft/core";
+import { groupBy, operationsText, PLAIN_WORDS, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
+import { requestKey } from "@bft/observe/account";
 import type { Chart, Row } from "@bft/observe/chart";
+import {
+  chartOfRows,
+  type EventOf,
+  inOwnWords,
+  type Placed,
+  processOf,
+  requestIn,
+  requestsByKey,
+  UNKNOWN,
+  withFates,
+} from "@bft/observe/chart/build";
 import { type Plan, simulate } from "@bft/sim";
 import { judge, type ProgramProtocol, shortStory } from "@bft/sim/program";
-import { type Placed, processOf } from "../chart/arrange.js";
-import { UNKNOWN } from "../chart/collect.js";
-import { chartOfRows } from "../chart/draw.js";
-import { inOwnWords } from "../chart/pairing.js";
-import { type EventOf, requestIn, requestsByKey } from "../chart/selection.js";
 import { chartPage } from "../play/page.js";
 
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 
 /** We don't know the phases of a program's messages, so the rows follow the clock. */
 export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: string): Chart {
-  const events = withRetries(withoutTicks(all.filter(isShown)), plan.settings.clientRetryMs);
+  const shown = withRetries(withoutTicks(all.filter(isShown)), plan.settings.clientRetryMs);
+  const events = withFates(shown, PLAIN_WORDS);
   const requests = requestsByKey(events.filter((event) => event.kind === "invoked"));
   const asks = (verb: string, event: EventOf<"invoked" | "fell-back">) =>
     ["note", `${verb} for "${operationsText(requests.get(requestKey(event))?.operations ?? [])}"`] as const;

@@ -12,10 +12,10 @@ import { behaviourOf } from "@bft/lies";
 import { builtModule, runnable } from "@bft/modules";
 import type { InstanceRun, Violation } from "@bft/observe";
 import type { Chart } from "@bft/observe/chart";
+import type { ChartFacts, Replay } from "@bft/observe/chart/build";
+import { buildChart } from "@bft/observe/chart/build";
 import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
 import { addressOfLevel, factsOf, LEVELS, type OwnBoard, type Recording } from "@bft/play";
-import { drawChart } from "../chart/draw.js";
-import type { ChartFacts, Replay } from "../chart/selection.js";
 import { bundled } from "../command-line/bundled.js";
 
 const PAGE_FILE = bundled("play.html");
@@ -87,7 +87,7 @@ export function boardPage(board: OwnBoard, protocol: string, file = protocol): s
 /** Calls `replay` twice. @throws CliError if nothing was ordered, or the file cannot be written */
 export function writeRunPage(file: string, facts: ChartFacts, violation: Violation | null, replay: Replay) {
   const seq = violation?.seq ?? null;
-  const drawn = drawChart(facts, seq === null ? { kind: "last", count: 8 } : { kind: "seq", seq }, replay);
+  const drawn = buildChart(facts, seq === null ? { kind: "last", count: 8 } : { kind: "seq", seq }, replay);
   if (!drawn.ok) throw new CliError("not-traced", "nothing was ordered in this run, so there is no page to write");
   const page = chartPage(drawn.chart, violation);
   writingTo(file, "--page", () => writeFileSync(file, page));

@@ -1,11 +1,11 @@
 import { cut, fit, fromHere, glyphs, prefixed, replicasThat, shorten } from "@bft/basics/format";
 import { sizeText } from "@bft/cluster/folder/stakes";
-import { faultWords } from "@bft/cluster/model/links";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import { nodeFaults, replicasOf } from "@bft/cluster/model/nodes";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { distinct, groupBy, stakeOfOne, stakesField, truthy, without } from "@bft/core";
 import { evidenceText, fateText, type NodesView, type NodeView, toldText } from "@bft/nodes";
+import { faultWords } from "@bft/observe/fault-words";
 import { type Line, type Span, span } from "../terminal/line.js";
 import { column, columnsThatFit, tableLines } from "../terminal/table.js";
 import { verdictTone } from "./report.js";

@@ -5,10 +5,10 @@ import { LiveAccounts } from "@bft/cluster/account/live-accounts";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
-import { dagOf, isDag, liesShownBy } from "@bft/cluster/model/dag";
+import { dagOf, isDag } from "@bft/cluster/model/dag";
 import { faultsOf } from "@bft/cluster/model/fault-count";
 import { forkOf } from "@bft/cluster/model/fork";
-import { type Finding, isComplete } from "@bft/observe/account";
+import { type Finding, isComplete, liesShownBy } from "@bft/observe/account";
 import { ClusterPaths, type Fork, type SubmitOutcome } from "@bft/replica";
 
 /** A deceived replica needs a moment to learn the decision, and its trace another one to show that. */

@@ -10,7 +10,7 @@ import {
   summaryOf,
 } from "@bft/observe/account";
 import type { Chart, ChartMessage } from "@bft/observe/chart";
-import { drawChart } from "../../src/chart/draw.js";
+import { buildChart } from "@bft/observe/chart/build";
 import { gridLines } from "../../src/dashboard/figure/grid.js";
 import { lineText } from "../../src/terminal/line.js";
 import { falseCells } from "./cell-claims.js";
@@ -184,7 +184,7 @@ function falseArrows({ messages, marks, lanes }: Chart): readonly string[] {
 }
 
 function falseChart(run: Played, truth: Truth, place: Parameters<typeof falseSentences>[1]): readonly string[] {
-  const drawn = drawChart({ ...run, faults: 1 }, { kind: "seq", seq: truth.seq }, (observe) => run.events.forEach(observe));
+  const drawn = buildChart({ ...run, faults: 1 }, { kind: "seq", seq: truth.seq }, (observe) => run.events.forEach(observe));
   if (!drawn.ok) return [];
   const { findings = [], marks, messages, lanes } = drawn.chart;
   const executions = marks.filter(({ kind }) => kind === "executed");

@@ -7,7 +7,7 @@ import { searchFor } from "@bft/cluster/explain/trace-search";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { getOrCreate, range } from "@bft/core";
 import { type Account, outcomeOf, stepsOf, summaryOf } from "@bft/observe/account";
-import { drawChart } from "../../src/chart/draw.js";
+import { buildChart } from "@bft/observe/chart/build";
 import { gridLines } from "../../src/dashboard/figure/grid.js";
 import { verdictLines } from "../../src/dashboard/headline.js";
 import { historyItems } from "../../src/dashboard/history/history.js";
@@ -50,7 +50,7 @@ export function drawPictures(account: Account, { protocol, replicas, events }: P
     gridLines(account, step, { columns: 300, rows: 40, data: null });
     requestTable(account, step, true);
   }
-  drawChart({ protocol, replicas, faults: 1 }, { kind: "seq", seq: account.seq }, (observe) => events.forEach(observe));
+  buildChart({ protocol, replicas, faults: 1 }, { kind: "seq", seq: account.seq }, (observe) => events.forEach(observe));
 }
 
 /** Runs the code of `bft explain` on a first look at the lecture, and on its traces. */

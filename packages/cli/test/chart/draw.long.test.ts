@@ -1,9 +1,9 @@
 import type { TraceEvent } from "@bft/core";
 import type { Chart, ChartMessage, ReplicaState } from "@bft/observe/chart";
+import { buildChart } from "@bft/observe/chart/build";
 import { ANY } from "@bft/sim";
 import { expect } from "chai";
 import { outcomeOf } from "../../src/chart/chart.js";
-import { drawChart } from "../../src/chart/draw.js";
 import { message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
 
@@ -113,7 +113,7 @@ describe("the chart for a sequence number", () => {
   });
 
   it("cannot be drawn if the number is not in the trace", () => {
-    const result = drawChart(run.facts, { kind: "seq", seq: 99 }, (observe) => run.events.forEach(observe));
+    const result = buildChart(run.facts, { kind: "seq", seq: 99 }, (observe) => run.events.forEach(observe));
     expect(result).to.deep.include({ ok: false });
     expect(!result.ok && result.known.seqs?.first).to.equal(1);
   });
@@ -287,7 +287,7 @@ describe("the chart of a hostile trace", () => {
       { at: Number.NaN, kind: "crashed", replica: 0 },
       { at: 1, kind: "constructor", replica: 0 },
     ] as unknown as TraceEvent[];
-    const result = drawChart(facts, { kind: "seq", seq: 1 }, (observe) => [...nonsense, ...events].forEach(observe));
+    const result = buildChart(facts, { kind: "seq", seq: 1 }, (observe) => [...nonsense, ...events].forEach(observe));
     expect(result).to.deep.equal({ ok: true, chart });
   });
 
@@ -298,7 +298,7 @@ describe("the chart of a hostile trace", () => {
       { at: 1e6, kind: "took", replica: 1, id: "yy", via: "replica 9", signer: "nobody", ...about },
       { at: 1e6, kind: "dropped", replica: 1, id: "zz", from: "somebody", message: "commit", reason: "odd" },
     ];
-    const result = drawChart(facts, { kind: "seq", seq: 1 }, (observe) => [...events, ...odd].forEach(observe));
+    const result = buildChart(facts, { kind: "seq", seq: 1 }, (observe) => [...events, ...odd].forEach(observe));
     if (!result.ok) throw new Error("there is no chart");
     expect(result.chart.messages.map(({ id }) => id))
       .to.include("zz")
@@ -311,7 +311,7 @@ describe("the chart of a hostile trace", () => {
       const statement = { kind: "prepare", view: 0, seq: 1, digest: `d${i}` } as const;
       return { at: 2000 + i, kind: "sent", replica: 3, id: `m${i}`, to: [0], statement };
     });
-    const result = drawChart(facts, { kind: "seq", seq: 1 }, (observe) => [...events, ...flood].forEach(observe));
+    const result = buildChart(facts, { kind: "seq", seq: 1 }, (observe) => [...events, ...flood].forEach(observe));
     expect(result.ok && result.chart.notes.join()).to.match(/ends after 20000 events/);
   });
 });

@@ -1,10 +1,10 @@
 import type { TraceEvent } from "@bft/core";
+import type { Selection } from "@bft/observe/chart/build";
+import { buildChart } from "@bft/observe/chart/build";
 import { expect } from "chai";
 import fc from "fast-check";
 import { SEEDS } from "../../../../test/support/profile.js";
-import { drawChart } from "../../src/chart/draw.js";
 import { chartMermaid } from "../../src/chart/mermaid.js";
-import type { Selection } from "../../src/chart/selection.js";
 import { chartSvg } from "../../src/chart/svg.js";
 import { chartLines } from "../../src/chart/text.js";
 import { lineWidth } from "../../src/terminal/line.js";
@@ -108,7 +108,7 @@ describe("the chart of random events", () => {
           selection,
           kind("pbft", "raft", "multipaxos"),
           (events, wanted, protocol) => {
-            const result = drawChart({ protocol, replicas: 4, faults: 1 }, wanted, (observe) => events.forEach(observe));
+            const result = buildChart({ protocol, replicas: 4, faults: 1 }, wanted, (observe) => events.forEach(observe));
             if (!result.ok) return;
             charts += 1;
             const { chart } = result;

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
+import { buildChart } from "@bft/observe/chart/build";
 import { expect } from "chai";
-import { drawChart } from "../../src/chart/draw.js";
 
 const REQUEST = { id: "r", signer: "client 0", message: "request", view: null, seq: null, timestamp: 7 } as const;
 
@@ -30,7 +30,7 @@ const EXECUTED: TraceEvent = {
 function messagesOf(events: readonly TraceEvent[]) {
   const invoked: TraceEvent = { at: 0, kind: "invoked", client: 0, timestamp: 7, operations: ["set x 1"], readOnly: false };
   const all = [invoked, ...events, EXECUTED];
-  const result = drawChart({ protocol: "pbft", replicas: 4, faults: 1 }, { kind: "seq", seq: 1 }, (observe) =>
+  const result = buildChart({ protocol: "pbft", replicas: 4, faults: 1 }, { kind: "seq", seq: 1 }, (observe) =>
     all.forEach(observe),
   );
   if (!result.ok) throw new Error("there is no chart");

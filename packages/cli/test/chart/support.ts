@@ -1,8 +1,8 @@
 import type { TraceEvent } from "@bft/core";
 import type { Chart } from "@bft/observe/chart";
+import type { ChartFacts, Selection } from "@bft/observe/chart/build";
+import { buildChart } from "@bft/observe/chart/build";
 import { CALM, drawPlan, type Pins, type Plan, simulate } from "@bft/sim";
-import { drawChart } from "../../src/chart/draw.js";
-import type { ChartFacts, Selection } from "../../src/chart/selection.js";
 
 /** A simulated run, in the form that `bft sim replay --trace` writes. */
 export interface SimRun {
@@ -20,7 +20,7 @@ export function simRun(pins: Pins = {}, seed = 1, change: (plan: Plan) => Plan =
 
 /** @throws Error if the run does not contain the selection */
 export function chartIn({ facts, events }: SimRun, selection: Selection): Chart {
-  const result = drawChart(facts, selection, (observe) => events.forEach(observe));
+  const result = buildChart(facts, selection, (observe) => events.forEach(observe));
   if (!result.ok) throw new Error(`not in the trace, which contains ${JSON.stringify(result.known)}`);
   return result.chart;
 }

@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Selection } from "@bft/observe/chart/build";
 import { mergedHeaderLine } from "@bft/replica";
 import { expect } from "chai";
-import type { Selection } from "../../src/chart/selection.js";
 import { chartFrom, fileSource } from "../../src/chart/trace.js";
 import { formatOf, writeEvents } from "../../src/trace/trace-output.js";
 import { simRun, without } from "./support.js";

@@ -1,8 +1,8 @@
 import { entryText } from "@bft/cluster/model/feed";
-import { faultWords } from "@bft/cluster/model/links";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import type { LinkChangeResult } from "@bft/cluster/running/links";
 import type { LinkFault } from "@bft/net";
+import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
 import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.js";

@@ -1,11 +1,12 @@
 import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
+import { faultWords } from "@bft/observe/fault-words";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, clausesText, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { formerLiarsText } from "../model/dag.js";
 import { endsTexts } from "../model/fault-list.js";
-import { faultWords, isCut, isUnreached, linkOf } from "../model/links.js";
+import { isCut, isUnreached, linkOf } from "../model/links.js";
 import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.js";
 import { quorumOutlook } from "../model/quorum.js";
 import { missingKindText } from "../model/verdict-words.js";

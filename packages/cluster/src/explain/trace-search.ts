@@ -1,10 +1,9 @@
 import { reasonOf } from "@bft/basics/cli-error";
 import { replicasNamed } from "@bft/basics/format";
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
-import { type Account, Ledger, type Rules, type Skip, skipOf } from "@bft/observe/account";
+import { type Account, Ledger, type Rules, requestKey, type Skip, skipOf } from "@bft/observe/account";
 import { ClusterTrace, type TraceWindow, traceNow } from "@bft/replica";
 import { rulesIn } from "../account/live-accounts.js";
-import { requestKey } from "../account/request-key.js";
 import { type Cluster, crashedIn } from "../folder/cluster.js";
 import { isAmong, type Subject } from "./subject.js";
 

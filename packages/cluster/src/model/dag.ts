@@ -1,7 +1,7 @@
 import { idsOf, replicasThat } from "@bft/basics/format";
 import { without } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
-import { type Account, DagPicture, type Finding, findingsOf } from "@bft/observe/account";
+import { DagPicture } from "@bft/observe/account";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { type ClusterModel, isHonest, votes } from "./model.js";
 
@@ -16,12 +16,6 @@ export function dagOf({ replicas }: ClusterModel): DagPicture {
     .filter(isHonest)
     .flatMap(({ id, status: { machine } }) => (machine.dag ? { ...machine.dag, replica: id } : []));
   return new DagPicture(replicas.length, held);
-}
-
-/** An account has no blocks. So in a DAG, it means nothing if it shows no lie. */
-export function liesShownBy(account: Account): readonly Finding[] {
-  const findings = findingsOf(account);
-  return isDag(account.rules.protocol) && !findings.some(({ kind }) => kind === "lied" || kind === "broken") ? [] : findings;
 }
 
 /**

@@ -1,8 +1,8 @@
 import { replicasNamed, replicasThat } from "@bft/basics/format";
 import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
+import { faultWords } from "@bft/observe/fault-words";
 import { absences, whyNotVoting } from "./absence.js";
-import { faultWords } from "./links.js";
 import type { ClusterModel } from "./model.js";
 import { falsifyingIn, twinnedIn } from "./nodes.js";
 

@@ -2,10 +2,10 @@ import { plural, prefixed, printable, replicasNamed } from "@bft/basics/format";
 import { ascending, operationText, untimedEventText, viewName, without, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { EMPTY_NAME, internalName } from "@bft/observe/account";
+import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaEvent } from "@bft/replica";
 import { labelOf } from "./clock.js";
 import { isDag } from "./dag.js";
-import { faultWords } from "./links.js";
 import { type Dated, type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";
 import type { Tone } from "./tone.js";
 

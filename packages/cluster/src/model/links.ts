@@ -1,22 +1,8 @@
-import { affectsKind, kindsOf } from "@bft/basics/faults";
-import { timeSpan } from "@bft/basics/format";
-import { groupBy, listed, truthy } from "@bft/core";
-import type { LinkFault } from "@bft/net";
+import { affectsKind } from "@bft/basics/faults";
+import { groupBy } from "@bft/core";
+import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
 import { isHonest, type Observation, type Reporter } from "./model.js";
-
-export function faultWords(fault: LinkFault): string {
-  const { cut, delayMs, jitterMs, drop, duplicate, reorder } = fault;
-  if (cut) return "cut";
-  const latest = timeSpan(delayMs + jitterMs);
-  const late = jitterMs === 0 ? `${latest} late` : `${timeSpan(delayMs)} to ${latest} late`;
-  const shares = Object.entries({ dropped: drop, duplicated: duplicate, reordered: reorder });
-  const others = shares.map(([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`);
-  const faults = truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ");
-  if (faults === "") return "no faults";
-  const kinds = kindsOf(fault);
-  return kinds === null ? faults : `${listed(kinds)} messages ${faults}`;
-}
 
 export function linksByFault(links: readonly ReplicaLink[] = []) {
   const faulty = links.flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));

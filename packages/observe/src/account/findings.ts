@@ -12,6 +12,7 @@ import {
   truthy,
   viewName,
 } from "@bft/core";
+import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { type Account, answerOf, correctExecutions, resultsAt, toldIn, type Version } from "./account.js";
 import { type HiddenLie, hiddenLiesIn, timedOutIn } from "./hidden-lies.js";
 import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf, type Refusal } from "./lies.js";
@@ -199,4 +200,12 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   if (winners?.length === 0 && isReplaced)
     return `no correct replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;
   return `the correct replicas executed only ${executed}`;
+}
+
+/** An account has no blocks. So in a DAG, it means nothing if it shows no lie. */
+export function liesShownBy(account: Account): readonly Finding[] {
+  const { protocol } = account.rules;
+  const findings = findingsOf(account);
+  const isDag = isProtocol(protocol) && protocolNamed(protocol).hasLinks === true;
+  return isDag && !findings.some(({ kind }) => kind === "lied" || kind === "broken") ? [] : findings;
 }

@@ -1,8 +1,9 @@
 import { ascending, LatestMap, type Protocol, range, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
-import { Arrivals } from "./arrivals.js";
-import { isDroppedBy } from "./dropped.js";
+import { FateReader, type MessageCopy } from "../messages/fates.js";
+import { gistOf, hasGist, isTooLate, placeInRound } from "../messages/reading.js";
+import { shortNewViewReader } from "../messages/short-new-views.js";
+import type { Delivery } from "./account.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
-import { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 import type { Rules } from "./rules.js";
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
@@ -27,69 +28,62 @@ interface Claim {
   readonly says: string | null;
 }
 
-/**
- * PBFT sends a large new-view whole to one replica, and then in a short form to all. The events of the short form name
- * neither its view nor its proposals. A correct primary says the same in both forms, and a backup counts the proposals
- * once it has rebuilt the new-view and enters the view. A liar's two forms can differ, so only a backup's vote shows
- * what the liar has proposed to that backup.
- */
-export const SHORT_NEW_VIEW = "short-new-view";
-
-/** A new-view, with the id of its whole form. */
-interface Announcement {
-  readonly id: string;
-  readonly view: number;
-  shortForm: "none" | "same" | "unknown";
-}
+/** A short new-view on its way to one replica. A backup counts its proposals once it has completed it, and enters the view. */
+type ShortForm = Readonly<{ id: string; view: number }>;
 
 const MESSAGES_MAX = 1 << 15;
 const VIEWS_MAX = 64;
 
-/** Follows each message from its sender to its receivers, and files it under the numbers that it is about. */
+/**
+ * Files each message under the numbers that it is about. The reader of fates says what has become of each copy, and an
+ * account merges the copies into one delivery for each sender, receiver and value.
+ */
 export class Post {
   readonly #rules: Rules;
   readonly #protocol: Protocol;
   readonly #entries: Entries;
   readonly #claims = new LatestMap<string, readonly Claim[]>(MESSAGES_MAX, MESSAGES_MAX / 2);
   readonly #changes = new LatestMap<number, Attempt>(VIEWS_MAX);
-  /** The latest new-view of each replica. */
-  readonly #announcements = new Map<number, Announcement>();
-  /** Links as `from>to`. */
-  readonly #cut = new Set<string>();
-  /** For each link with a fault: the kinds of message that it drops. */
-  readonly #faulty = new Map<string, readonly string[] | undefined>();
+  /** By `primary>receiver`. */
+  readonly #shortForms = new Map<string, ShortForm>();
   /** The replicas whose latest input is a timer. */
   readonly #timedOut = new Set<number>();
-  readonly #arrivals = new Arrivals((id, { replica }) => this.#underWay(id, replica));
+  readonly #fates: FateReader;
+  readonly #withShortForms = shortNewViewReader();
+  /** For each replica, the deliveries that its latest message has made. The replica can still refuse that message. */
+  readonly #latestTaken = new Map<number, readonly Readonly<{ message: Delivery }>[]>();
 
   constructor(rules: Rules, protocol: Protocol, entries: Entries) {
     this.#rules = rules;
     this.#protocol = protocol;
     this.#entries = entries;
+    this.#fates = new FateReader(rules.words);
   }
 
   hasFaultyLinks(replica: number): boolean {
-    return range(this.#rules.replicas).some(
-      (other) => this.#faulty.has(`${replica}>${other}`) || this.#faulty.has(`${other}>${replica}`),
-    );
+    const fates = this.#fates;
+    return fates.linksOf(replica).size > 0 || range(this.#rules.replicas).some((other) => fates.linksOf(other).has(replica));
   }
 
   forget(): void {
     this.#claims.clear();
     this.#changes.clear();
-    this.#announcements.clear();
+    this.#shortForms.clear();
+    this.#fates.forgetMessages();
   }
 
-  observe(event: TraceEvent): void {
+  observe(recorded: TraceEvent): void {
+    const event = this.#protocol.usesRuntime ? recorded : this.#withShortForms(recorded);
+    if (event.kind === "link-fault") this.#onLinks(event);
+    const copies = this.#fates.observe(event);
     switch (event.kind) {
       case "sent":
-        if (event.statement.kind !== "other") this.#arrivals.settle(event.replica);
-        return this.#onSent(event);
+        return this.#onSent(event, copies);
       case "took":
         this.#timedOut.delete(event.replica);
         return this.#onTook(event);
       case "dropped":
-        return this.#onDropped(event);
+        return this.#onDropped(event, copies[0]);
       case "lost":
         for (const { message } of this.#copies(event.id, replicaIn(event.to))) if (message.fate === "sent") message.fate = "lost";
         return;
@@ -98,59 +92,24 @@ export class Post {
       case "view-entered":
         this.#countShortForm(event);
         return this.#onEntered(event);
-      case "link-fault":
-        return this.#onLinks(event);
-      case "started":
-        for (const links of [this.#cut, this.#faulty])
-          for (const link of links.keys()) if (link.startsWith(`${event.replica}>`)) links.delete(link);
     }
   }
 
-  #onSent({ id, at, replica, to, statement }: EventOf<"sent">): void {
-    if (statement.kind === "other" && statement.message === SHORT_NEW_VIEW && !this.#protocol.usesRuntime)
-      return this.#sendShortForm(replica, to);
-    if (statement.kind === "new-view" && this.#announcements.get(replica)?.view !== statement.view)
-      this.#announcements.set(replica, { id, view: statement.view, shortForm: "none" });
-    if (statement.kind === "prepare") this.#inferShortForm(replica, at, statement);
-    const claims = this.#claimsOf(statement, replica, at).filter(({ attempt }) => !attempt.entry.absent.has(replica));
-    if (claims.length > 0) this.#claims.set(id, claims);
-    const lostFor = to.filter((other) => isDroppedBy(this.#faulty.get(`${replica}>${other}`), statement, this.#rules.words));
+  #onSent({ id, at, replica, to, statement, standsFor }: EventOf<"sent">, copies: readonly MessageCopy[]): void {
+    const isPresent = ({ attempt }: Claim) => !attempt.entry.absent.has(replica);
+    const claims = this.#claimsOf(standsFor ?? statement, replica, at).filter(isPresent);
+    if (claims.length > 0) this.#claims.set(standsFor === undefined ? id : completedId(id), claims);
+    if (standsFor?.kind === "new-view")
+      for (const other of to) this.#shortForms.set(`${replica}>${other}`, { id, view: standsFor.view });
+    // An account tells separately who was down.
+    const lostFor = to.filter((_, index) => copies[index]?.obstacle === "cut" || copies[index]?.obstacle === "kind");
     for (const claim of claims) this.#send(claim, to, lostFor);
   }
 
-  #sendShortForm(primary: number, to: readonly number[]): void {
-    const announcement = this.#announcements.get(primary);
-    if (announcement === undefined) return;
-    announcement.shortForm = this.#entries.lieOf(primary) === undefined ? "same" : "unknown";
-    if (announcement.shortForm === "unknown") return;
-    for (const claim of this.#claims.get(announcement.id) ?? []) this.#send(claim, to);
-  }
-
   #countShortForm({ replica, view, primary }: EventOf<"view-entered">): void {
-    const announcement = this.#announcements.get(primary);
-    if (announcement?.view !== view || announcement.shortForm !== "same") return;
-    for (const { exchange, message } of this.#underWay(announcement.id, replica)) exchange.arrive(message);
-  }
-
-  #inferShortForm(
-    voter: number,
-    at: number,
-    { view, seq, digest }: Readonly<{ view: number; seq: number; digest: string }>,
-  ): void {
-    const found = [...this.#announcements].find(([, each]) => each.view === view && each.shortForm === "unknown");
-    if (found === undefined) return;
-    const [primary] = found;
-    if (voter === primary) return;
-    const isLiar = this.#entries.lieOf(voter) !== undefined;
-    for (const claim of this.#inRound(primary, at, view, seq, 0, digest)) {
-      // A lying backup also votes for digests that it has made up, or that it was not told.
-      const isProposed = claim.attempt.entry.digests.get(digest) === true;
-      const isToldNothing = claim.exchange.find(primary, voter) === undefined;
-      if (isLiar && !(isProposed && isToldNothing)) continue;
-      this.#send(claim, [voter]);
-      const message = claim.exchange.find(primary, voter, digest);
-      if (message?.fate === "sent") claim.exchange.arrive(message);
-    }
+    const form = this.#shortForms.get(`${primary}>${replica}`);
+    if (form?.view !== view) return;
+    for (const { exchange, message } of this.#underWay(completedId(form.id), replica)) exchange.arrive(message);
   }
 
   #send({ attempt, exchange, from, says }: Claim, to: readonly number[], lostFor: readonly number[] = []): void {
@@ -164,10 +123,9 @@ export class Post {
     // A vote that goes only to the leader is not counted by its sender. A candidate votes for itself.
     if (exchange.isVote && (to.length !== 1 || phases.length > 2)) exchange.keep(from, says);
     if (!exchange.isVote && phases[1]?.isVote && (proposalIsVote || !isProposal)) phases[1].keep(from, says);
-    const isLost = (receiver: number) => lostFor.includes(receiver) || this.#cut.has(`${from}>${receiver}`);
     for (const receiver of to)
       if (receiver < replicas && this.#concerns({ attempt, exchange }, receiver))
-        exchange.send(from, receiver, says, isLost(receiver) ? "lost" : "sent");
+        exchange.send(from, receiver, says, lostFor.includes(receiver) ? "lost" : "sent");
     this.#entries.touch(entry);
   }
 
@@ -261,7 +219,10 @@ export class Post {
   }
 
   #onTook(event: EventOf<"took">): void {
-    for (const { exchange, message } of this.#arrivals.took(event, () => this.#unannounced(event))) exchange.arrive(message);
+    const announced = this.#underWay(event.id, event.replica);
+    const deliveries = announced.length > 0 ? announced : this.#unannounced(event);
+    this.#latestTaken.set(event.replica, deliveries);
+    for (const { exchange, message } of deliveries) exchange.arrive(message);
   }
 
   /** Files a message of which no `sent` event has told for this receiver. */
@@ -288,18 +249,16 @@ export class Post {
     this.#claims.set(id, claims);
   }
 
-  #onDropped(event: EventOf<"dropped">): void {
-    const { reason } = event;
+  #onDropped(event: EventOf<"dropped">, copy: MessageCopy | undefined): void {
+    const { reason, replica } = event;
     const { reasons } = this.#protocol.explanations;
     const { kind, words } = (Object.hasOwn(reasons, reason) ? reasons[reason] : undefined) ?? { kind: "fault", words: reason };
-    const { copies, wereTaken } = this.#arrivals.dropped(event);
-    if (wereTaken && kind !== "fault" && kind !== "bound") return;
-    const isDelayed = event.id === null && kind === "fault";
-    for (const { message } of isDelayed ? this.#unanswered(event) : copies) {
-      if (kind === "fault") Object.assign(message, { fate: "refused", because: words });
-      // Otherwise, the message came too early, and its sender will repeat it.
-      else message.fate = isTooLate(reason) ? "late" : "sent";
-    }
+    if (copy?.wasRead && kind !== "fault" && kind !== "bound") return;
+    if (copy === undefined && kind !== "fault") return;
+    const ofCopy = copy && (copy.wasRead ? (this.#latestTaken.get(replica) ?? []) : this.#underWay(copy.id, replica));
+    // A message that is neither refused nor late has come too early, and its sender will repeat it.
+    const outcome = kind === "fault" ? { fate: "refused", because: words } : { fate: isTooLate(reason) ? "late" : "sent" };
+    for (const { message } of ofCopy ?? this.#unanswered(event)) Object.assign(message, outcome);
   }
 
   /**
@@ -320,13 +279,10 @@ export class Post {
     return claimed.flatMap((exchange) => exchange.find(leader, replica, says) ?? []).map((message) => ({ message }));
   }
 
-  #onLinks({ replica, towards, fault, drops }: EventOf<"link-fault">): void {
-    for (const to of towards) {
-      if (fault === null) this.#faulty.delete(`${replica}>${to}`);
-      else this.#faulty.set(`${replica}>${to}`, drops);
-      if (fault === "cut") this.#cut.add(`${replica}>${to}`);
-      else if (this.#cut.delete(`${replica}>${to}`)) this.#reconnected(to);
-    }
+  /** Call this before the reader of fates has seen the event. */
+  #onLinks({ replica, towards, fault }: EventOf<"link-fault">): void {
+    const wasCut = (to: number) => this.#fates.linksOf(replica).get(to)?.fault === "cut";
+    if (fault !== "cut") for (const to of towards.filter(wasCut)) this.#reconnected(to);
   }
 
   #reconnected(replica: number): void {
@@ -346,6 +302,11 @@ export class Post {
       return { exchange, message };
     });
   }
+}
+
+/** The claims of a short form have an id of their own, because its arrival alone doesn't count. */
+function completedId(id: string): string {
+  return `${id} completed`;
 }
 
 function claimIn(attempt: Attempt | null, place: number, from: number, says: string | null = null): readonly Claim[] {

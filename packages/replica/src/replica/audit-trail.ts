@@ -80,7 +80,7 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
       for (const effect of honest) if (!routine.hasEffect(effect)) isRoutine = false;
       recording?.add(input, honest, isRoutine);
     },
-    onDropped: (from, message, reason, signature) => trace.droppedUnverified(from, message, reason, signature),
+    onDropped: (...drop) => trace.droppedUnverified(...drop),
   };
   return {
     trace,

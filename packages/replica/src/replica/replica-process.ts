@@ -166,9 +166,9 @@ export class ReplicaProcess {
           this.#auditTrail.observer.onInput?.(input);
         },
         onEffect: (effect) => this.#onEffect(effect),
-        onDropped: (from, message, reason, signature) => {
+        onDropped: (from, message, reason, signature, via) => {
           this.#onDropped(reason);
-          this.#auditTrail.observer.onDropped?.(from, message, reason, signature);
+          this.#auditTrail.observer.onDropped?.(from, message, reason, signature, via);
         },
         onRefused: (peer, reason, count) => {
           this.#auditTrail.trace.refused(peer, reason);

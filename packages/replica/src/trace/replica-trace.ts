@@ -97,11 +97,11 @@ export class ReplicaTrace {
     return event;
   }
 
-  droppedUnverified(from: Principal, message: string, reason: string, signature: Uint8Array): void {
+  droppedUnverified(from: Principal, message: string, reason: string, signature: Uint8Array, via: Principal): void {
     const name = principalName(from);
     if (!this.#recordsDrop(name, message, reason)) return;
-    const replica = this.#self;
-    this.#writer.addLater(0, () => ({ kind: "dropped", replica, id: messageIdOf({ signature }), from: name, message, reason }));
+    const drop = { kind: "dropped", replica: this.#self, from: name, message, reason, isUnread: true } as const;
+    this.#writer.addLater(0, () => ({ ...drop, id: messageIdOf({ signature }), via: principalName(via) }));
   }
 
   refused(peer: Principal | null, reason: string): void {

@@ -125,13 +125,14 @@ describe("a replica's trace", () => {
       trace.note({ kind: "dropped", from: replica(2), message: "prepare", reason: "conflicting-vote" });
       // The machine is handling another message, so the id of this one is unknown.
       trace.note({ kind: "dropped", from: replica(3), message: "prepare", reason: "conflicting-vote" });
-      trace.droppedUnverified(replica(3), "commit", "already-committed", new Uint8Array(64).fill(6));
+      trace.droppedUnverified(replica(3), "commit", "already-committed", new Uint8Array(64).fill(6), replica(2));
     });
     expect(events.filter(({ kind }) => kind === "dropped").map((event) => ("id" in event ? event.id : ""))).to.deep.equal([
       "04".repeat(8),
       null,
       "06".repeat(8),
     ]);
+    expect(events.findLast(({ kind }) => kind === "dropped")).to.include({ via: "replica 2", isUnread: true });
   });
 
   it("records a limited number of rejected messages and connections for each peer", async () => {

@@ -299,7 +299,7 @@ export abstract class SimReplica {
     const dropped = this.orBreak(() => whyDropped(machine, input));
     if (dropped !== null) {
       this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: [dropped] });
-      return this.#carryOut(dropped, input);
+      return this.#carryOut(dropped, input, true);
     }
     if (!this.up) return this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: [] });
     if (this.world.detail) this.tell(this.world.protocol.core.telling.ofInput(input, this.id, cluster.replicas));
@@ -402,10 +402,12 @@ export abstract class SimReplica {
     }
   }
 
-  #carryOut(effect: Effect, input: Input): void {
+  /** @param isUnread for a drop: the machine never got the message */
+  #carryOut(effect: Effect, input: Input, isUnread = false): void {
     if (effect.kind === "send" || effect.kind === "broadcast" || effect.kind === "reply") this.journal.flush();
     const { core } = this.world.protocol;
     let event = core.telling.ofEffect(effect, this.id, this.cluster.replicas, input);
+    if (isUnread && event?.kind === "dropped") event = { ...event, isUnread };
     if (this.world.detail && "signed" in effect)
       event = withBatchNames(event, () => core.batchesIn?.(effect.signed, this.world.portsOf(this.principal, this.cluster)));
     this.journal.tell(event, effect.kind === "checkpoint-stable");

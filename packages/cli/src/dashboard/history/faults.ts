@@ -1,9 +1,9 @@
 import { idsOf, prefixed, replicasNamed, replicasThat } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
 import { endsTexts } from "@bft/cluster/model/fault-list";
-import { faultWords } from "@bft/cluster/model/links";
 import { ascending, capital, distinct, groupBy, runsOf, truthy, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { faultWords } from "@bft/observe/fault-words";
 import { lieInWords } from "../../status/known-lies.js";
 import { span } from "../../terminal/line.js";
 import { classicOf, type DashboardState } from "../state.js";

@@ -1,7 +1,8 @@
 import { fit, glyphs, idsOf } from "@bft/basics/format";
-import { faultWords, linkOf } from "@bft/cluster/model/links";
+import { linkOf } from "@bft/cluster/model/links";
 import type { Observation } from "@bft/cluster/model/model";
 import { listed, truthy } from "@bft/core";
+import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
 import { faultEffects, faultyLinkLines } from "../../status/report.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";

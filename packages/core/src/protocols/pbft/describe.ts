@@ -107,7 +107,14 @@ function claimsOf({ newView, stableSeq, prepared }: ViewChange): ViewChangeClaim
   return { newView, stableSeq, prepared: proposals.map(({ view, seq, digest }) => ({ view, seq, digest })) };
 }
 
-export const telling = tellingOf<PbftMessage>(statementOf);
+/** A short new-view has only the digests of its view-changes, so their claims are left out. */
+function standsFor(message: PbftMessage): Statement | null {
+  if (message.kind !== "short-new-view") return null;
+  const prePrepares = message.prePrepares.map((each) => ({ seq: each.message.seq, digest: each.message.digest }));
+  return { kind: "new-view", view: message.view, viewChanges: [], prePrepares };
+}
+
+export const telling = tellingOf<PbftMessage>(statementOf, standsFor);
 
 export function batchesIn({ message, attachment }: Signed<PbftMessage>, { hash }: Pick<Ports, "hash">): readonly CarriedBatch[] {
   if (attachment === null || (message.kind !== "pre-prepare" && message.kind !== "committed")) return [];

@@ -64,8 +64,10 @@ export function reconfiguring(protocol: Protocol): Protocol {
   return {
     ...protocol,
     codec: withReconfiguration(codec),
-    telling: tellingOf((message, context) =>
-      isReconfigurationMessage(message) ? { kind: "other", message: message.kind } : telling.statementOf(message, context),
+    telling: tellingOf(
+      (message, context) =>
+        isReconfigurationMessage(message) ? { kind: "other", message: message.kind } : telling.statementOf(message, context),
+      telling.standsFor,
     ),
     explanations: { ...explanations, reasons: { ...explanations.reasons, ...REASONS } },
     replica(config, ports, service, saved) {

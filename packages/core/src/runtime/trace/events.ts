@@ -229,8 +229,15 @@ const REPLICA_EVENTS = {
    * The replica itself signed the message. `id` comes from `messageIdOf`. `batches` names what a proposal carries.
    * `to` is empty if the replica has told only itself.
    */
+  /** `standsFor` is what a short form says once its receiver has completed it. PBFT's short new-view has one. */
   sent: kind(
-    { id: text, to: list(natural), statement, batches: optional(list<BatchName>(struct(batchName))) },
+    {
+      id: text,
+      to: list(natural),
+      statement,
+      batches: optional(list<BatchName>(struct(batchName))),
+      standsFor: optional(statement),
+    },
     ({ to, statement: said }) => `to ${idList(to)}: ${statement.say(said)}`,
   ),
   relayed: kind(
@@ -291,7 +298,16 @@ const REPLICA_EVENTS = {
    * `id` is null if unknown.
    */
   dropped: kind(
-    { id: orNull(text), from: text, message: text, reason: text },
+    {
+      id: orNull(text),
+      from: text,
+      message: text,
+      reason: text,
+      /** The signer, or a replica that relayed the message. Missing without an `id`, and before release 0.13.0. */
+      via: optional(text),
+      /** Set if the machine never got the message, so that no `took` comes before this event. */
+      isUnread: optional(boolean),
+    },
     ({ message, from, reason }) => `drops ${message} from ${from}: ${reason}`,
   ),
   /** `peer` is null if the peer hasn't proven its identity. */

@@ -16,18 +16,26 @@ export interface Telling<M extends MessageBase> {
    * `to` is one of the receivers. Raft needs it, because a vote goes to the candidate but doesn't name the candidate.
    */
   statementOf(message: M, context: { readonly to: number; readonly replicas: number }): Statement;
+  /** What a short form says once its receiver has completed it. Null for any other message. */
+  standsFor(message: M): Statement | null;
 }
 
-export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statementOf"]): Telling<M> {
+export function tellingOf<M extends MessageBase>(
+  statementOf: Telling<M>["statementOf"],
+  standsFor: Telling<M>["standsFor"] = () => null,
+): Telling<M> {
   const saidIn = ({ message }: Signed, to: number, replicas: number) => statementOf(message as M, { to, replicas });
   const sent = (signed: Signed, replica: ReplicaId, to: readonly number[], replicas: number): UntimedReplicaEvent => {
     const id = messageIdOf(signed);
     if (signed.signer.role !== "replica" || signed.signer.id !== replica)
       return { kind: "relayed", replica, id, to, signer: principalName(signed.signer), message: signed.kind };
-    return { kind: "sent", replica, id, to, statement: saidIn(signed, to[0] ?? replica, replicas) };
+    const event = { kind: "sent", replica, id, to, statement: saidIn(signed, to[0] ?? replica, replicas) } as const;
+    const whole = standsFor(signed.message as M);
+    return whole === null ? event : { ...event, standsFor: whole };
   };
   return {
     statementOf,
+    standsFor,
     ofEffect(effect, replica, replicas, input = null) {
       if (isReport(effect)) return { ...effect, replica };
       switch (effect.kind) {
@@ -49,9 +57,18 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
         case "dropped": {
           const { message, reason } = effect;
           const from = principalName(effect.from);
-          const signed = input?.kind === "message" ? input.signed : null;
-          const isIt = signed?.kind === message && isSamePrincipal(signed.signer, effect.from);
-          return { kind: "dropped", replica, id: isIt ? messageIdOf(signed) : null, from, message, reason };
+          const isIt =
+            input?.kind === "message" && input.signed.kind === message && isSamePrincipal(input.signed.signer, effect.from);
+          if (!isIt) return { kind: "dropped", replica, id: null, from, message, reason };
+          return {
+            kind: "dropped",
+            replica,
+            id: messageIdOf(input.signed),
+            from,
+            message,
+            reason,
+            via: principalName(input.via),
+          };
         }
         case "evidence": {
           const first = saidIn(effect.first, replica, replicas);

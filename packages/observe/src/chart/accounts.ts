@@ -1,9 +1,14 @@
-import { requestKey } from "@bft/cluster/account/request-key";
-import { liesShownBy } from "@bft/cluster/model/dag";
 import { groupBy, type TraceEvent } from "@bft/core";
-import { type Account, batchName, falsehoodOf, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
-import type { Chart, Lane } from "@bft/observe/chart";
+import type { Account } from "../account/account.js";
+import { falsehoodOf } from "../account/falsehood.js";
+import { liesShownBy } from "../account/findings.js";
+import { Ledger } from "../account/ledger.js";
+import { liesIn } from "../account/lies.js";
+import { rulesOf } from "../account/rules.js";
+import { batchName, resultsText } from "../account/words.js";
+import { requestKey } from "../messages/reading.js";
 import type { Arranged } from "./arrange.js";
+import type { Chart, Lane } from "./chart.js";
 import type { Transmission } from "./pairing.js";
 import type { ChartFacts } from "./selection.js";
 

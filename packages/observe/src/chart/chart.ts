@@ -1,5 +1,5 @@
 import type { OperationResult } from "@bft/core";
-import type { Finding } from "./account/findings.js";
+import type { Finding } from "../account/findings.js";
 
 /**
  * A message sequence chart as plain data. `bft trace --json` prints it (docs/clusters/charts.md).
@@ -157,4 +157,8 @@ export interface SlotState {
    * In Multi-Paxos and Raft, these are the replicas that have accepted the value, as far as this replica knows.
    */
   readonly commits: readonly number[];
+}
+
+export function isOfView(phase: string): boolean {
+  return (VIEW_PHASES as readonly string[]).includes(phase);
 }

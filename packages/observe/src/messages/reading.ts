@@ -45,3 +45,7 @@ export function isTooLate(reason: string): boolean {
     OUTDATED.has(reason) || ALL_PROTOCOL_NAMES.some((name) => protocolNamed(name).explanations.reasons[reason]?.kind === "repeat")
   );
 }
+
+export function requestKey({ client, timestamp }: { readonly client: number; readonly timestamp: number }): string {
+  return `client ${client}#${timestamp}`;
+}

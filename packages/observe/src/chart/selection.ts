@@ -1,7 +1,9 @@
-import { requestKey } from "@bft/cluster/account/request-key";
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
-import { gistOf, hasGist, placeInRound, SHORT_NEW_VIEW } from "@bft/observe/account";
-import type { Chart, Phase } from "@bft/observe/chart";
+import { wordsOf } from "@bft/core/protocols";
+import type { MessageCopy } from "../messages/fates.js";
+import { gistOf, hasGist, placeInRound, requestKey } from "../messages/reading.js";
+import { SHORT_NEW_VIEW } from "../messages/short-new-views.js";
+import type { Chart, Phase } from "./chart.js";
 
 export type Selection =
   | { readonly kind: "seq"; readonly seq: number }
@@ -20,6 +22,9 @@ const VIEWS_KEPT = 1000;
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;
+
+/** An event, with the copies of messages that it is about. */
+export type ReadEvent = TraceEvent & Readonly<{ copies?: readonly MessageCopy[] }>;
 
 export type Replay = (observe: (event: TraceEvent) => void) => void;
 
@@ -136,4 +141,8 @@ export function topicOf(statement: Statement): Topic | null {
 function seqList(slots: readonly { readonly seq: number }[]): string {
   const seqs = ascending(slots.map(({ seq }) => seq));
   return seqs.length < 4 ? seqs.join(", ") : `${seqs[0]} to ${seqs.at(-1)}`;
+}
+
+export function phaseName(phase: Phase, protocol: string): string {
+  return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
 }

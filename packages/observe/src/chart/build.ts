@@ -1,6 +1,4 @@
-import { EVERY_KIND } from "@bft/basics/faults";
 import { counted, plural } from "@bft/basics/format";
-import { faultWords } from "@bft/cluster/model/links";
 import {
   ascending,
   distinct,
@@ -20,21 +18,22 @@ import {
   withViewNames,
 } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { SOUND_LINK } from "@bft/net";
-import { batchName, EMPTY_NAME, proofName, proofSize, resultsText } from "@bft/observe/account";
-import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
+import { proofName, proofSize } from "../account/proof.js";
+import { batchName, EMPTY_NAME, resultsText } from "../account/words.js";
+import { tracedFaultWords } from "../messages/fault-words.js";
+import { shortNewViewReader } from "../messages/short-new-views.js";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
-import { type Collected, collect, EVENTS_MAX, type ReplicaSnapshot } from "./collect.js";
-import { pairMessages, type Transmission } from "./pairing.js";
+import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "./chart.js";
+import { type Collected, collect, EVENTS_MAX } from "./collect.js";
+import { pairMessages } from "./pairing.js";
 import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
-import { shortNewViewReader } from "./short-new-views.js";
 import { trackStates } from "./states.js";
 
 const CLIENT_MAX = 1_000_000;
 
 /** Calls `replay` twice, because long traces do not fit into memory. */
-export function drawChart(facts: ChartFacts, selection: Selection, replay: Replay) {
+export function buildChart(facts: ChartFacts, selection: Selection, replay: Replay) {
   const replayValid: Replay = (observe) => {
     const withView = shortNewViewReader();
     replay((event) => {
@@ -63,8 +62,7 @@ export function chartOfRows(facts: ChartFacts, title: string, arranged: Arranged
   const lanes = lanesOf(arranged);
   const laneIndexes = new Map(lanes.map(({ name }, index) => [name, index]));
   const messages = pairMessages(arranged, protocol, laneIndexes);
-  const { states, snapshotsAfterRow } = trackStates(arranged, ledgerFor(facts, arranged));
-  for (const message of messages.filter(isMissing)) explainLoss(message, lanes, snapshotsAfterRow[message.sentRow] ?? []);
+  const states = trackStates(arranged, ledgerFor(facts, arranged));
   markLies(messages, lanes, accounts);
   markFalseNewViews(messages, lanes);
   markFalseReplies(messages, lanes, arranged);
@@ -128,16 +126,6 @@ function isMissing({ fate, phase }: ChartMessage): boolean {
   return fate === "unknown" && phase !== "reply";
 }
 
-function explainLoss(message: Transmission, lanes: readonly Lane[], snapshots: readonly ReplicaSnapshot[]): void {
-  const [from, to] = [lanes[message.from], lanes[message.to]];
-  if (from?.role !== "replica" || to?.role !== "replica") return;
-  const { fault, drops = [] } = snapshots[from.id]?.links.get(to.id) ?? {};
-  if (fault === "cut") Object.assign(message, { fate: "lost", because: "its link is cut" });
-  else if (drops.includes(EVERY_KIND)) Object.assign(message, { fate: "lost", because: "its link drops everything" });
-  else if (snapshots[to.id]?.up === false) Object.assign(message, { fate: "lost", because: `${to.name} is down` });
-  else if (fault !== undefined) message.because = `its link has faults (${fault})`;
-}
-
 type Description = readonly [kind: MarkKind, text: string, fields?: Pick<Mark, "brief" | "subject" | "accused">];
 type Describe<Event> = (event: Event, words: ProtocolWords) => Description | null;
 
@@ -198,19 +186,12 @@ const MARKS: Marks = {
   evidence: ({ accused }) => ["evidence", `has proof that replica ${accused} lied`, { accused }],
   "link-fault": (event) => [
     "link",
-    untimedEventText({ ...event, fault: event.fault && storedFaultInWords(event.fault) }),
+    untimedEventText({ ...event, fault: event.fault && tracedFaultWords(event.fault) }),
     { brief: "its links change" },
   ],
   fault: "note",
   healed: () => ["note", "the network heals"],
 };
-
-/** A trace says `delayMs 50, drop 0.1` or `drop 1 of commit`. A chart says `50 ms late, 10% dropped`. */
-function storedFaultInWords(fault: string): string {
-  const fields = [...fault.matchAll(/(\w+) (\d[^, ]*)/g)].map(([, name, value]) => [name, Number(value)]);
-  const kind = / of ([^,]+(?:,[^, ][^,]*)*)$/.exec(fault)?.[1];
-  return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields), kind });
-}
 
 function markOf(event: TraceEvent, table: Marks, words: ProtocolWords): Description | null {
   const mark = table[event.kind] as MarkKind | Describe<TraceEvent> | undefined;

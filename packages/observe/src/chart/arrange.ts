@@ -1,11 +1,10 @@
-import { requestKey } from "@bft/cluster/account/request-key";
 import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import { type Band, PHASES, type Phase, type Row } from "@bft/observe/chart";
-import { isOfView, phaseName } from "./chart.js";
+import { requestKey } from "../messages/reading.js";
+import { type Band, isOfView, PHASES, type Phase, type Row } from "./chart.js";
 import type { Collected } from "./collect.js";
-import { type EventOf, requestIn, type Scope, topicOf } from "./selection.js";
+import { type EventOf, phaseName, type ReadEvent, requestIn, type Scope, topicOf } from "./selection.js";
 
-export type Placed = { readonly event: TraceEvent; readonly row: number };
+export type Placed = { readonly event: ReadEvent; readonly row: number };
 
 /** The rows of a chart, the row of each event, and the bands that group the rows by phase. */
 interface Arrangement {

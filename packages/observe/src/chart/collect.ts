@@ -1,4 +1,3 @@
-import { EVERY_KIND } from "@bft/basics/faults";
 import {
   ascending,
   type BatchName,
@@ -7,14 +6,15 @@ import {
   type ProtocolWords,
   range,
   replicaIn,
-  type Statement,
   type TraceEvent,
 } from "@bft/core";
-import { isDroppedBy, SHORT_NEW_VIEW } from "@bft/observe/account";
-import type { ReplicaState } from "@bft/observe/chart";
+import { FateReader } from "../messages/fates.js";
+import { type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "../messages/links.js";
+import { SHORT_NEW_VIEW } from "../messages/short-new-views.js";
+import type { ReplicaState } from "./chart.js";
 import { isOfView } from "./chart.js";
 import { isNew, RepeatFilter } from "./repeats.js";
-import { type EventOf, type Replay, requestIn, type Scope, topicOf } from "./selection.js";
+import { type EventOf, type ReadEvent, type Replay, requestIn, type Scope, topicOf } from "./selection.js";
 
 /** A `between` event is held back until a later event belongs in the chart. */
 type Belongs = boolean | "between";
@@ -49,12 +49,13 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, words
   const reportedUpTo = new Map<string, number>();
   const announced = new Set<string>();
   const invoked = new Set<string>();
-  const repeatFilter = new RepeatFilter((event, to) => obstacleOn(snapshots, event, to, words) !== null);
+  const fates = new FateReader(words);
+  const repeatFilter = new RepeatFilter();
   let between: TraceEvent[] = [];
   const snapshots = range(replicas).map(() => UNKNOWN);
   let before: readonly ReplicaSnapshot[] | null = null;
   let proposed = 0;
-  const proposedAtCrash = new Map<TraceEvent, number>();
+  const proposedAtCrash = new Map<string, number>();
   let isViewChangeOver = false;
   const batches = new Map<string, BatchName>();
 
@@ -96,7 +97,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, words
    * A crash stays if the batch was proposed before the crash, because it can finish without the crashed leader.
    */
   function forget(executed: number): void {
-    between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
+    between = between.filter((event) => event.kind === "crashed" && executed <= (proposedAtCrash.get(crashKey(event)) ?? -1));
     before = null;
   }
 
@@ -175,14 +176,16 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, words
   const last = Math.max(...seqs);
   replay((event) => {
     if (event.kind === "sent") proposed = Math.max(proposed, ...(topicOf(event.statement)?.seqs ?? []));
-    if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
+    if (event.kind === "crashed") proposedAtCrash.set(crashKey(event), proposed);
     // An `executed` event omits requests that were executed before. If it lists none, the batch can still contain some.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
       batches.set(event.digest, batchNameOf({ ...event, operations: event.requests.flatMap(({ operations }) => operations) }));
     const place = belongs(event);
     const namesMessage = event.kind === "sent" || event.kind === "replied" || (event.kind === "took" && event.timestamp !== null);
     if (place === true && namesMessage) chartedIds.add(event.id);
-    const newPart = place === false ? null : repeatFilter.newPartOf(event);
+    // A trace can have millions of messages, and the chart needs the fates of only a few.
+    const copies = place === false && "id" in event ? [] : fates.observe(event);
+    const newPart = place === false ? null : repeatFilter.newPartOf({ ...event, copies });
     if (newPart !== null && place === true) keep(newPart);
     if (newPart !== null && place === "between") keepBetween(newPart);
     if ("replica" in event) snapshots[event.replica] = snapshotAfter(snapshots[event.replica] ?? UNKNOWN, event);
@@ -194,6 +197,16 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, words
   const first = before ?? snapshots;
   const shown = [...linkFaultsIn(first, events[0]?.at ?? 0), ...events.slice(0, EVENTS_MAX)];
   return { events: shown, before: first, cut: events.length > EVENTS_MAX, repeats, batches };
+}
+
+function crashKey({ replica, at }: EventOf<"crashed">): string {
+  return `${replica} ${at}`;
+}
+
+/** For a caller that chooses the events of its chart itself. */
+export function withFates(events: readonly TraceEvent[], words: ProtocolWords): readonly ReadEvent[] {
+  const fates = new FateReader(words);
+  return events.map((event) => ({ ...event, copies: fates.observe(event) }));
 }
 
 /** A chart begins with the faults that its links already have. */
@@ -208,31 +221,8 @@ function linkFaultsIn(snapshots: readonly ReplicaSnapshot[], at: number): readon
   );
 }
 
-/** The traces of earlier releases have only the fault's text, such as `cut` or `delayMs 50, drop 1`. */
-function dropsInText(fault: string): readonly string[] {
-  return fault === "cut" || fault.split(", ").includes("drop 1") ? [EVERY_KIND] : [];
-}
-
-/** Why a message can't arrive: its link drops everything, its link drops that kind, or its receiver is down. */
-export type Obstacle = "cut" | "kind" | "down";
-
-/** What keeps the copy for replica `to` from arriving, if the message is sent now. */
-export function obstacleOn(
-  snapshots: readonly ReplicaSnapshot[],
-  event: EventOf<"sent" | "relayed">,
-  to: number,
-  words: ProtocolWords,
-): Obstacle | null {
-  const drops = snapshots[event.replica]?.links.get(to)?.drops;
-  if (drops?.includes(EVERY_KIND)) return "cut";
-  const statement: Statement = event.kind === "sent" ? event.statement : { kind: "other", message: event.message };
-  if (isDroppedBy(drops, statement, words)) return "kind";
-  return snapshots[to]?.up === false ? "down" : null;
-}
-
 export interface ReplicaSnapshot extends Omit<ReplicaState, "slots"> {
-  /** The fault of each link, by receiver. */
-  readonly links: ReadonlyMap<number, Readonly<{ fault: string; drops: readonly string[] }>>;
+  readonly links: LinksOfReplica;
 }
 
 export const UNKNOWN: ReplicaSnapshot = {
@@ -242,7 +232,7 @@ export const UNKNOWN: ReplicaSnapshot = {
   lastExecuted: null,
   behaviour: null,
   timersFired: 0,
-  links: new Map(),
+  links: NO_LINK_FAULTS,
 };
 
 /** Charts ignore periodic timers, and the timers of simulated lies. */
@@ -253,7 +243,7 @@ function isBackgroundTimer(timer: string): boolean {
 export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): ReplicaSnapshot {
   // A restart clears link faults. It leaves `behaviour` as it is, because a simulated liar can go on lying.
   if (event.kind === "started")
-    return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: new Map() };
+    return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: NO_LINK_FAULTS };
   if (event.kind === "crashed" || event.kind === "broke") return { ...before, up: false, viewChange: null };
   if (event.kind === "behaves") return { ...before, behaviour: event.behaviour };
   if (event.kind === "executed" || event.kind === "state-installed") {
@@ -264,11 +254,5 @@ export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): Repli
   if (event.kind === "view-change-started") return { ...before, up: true, viewChange: event.view };
   if (event.kind === "view-entered") return { ...before, up: true, view: event.view, viewChange: null };
   if (event.kind === "timer-fired" && !isBackgroundTimer(event.timer)) return { ...before, timersFired: before.timersFired + 1 };
-  if (event.kind !== "link-fault") return before;
-  const links = new Map(before.links);
-  for (const id of event.towards) {
-    if (event.fault === null) links.delete(id);
-    else links.set(id, { fault: event.fault, drops: event.drops ?? dropsInText(event.fault) });
-  }
-  return { ...before, links };
+  return event.kind === "link-fault" ? { ...before, links: linksAfter(before.links, event) } : before;
 }

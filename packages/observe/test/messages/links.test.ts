@@ -1,7 +1,7 @@
 import { type Statement, whyNoMessageKinds } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed, wordsOf } from "@bft/core/protocols";
 import { expect } from "chai";
-import { isDroppedBy } from "../../src/account/dropped.js";
+import { isDroppedBy } from "../../src/messages/links.js";
 
 const VOTE = { view: 0, seq: 1, digest: "d" };
 const CANDIDATE: Statement = { kind: "candidate", view: 1 };

@@ -1,14 +1,14 @@
 import { ascending } from "@bft/core";
-import { type Account, type Ledger, sendersIn, tallyOf, toldIn } from "@bft/observe/account";
-import type { ReplicaState, SlotState, StateChange } from "@bft/observe/chart";
+import { type Account, sendersIn, tallyOf, toldIn } from "../account/account.js";
+import type { Ledger } from "../account/ledger.js";
 import type { Arranged } from "./arrange.js";
-import { type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./collect.js";
+import type { ReplicaState, SlotState, StateChange } from "./chart.js";
+import { snapshotAfter, UNKNOWN } from "./collect.js";
 
 const SLOTS_LISTED = 8;
 
 /** Follows each replica's state from row to row. `ledger` must not have seen the chart's events yet. */
-export function trackStates({ before, placed }: Arranged, ledger: Ledger) {
-  const snapshotsAfterRow: (readonly ReplicaSnapshot[])[] = [];
+export function trackStates({ before, placed }: Arranged, ledger: Ledger): readonly StateChange[] {
   const changes: StateChange[] = [];
   const snapshots = before.map((snapshot) => ({ ...snapshot, timersFired: 0 }));
   const slots = before.map(() => new Map<number, SlotState>());
@@ -35,9 +35,8 @@ export function trackStates({ before, placed }: Arranged, ledger: Ledger) {
       }
       note(row, replica);
     }
-    snapshotsAfterRow[row] = [...snapshots];
   }
-  return { states: changes, snapshotsAfterRow };
+  return changes;
 }
 
 /** What a replica has of a number, in the latest round that has reached it. Null if it has nothing. */
