@@ -145,6 +145,17 @@ describe("fairness in PBFT (after Aardvark)", () => {
     expect(givesUpAt).to.equal(6);
   });
 
+  it("a backup whose commits were late doesn't blame the primary once it has caught up", () => {
+    const backup = new Lone(1, { ...SETTINGS, pipelineDepth: 2 });
+    const batches = [single(1), single(2), single(3), [requestOf("set x 1")]];
+    const slots = batches.map((requests, index) => slotOf(0, index + 1, batchOf(...requests), 1));
+    backup.deliver(requestOf("set x 1"), ...slots.map(([prePrepare]) => prePrepare));
+    for (const _ of range(5)) backup.fire("status");
+    backup.deliver(...slots.flatMap(([, ...votes]) => votes));
+    expect(backup.status.lastExecuted).to.equal(4);
+    expect(messagesIn(backup.fire("status"), "view-change")).to.deep.equal([]);
+  });
+
   it("a batch that was proposed before the request waited doesn't count, however late it commits", () => {
     const backup = new Lone(1, SETTINGS);
     const [prePrepare, ...votes] = slotOf(0, 1, batchOf(...single(1)), 1);

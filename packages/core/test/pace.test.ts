@@ -11,6 +11,7 @@ class Rounds {
   readonly pace = new Pace(TIMEOUT_MS);
   now = 0;
   view = 0;
+  ordered = true;
   results = [];
   activeClients: number | null;
   /** What each other client has open. By default, that is as much as this one has. */
@@ -30,7 +31,8 @@ class Rounds {
       const clients = this.activeClients;
       this.#othersBytes += ((clients ?? 1) - 1) * (this.bytesOfOther ?? sent.at(-1).openBytes);
       const load = clients === null ? null : { clients, othersBytes: this.#othersBytes };
-      for (const request of sent) this.pace.answered(request, { results: this.results, load, view: this.view }, this.now);
+      for (const request of sent)
+        this.pace.answered(request, { results: this.results, load, view: this.view, ordered: this.ordered }, this.now);
       return sent.length;
     });
   }
@@ -54,6 +56,11 @@ describe("a client's pace", () => {
     const rounds = new Rounds(32);
     rounds.bytesOfOther = 8 << 10;
     expect(rounds.play(5, (_, round) => (round === 0 ? 10 : 900), LARGE)).to.deep.equal([1, 6, 18, 25, 26]);
+  });
+
+  it("keeps to the equal share with fast reads, which no replica counts", () => {
+    const rounds = Object.assign(new Rounds(32), { bytesOfOther: 0, ordered: false });
+    expect(rounds.play(5, (_, round) => (round === 0 ? 10 : 900), LARGE).at(-1)).to.equal(1);
   });
 
   it("doubles beyond its share while answers are timely", () => {

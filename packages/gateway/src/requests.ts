@@ -210,14 +210,14 @@ export class Requests {
     for (const { call } of request.calls) if (call.deadline !== undefined) this.#expiry.expect(call.deadline);
     try {
       const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true, shared: request.shared };
-      const { results, seq, load, view } = await this.#client.submit(request.operations, options);
+      const { results, seq, load, view, ordered } = await this.#client.submit(request.operations, options);
       this.#answeredAt = performance.now();
       this.seq = seq;
       sweep?.learn(results[0]);
       for (const [i, { ok, value }] of results.entries()) if (ok) this.onExecuted(request.operations[i] ?? "", value);
       // The calls that were crowded out join the queue again.
       for (const unit of request.calls) unit.queuedAt = this.#answeredAt;
-      for (const [unit, own] of this.#queue.answered(request, { results, load, view }, this.#answeredAt)) {
+      for (const [unit, own] of this.#queue.answered(request, { results, load, view, ordered }, this.#answeredAt)) {
         unit.resolve({ results: own, seq });
         this.#end(unit);
       }

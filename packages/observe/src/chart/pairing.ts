@@ -77,11 +77,12 @@ export function pairMessages(
   return messages;
 
   /** @param otherwise makes an arrow if the chart doesn't have the copy's sending */
-  function arrive({ copies: [copy] = [] }: ReadEvent, row: number, otherwise: () => Transmission | undefined): void {
+  function arrive({ kind, copies: [copy] = [] }: ReadEvent, row: number, otherwise: () => Transmission | undefined): void {
     const arrow = copy && (arrows.get(copy) ?? afterRestart(copy, row) ?? otherwise());
     if (copy === undefined || arrow === undefined) return;
     arrows.set(copy, arrow);
-    arrow.arrivedRow ??= row;
+    // A replica can drop a message that it has taken in an earlier row.
+    arrow.arrivedRow = kind === "dropped" ? (arrow.arrivedRow ?? row) : row;
     arrived.set(`${arrow.id} ${arrow.to}`, arrow);
   }
 

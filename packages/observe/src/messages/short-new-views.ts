@@ -16,13 +16,17 @@ export function shortNewViewReader(): (event: TraceEvent) => TraceEvent {
 
   function completed(event: Extract<TraceEvent, { kind: "sent" }>): TraceEvent {
     const { id, replica, statement } = event;
-    if (statement.kind === "new-view") wholeFormOf.set(replica, statement);
+    if (statement.kind === "new-view") {
+      wholeFormOf.set(replica, statement);
+      viewOfReplica.set(replica, statement.view);
+    }
     if (statement.kind !== "other" || statement.message !== SHORT_NEW_VIEW) return event;
-    const standsFor = event.standsFor ?? (liars.has(replica) ? undefined : wholeFormOf.get(replica));
     const recorded = event.standsFor?.kind === "new-view" ? event.standsFor.view : undefined;
     const ofView = recorded ?? viewOfMessage.get(id) ?? viewOfReplica.get(replica);
     if (ofView === undefined) return event;
     viewOfMessage.set(id, ofView);
+    const whole = wholeFormOf.get(replica);
+    const standsFor = event.standsFor ?? (whole?.view === ofView && !liars.has(replica) ? whole : undefined);
     return { ...event, statement: { ...statement, ofView }, ...(standsFor && { standsFor }) };
   }
 

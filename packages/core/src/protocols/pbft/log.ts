@@ -36,7 +36,7 @@ export class Slot {
   readonly prepares = new Map<ReplicaId, Signed<Prepare>>();
   readonly commits = new Map<ReplicaId, Signed<Commit>>();
   /** The status interval in which the pre-prepare arrived, unless a new-view has brought it. */
-  proposedIn: Readonly<{ view: View; interval: number }> | null = null;
+  proposedIn: Readonly<{ view: View; interval: number; hadRoomIn?: number }> | null = null;
   committed: CommittedBatch | null = null;
   /** The certificate from the highest view in which this slot prepared here. A view-change includes it in P (§4.4). */
   certificate: ClaimedCertificate | null = null;

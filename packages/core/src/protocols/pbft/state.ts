@@ -101,6 +101,8 @@ export class ViewChangeTimer {
   slowPrimaries = 0;
   /** A request that this view's primary has left out of a batch with room, although it had waited for long. */
   leftOut: RequestKey | null = null;
+  /** The same, if only batches that were proposed too early have left the request out. */
+  heldBack: RequestKey | null = null;
   /** The latest status interval in which a batch was at least half full, while other requests waited. */
   halfFullIn = 0;
 }

@@ -66,7 +66,7 @@ export interface SentRequest {
 }
 
 /** What a `Pace` learns from an answer. */
-export type PacedOutcome = Pick<Outcome, "results" | "load" | "view">;
+export type PacedOutcome = Pick<Outcome, "results" | "load" | "view" | "ordered">;
 
 /** Decides how many requests a client may have unanswered. Times are milliseconds of any steady clock. */
 export class Pace {
@@ -119,12 +119,13 @@ export class Pace {
     return { atMs: nowMs, bytes, openBytes: this.#openBytes, ...known };
   }
 
-  answered(request: SentRequest, { results, load, view }: PacedOutcome, nowMs: number): void {
+  answered(request: SentRequest, outcome: PacedOutcome, nowMs: number): void {
+    const { results, view } = outcome;
     const latencyMs = nowMs - request.atMs;
     if (2 * this.#openBytes >= this.#window) this.#usedAtMs = nowMs;
     if (view !== null && view > this.#view) this.#view = view;
     this.#adjustHalvings(request, nowMs);
-    const shareBytes = this.#shareBytes(request, load, nowMs);
+    const shareBytes = this.#shareBytes(request, outcome, nowMs);
     this.#release(request);
     this.#latestMs = latencyMs;
     this.#leastMs = Math.min(this.#leastMs, latencyMs);
@@ -157,10 +158,11 @@ export class Pace {
    * Beyond the equal share, all clients grow by the same factor until the room is full. If each took all the room that
    * is free, they would overfill it together.
    */
-  #shareBytes(request: SentRequest, load: PacedOutcome["load"], nowMs: number): number {
+  #shareBytes(request: SentRequest, { load, ordered }: PacedOutcome, nowMs: number): number {
     const roomBytes = SHARE.totalBytes / 2 ** this.#halvings.count;
     const equalPart = 1 / this.#mostClients(request, load?.clients ?? SHARE.unknownClients, nowMs);
-    if (load === null) return equalPart * roomBytes;
+    // Replicas count only the requests that they order, so the load says nothing about the fast reads of others.
+    if (load === null || !ordered) return equalPart * roomBytes;
     this.#othersBytes = load.othersBytes;
     // What the others have got during one round trip is about what they have open.
     const othersBytes = Math.max(0, load.othersBytes - request.othersBytes);

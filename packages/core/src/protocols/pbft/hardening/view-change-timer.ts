@@ -147,21 +147,23 @@ function tooSlow(r: ReplicaState): string | null {
  * batch is half full. Unlike in Aardvark, which counts pre-prepares, the request must have waited for a round trip
  * when the pre-prepare arrived, because a pipeline's pre-prepares can overtake a relayed request.
  *
- * A lying primary could propose many batches at once, and then let them commit one by one. So a pre-prepare counts as
- * having arrived only once a correct primary's pipeline would have had room for it.
+ * A lying primary could propose many batches at once, and then let them commit one by one. So a pre-prepare is also
+ * judged as if it had arrived only when a correct primary's pipeline had room for it. But a backup that has missed some
+ * commits sees the same. That backup soon executes the request too, so this blame lapses if the request is executed.
  */
 export function noteLeftOut(r: ReplicaState, { seq, proposedIn }: Slot, batch: Batch, { requests }: BatchOutcome): void {
   const { config, viewTimer, pool } = r;
   if (!config.resistsDelays || r.isPrimary || pool.size === 0) return;
   const next = r.log.peek((seq + config.pipelineDepth) as SeqNum);
-  if (next?.proposedIn) next.proposedIn = { ...next.proposedIn, interval: pool.intervals };
+  if (next?.proposedIn) next.proposedIn = { ...next.proposedIn, hadRoomIn: pool.intervals };
   if (proposedIn?.view !== r.view) return;
   if (isHalfFull(r, batch, requests)) viewTimer.halfFullIn = pool.intervals;
   const longest = pool.longestLeftOut();
   if (longest === null || r.state.clients.isPast(longest.request)) return;
-  const wholeIntervals = proposedIn.interval - Math.max(longest.since, viewTimer.halfFullIn, pool.cutShortIn) - 1;
-  if (wholeIntervals * config.statusIntervalMs >= ROUND_TRIP_SHARE * timeoutMs(r))
-    viewTimer.leftOut = requestKey(longest.request);
+  const since = Math.max(longest.since, viewTimer.halfFullIn, pool.cutShortIn);
+  const hadWaitedIn = (interval: number) => (interval - since - 1) * config.statusIntervalMs >= ROUND_TRIP_SHARE * timeoutMs(r);
+  if (hadWaitedIn(proposedIn.interval)) viewTimer.leftOut = requestKey(longest.request);
+  else if (hadWaitedIn(proposedIn.hadRoomIn ?? proposedIn.interval)) viewTimer.heldBack = requestKey(longest.request);
 }
 
 /** Only the executed requests count, because a lying primary could pad its batches with old ones. */
@@ -172,7 +174,8 @@ function isHalfFull({ config }: ReplicaState, batch: Batch, executed: BatchOutco
 }
 
 function unfair(r: ReplicaState): string | null {
-  const { leftOut } = r.viewTimer;
+  const { heldBack } = r.viewTimer;
+  const leftOut = r.viewTimer.leftOut ?? (heldBack !== null && r.pool.get(heldBack) !== undefined ? heldBack : null);
   if (leftOut === null) return null;
   return viewReasonText({ kind: "request-passed-over", request: leftOut, ms: ROUND_TRIP_SHARE * timeoutMs(r) });
 }
@@ -199,6 +202,7 @@ export function beginTimeout({ viewTimer, pool }: ReplicaState): void {
   viewTimer.executed = 0;
   viewTimer.late = 0;
   viewTimer.leftOut = null;
+  viewTimer.heldBack = null;
   pool.clearProposed();
 }
 
