@@ -67,6 +67,8 @@ export interface AppLiesView {
     whyNot: string | null;
   }>[];
   readonly hurt: readonly HurtLiar[];
+  /** A lie whose file says that it must be refused, and to which honest replicas have certainly agreed. */
+  readonly unrefused: string | null;
 }
 
 /** Everything that the supervisor knows about a cluster of nodes at one moment. */

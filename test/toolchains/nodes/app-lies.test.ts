@@ -59,6 +59,7 @@ describe("lies to an application on the published CometBFT", function () {
     write("999999");
     await lieUntil("accepted the extension", "./mine.mjs");
     expect((await checkOf(lab)).flaws).to.equal("must-be-refused violated");
+    expect((await lab.run("status")).stdout).to.contain("must be refused, but was not");
   });
 
   it("notices that a lie has killed the liar's own application, and blames nobody after a wipe", async () => {

@@ -137,6 +137,7 @@ export function nodeFindings({ nodes, evidence, links, appLies }: NodesView): re
     ...Array.from(groupBy(evidence, ({ replica }) => replica).values(), ([first, ...later]) =>
       span(`${evidenceText(first)}${later.length === 0 ? "" : ` (and ${later.length} more)`}`, "lying"),
     ),
+    ...truthy([appLies?.unrefused && span(`the lie ${appLies.unrefused} must be refused, but was not`, "bad")]),
     ...(appLies?.lying ?? []).flatMap(lieNotes),
     ...Array.from(groupBy(links, faultWords), ([words, all]) =>
       span(`links ${words}: ${all.map(({ from, to }) => `${from}→${to}`).join(" ")}`, "warn"),

@@ -32,6 +32,6 @@ export function liesTexts({ lies = {} }: LiveCoverage): readonly string[] {
 /** One text for each reason. It names the faults that never came, and the lies that were never told. */
 export function notTriedTexts(notTried: readonly string[], { whyNot, lies = {} }: LiveCoverage): readonly string[] {
   const untold = Object.keys(lies).filter((name) => Object.keys(lies[name] ?? {}).length === 0);
-  const byReason = groupBy([...notTried, ...untold], (name) => whyNot[name] ?? "no chance came within the budget");
+  const byReason = groupBy([...notTried, ...untold], (name) => whyNot[name] ?? "no chance came before the test ended");
   return [...byReason].map(([why, names]) => `${names.join(", ")}: ${why}`);
 }

@@ -18,10 +18,18 @@ const SYMPTOMS: Readonly<Record<string, string>> = {
 /** The height that each replica has reached, or null if that is unknown. */
 export type Heights = readonly (number | null)[];
 
-/** What stays the same when a finding shows again, with other replicas, heights and hashes. */
-export function symptomOf(violation: Violation): string {
+/** A parser's complaint, or bytes that are no text. */
+const ABOUT_GARBAGE = /^SyntaxError: |[^\n -~…]|\\x[\da-f]{2}/;
+
+/**
+ * What stays the same when a finding shows again, with other replicas, heights and hashes.
+ * @param hasLies whether a validator has lied to the application. An error can then quote that lie's random bytes.
+ */
+export function symptomOf(violation: Violation, hasLies = false): string {
   const headline = generalHeadlineOf({ ...violation, what: violation.verbatim ?? violation.what });
   const { cause } = violation;
+  if (hasLies && cause && ABOUT_GARBAGE.test(cause.error))
+    return crashSymptom({ ...cause, error: cause.error.replace(/(?<=^SyntaxError): .*|\s*["'`[].*|[^ -~].*/s, "") });
   return wrongHashIn(headline) ?? (cause ? crashSymptom(cause) : withoutDetails(headline).slice(0, SYMPTOM_MAX));
 }
 

@@ -101,6 +101,14 @@ describe("a finding on real processes", () => {
     expect(symptomOf(crash("replica 2 has failed: nil map; see /a/node.log"))).to.not.equal(first);
   });
 
+  it("is the same whatever garbage a liar has given to one parser", () => {
+    const of = (error: string) => symptomOf({ ...crash(error), cause: { error, calls: ["JSON.parse", "prepare"] } }, true);
+    const errors = ["SyntaxError: Unexpected token 'Г', \"Г(\" is not valid JSON", "SyntaxError: Unterminated string in JSON"];
+    expect(errors.map(of)).to.deep.equal(Array(2).fill("SyntaxError, in JSON.parse, called by prepare"));
+    expect(of('panic: bad price "\\x8f\\x01"')).to.equal(of('panic: bad price "\\xee"'));
+    expect(of('panic: no key "a"')).not.to.equal(of('panic: no key "b"'));
+  });
+
   it("parts at the height of a fork, or at the first one that a failed replica lacks", () => {
     expect(partingOf({ ...crash(""), height: 4 }, [9, 9, 7])?.height).to.equal(4);
     expect(partingOf(crash(""), [9, 3, 7])?.height).to.equal(8);

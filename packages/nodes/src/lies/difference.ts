@@ -4,7 +4,7 @@ import { isText } from "./structure.js";
 
 // Shows in one line how a lie differs from the truth. The whole bytes are in the logs of a finding, or in the block.
 
-const SHOWN = { text: { bytes: 32, before: 16 }, binary: { bytes: 14, before: 2 } };
+const SHOWN = { text: { bytes: 64, before: 24 }, binary: { bytes: 14, before: 2 } };
 
 /** Text in quotes, or else hexadecimal digits. It begins shortly before the byte `at`. */
 function excerptOf(bytes: Buffer, at: number): string {
@@ -13,9 +13,14 @@ function excerptOf(bytes: Buffer, at: number): string {
   const { bytes: size, before } = isQuoted ? SHOWN.text : SHOWN.binary;
   const start = bytes.length <= size ? 0 : Math.max(0, Math.min(at, bytes.length) - before);
   const part = bytes.subarray(start, start + size);
-  const shown = isQuoted ? JSON.stringify(part.toString()) : part.toString("hex");
+  const shown = isQuoted ? quoted(part.toString()) : part.toString("hex");
   if (part.length === bytes.length) return shown;
   return `${start > 0 ? "…" : ""}${shown}${start + size < bytes.length ? "…" : ""} (${counted(bytes.length, "byte")})`;
+}
+
+/** JSON is hard to read if each of its quotes is escaped. */
+function quoted(text: string): string {
+  return text.includes('"') && /^[ -&(-~]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
 }
 
 export function differenceOfBytes(honest: Buffer, lie: Buffer): string {

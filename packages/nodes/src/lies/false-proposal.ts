@@ -61,7 +61,8 @@ async function withFalseCommit(lie: AppLie, turn: ProposalTurn): Promise<FalsePr
   if (written && hasCommit(written, value) && !areSame(written, honest)) return { value: written, text, seed, isExact: true };
   if (bySplicing) return { value: bySplicing, text, seed, isExact: true };
   if (!written || !injects(written)) return "its own application has refused the false commit, in a format that bft cannot write";
-  if (areSame(written, honest)) return "the false commit has made no difference to its application's proposal";
+  if (areSame(written, honest))
+    return "its application proposes the same with a false commit, so the commit seems not to be injected";
   return {
     value: written,
     text: `let its application propose from a commit in which it ${falsehood.text}`,

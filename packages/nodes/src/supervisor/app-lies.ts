@@ -102,7 +102,13 @@ export class AppLies {
       const latest = attempts.findLast(({ block }) => block !== "undecided") ?? attempts.at(-1) ?? null;
       return { replica: node.node.id, lie: order.lie.name, count: order.count, latest, whyNot: order.whyMissed };
     });
-    return { arePossible: this.whyNot === null, lying, hurt: [...this.#host.history.standing.hurt.values()] };
+    const { hurt, unrefused } = this.#host.history.standing;
+    return {
+      arePossible: this.whyNot === null,
+      lying,
+      hurt: [...hurt.values()],
+      unrefused: unrefused?.isExact ? unrefused.lie : null,
+    };
   }
 
   #remember(told: ToldLie): void {

@@ -1,7 +1,7 @@
 import { counted } from "@bft/basics/format";
 import { sizeOf } from "@bft/cluster/loop/shrink";
 import { distinct, truthy } from "@bft/core";
-import { fateText, oneLine, toldText } from "@bft/nodes";
+import { fateOf, fateText, oneLine, type ToldLie, toldText } from "@bft/nodes";
 import { SYMPTOM_MARK } from "../folder/saved.js";
 import type { TestFinding } from "../pipeline/subject.js";
 import type { CounterexampleLines } from "../report/report.js";
@@ -75,14 +75,17 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
 
 function lieRows({ lies = [] }: FailedRun): readonly string[] {
   const hidden = lies.length - LIES_SHOWN;
+  // The latest lie is the likely cause of a halt. A wrong state more likely comes from one that the others have accepted.
+  const weightOf = (told: ToldLie) => (told === lies.at(-1) ? 2 : Number(["decided", "accepted"].includes(fateOf(told))));
+  const shown = lies.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-LIES_SHOWN);
   const rows = lies
-    .slice(-LIES_SHOWN)
+    .filter((told) => shown.includes(told))
     .flatMap((told) => [
       `  lie        ${told.lie}: ${toldText(told)}`,
       `             ${told.bytes}`,
       `             ${fateText(told)}`,
     ]);
-  return hidden > 0 ? [`  lie        (${counted(hidden, "earlier lie")})`, ...rows] : rows;
+  return hidden > 0 ? [`  lie        (${counted(hidden, "other lie")} not shown, which can be the cause too)`, ...rows] : rows;
 }
 
 function shrinkingText(run: FailedRun, { firstSize, mightBeSmaller }: Examination): string | null {

@@ -132,7 +132,7 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
   const failure = failureIn(ruling.violation.verbatim ?? ruling.violation.what);
   const cause = nodes && checker === "broke" ? causeOf(failure, logs[replicas[0] ?? 0] ?? "") : null;
   const violation = { ...ruling.violation, cause };
-  const symptom = symptomOf(violation);
+  const symptom = symptomOf(violation, player.lies.length > 0);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] }, OF_APPLICATION[checker]);
   const parting = checker in OF_APPLICATION ? null : partingOf(violation, lastSeen);

@@ -164,6 +164,8 @@ function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
   return violated(checked, `${evidenceText(wrong)}, but it had no twin`, { replicas: [wrong.replica], seq: wrong.block });
 }
 
+export const APPLICATION_UNSEEN = "whether the application's results are right";
+
 function unseenIn(reading: NodesReading, honest: Honest): readonly string[] {
   const { compared, requests, olderRequests, readsLogs, probe, overdue, ends = [] } = reading;
   const killed = ends.filter(({ wasKilled }) => wasKilled);
@@ -172,7 +174,7 @@ function unseenIn(reading: NodesReading, honest: Honest): readonly string[] {
   const first = Math.max(1, ...honest.map(({ replica }) => compared[replica]?.from ?? 1));
   return truthy([
     "what the nodes send to each other",
-    "whether the application's results are right",
+    APPLICATION_UNSEEN,
     "requests that did not come from bft",
     silent.length > 0 && `the present blocks of ${replicasNamed(silent)}`,
     first > 1 && `blocks before height ${first}`,

@@ -1,4 +1,5 @@
 import { printableLines, timeSpan } from "@bft/basics/format";
+import { APPLICATION_UNSEEN } from "../../check/nodes/check.js";
 import { BROKEN, type InvariantRun, type InvariantRuns, judgeInvariant } from "../../check/nodes/invariant.js";
 import { type CheckLine, reportOf } from "../../check/report.js";
 import { replicasOf } from "../../model/nodes.js";
@@ -24,7 +25,8 @@ export async function checkInvariant(cluster: RunningCluster, command: string, s
 }
 
 export function withInvariant(report: ClusterReport, invariant: CheckLine): ClusterReport {
-  return { ...report, ...reportOf([...report.checks, invariant], report.liars) };
+  const unseen = report.unseen?.map((each) => (each === APPLICATION_UNSEEN ? `${each}, beyond your invariant` : each));
+  return { ...report, ...reportOf([...report.checks, invariant], report.liars), ...(unseen && { unseen }) };
 }
 
 async function runOnce(
