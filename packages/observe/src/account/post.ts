@@ -28,7 +28,10 @@ interface Claim {
   readonly says: string | null;
 }
 
-/** A short new-view on its way to one replica. A backup counts its proposals once it has completed it, and enters the view. */
+/**
+ * A short new-view on its way to one replica. A backup counts its proposals once it has completed it, and enters the
+ * view.
+ */
 type ShortForm = Readonly<{ id: string; view: number }>;
 
 const MESSAGES_MAX = 1 << 15;

@@ -3,9 +3,9 @@ import { getOrCreate, LatestMap, type ProtocolWords, replicaIn, type Statement, 
 import { isDroppedBy, type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "./links.js";
 import { isTooLate } from "./reading.js";
 
-// A trace tells of a message twice: its sender writes `sent`, and its receiver writes `took` or `dropped`. A real network
-// writes nothing about what it loses. This file pairs those events, and is the only place that decides what has become
-// of a message. Accounts, charts and `bft explain` only word its result.
+// A trace tells of a message twice: its sender writes `sent`, and its receiver writes `took` or `dropped`. A real
+// network writes nothing about what it loses. This file pairs those events, and is the only place that decides what has
+// become of a message. Accounts, charts and `bft explain` only word its result.
 //
 // A message keeps its id if it is sent again or passed on, so each way over one link is a *copy*. An arrival belongs to
 // the oldest copy that is still under way on its link. A copy counts as lost only if the simulator says so, or if its
@@ -32,7 +32,9 @@ export interface MessageCopy {
   readonly obstacle: Obstacle | null;
   /** True once the receiver's machine has got it. The machine can still drop it. */
   readonly wasRead: boolean;
-  /** A link can keep a message while its receiver is down. The copy that arrives after the restart names the lost one. */
+  /**
+   * A link can keep a message while its receiver is down. The copy that arrives after the restart names the lost one.
+   */
   readonly continues?: MessageCopy;
 }
 

@@ -7,7 +7,9 @@ import { LatestMap, type Statement, type TraceEvent } from "@bft/core";
 export const SHORT_NEW_VIEW = "short-new-view";
 const MESSAGES_MAX = 1 << 10;
 
-/** The returned function lets the events of a short form name its view and its proposals. Give it all events, in order. */
+/**
+ * The returned function lets the events of a short form name its view and its proposals. Give it all events, in order.
+ */
 export function shortNewViewReader(): (event: TraceEvent) => TraceEvent {
   const liars = new Set<number>();
   const viewOfReplica = new Map<number, number>();

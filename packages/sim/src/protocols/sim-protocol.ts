@@ -31,7 +31,9 @@ export interface SimProgram {
   pins(random: Random, pinned: Pins): Pins;
   /** Random plans leave out faults that can't affect a program. */
   canHappen(action: Action): boolean;
-  /** The plans of the modes `twins` and `views`. Null if the program tolerates no lies. `given` are the user's options. */
+  /**
+   * The plans of the modes `twins` and `views`. Null if the program tolerates no lies. `given` are the user's options.
+   */
   readonly planByRounds: ((seed: number, hasTwins: boolean, given: Pins) => Plan) | null;
 
   /** Traces show each write to a disk, and the records that a crash destroys. */

@@ -75,7 +75,8 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
 
 function lieRows({ lies = [] }: FailedRun): readonly string[] {
   const hidden = lies.length - LIES_SHOWN;
-  // The latest lie is the likely cause of a halt. A wrong state more likely comes from one that the others have accepted.
+  // The latest lie is the likely cause of a halt. A wrong state more likely comes from one that the others have
+  // accepted.
   const weightOf = (told: ToldLie) => (told === lies.at(-1) ? 2 : Number(["decided", "accepted"].includes(fateOf(told))));
   const shown = lies.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-LIES_SHOWN);
   const rows = lies

@@ -26,7 +26,9 @@ export class Judge {
     return this.#invariants.first(end.brokenInvariants, attempt, confirm, () => unconfirmedScriptOf(end));
   }
 
-  /** The checkers see the first double vote after a restart at once, because the way from there to a fork can be long. */
+  /**
+   * The checkers see the first double vote after a restart at once, because the way from there to a fork can be long.
+   */
   afterSmallSteps(attempt: Try<Snapshot>, end: Snapshot, hasRestarted: boolean): Finding | null {
     if (this.#hasInspectedDoubleVote || !hasRestarted || !countOf(end).hasDoubleVote) return this.invariants(attempt, end);
     this.#hasInspectedDoubleVote = true;

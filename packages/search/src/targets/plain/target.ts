@@ -1,6 +1,6 @@
-// The guided search (driver/guided.ts) keeps an archive of states, and makes short *tries* from them. This file connects
-// that loop to one-file protocols. They run on *plain nodes*, which are replicas without bytes, signatures or disks, so
-// that a state of the cluster is cheap to copy.
+// The guided search (driver/guided.ts) keeps an archive of states, and makes short *tries* from them. This file
+// connects that loop to one-file protocols. They run on *plain nodes*, which are replicas without bytes, signatures or
+// disks, so that a state of the cluster is cheap to copy.
 //
 // For each try, the loop's schedule chooses a *variant* of the cluster (variants.ts), a state and an adversary. The
 // target lets that adversary play (adversaries/table.ts). It knows nothing about the protocol.
@@ -47,8 +47,8 @@ const FREEDOMS: Freedoms = {
 };
 
 /**
- * A try near an old finding names no adversary, and gets one of these at random. Saved findings repeat that draw, so the
- * list must stay as it is.
+ * A try near an old finding names no adversary, and gets one of these at random. Saved findings repeat that draw, so
+ * the list must stay as it is.
  */
 const FOR_UNNAMED_TRIES = ["smallSteps", "swings", "swings", "recovery", "game"];
 

@@ -143,7 +143,8 @@ export class ProgramTarget implements Target<Situation> {
     workingOn({ script: () => run.plan, isStall: false }, () => run.play());
     this.#count(run, attempt);
     // The user should soon learn if the program doesn't repeat. The second run is the first with used processes.
-    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#repeat(run, { ...withoutRecovery(run.plan), without });
+    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks)
+      this.#repeat(run, { ...withoutRecovery(run.plan), without });
     const found = this.#judge(run, without, attempt);
     if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
     for (const action of found?.plan.actions ?? [])

@@ -9,9 +9,9 @@ import type { Judge } from "../judge.js";
 import type { Clusters } from "../variants.js";
 
 /**
- * One way to attack a cluster. The search calls it for one *try* at a time: it gets a saved state of the cluster, plays a
- * few views from there, and reports what it has reached. It must draw all its choices from `attempt.random`, because a
- * later search repeats a try from its seed.
+ * One way to attack a cluster. The search calls it for one *try* at a time: it gets a saved state of the cluster, plays
+ * a few views from there, and reports what it has reached. It must draw all its choices from `attempt.random`, because
+ * a later search repeats a try from its seed.
  */
 export interface Adversary {
   /** Saved findings have this name in their routes, so it must not change. */

@@ -2,8 +2,8 @@
 // they can lie, and choose the order of messages that arrive in time.
 //
 // This adversary treats each timely view as a *game*, which it wins if nobody executes. It takes back each view that it
-// loses, and tries the moves that have won in the next view again. Once its moves repeat for two *periods* of the leaders'
-// order, they are a *loop*, which the simulator plays on for many views. ../timely has the moves.
+// loses, and tries the moves that have won in the next view again. Once its moves repeat for two *periods* of the
+// leaders' order, they are a *loop*, which the simulator plays on for many views. ../timely has the moves.
 import { viewsMaxOf } from "@bft/sim";
 import type { Finding } from "../../../driver/finding.js";
 import type { Snapshot } from "../cluster.js";

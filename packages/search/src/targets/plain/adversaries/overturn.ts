@@ -1,9 +1,9 @@
 // A fork needs one replica that decides a batch, and others that go on to decide a rival. Chance often gets as far as
 // the first decision, but seldom completes the fork, because that takes a dozen right choices.
 //
-// So this adversary begins after a decision. The run is *rewound*: it is cut down to the causes of that decision, so that
-// the other replicas know as little as possible. Then the adversary plays with a *goal*, which is any batch but the
-// decided one. It delivers the messages that help the goal, lies, and fires timers. ../overturn has those moves.
+// So this adversary begins after a decision. The run is *rewound*: it is cut down to the causes of that decision, so
+// that the other replicas know as little as possible. Then the adversary plays with a *goal*, which is any batch but
+// the decided one. It delivers the messages that help the goal, lies, and fires timers. ../overturn has those moves.
 import type { Finding } from "../../../driver/finding.js";
 import { Strategy } from "../../../driver/strategy.js";
 import type { Changes } from "../../../tuning/table.js";

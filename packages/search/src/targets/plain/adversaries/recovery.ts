@@ -1,6 +1,7 @@
 // A *dead end* is a state from which the replicas never decide again, although nothing hinders them any more. The other
-// adversaries leave many odd states in the archive. This one takes such a state, and ends the faults: the network becomes
-// timely (GST), the liars fall silent, and the running replicas must execute a further request. ../timely runs that.
+// adversaries leave many odd states in the archive. This one takes such a state, and ends the faults: the network
+// becomes timely (GST), the liars fall silent, and the running replicas must execute a further request. ../timely runs
+// that.
 import { stakeOf } from "@bft/core";
 import { sampleWithin } from "@bft/sim";
 import type { Finding } from "../../../driver/finding.js";

@@ -1,5 +1,5 @@
-// The lies of a sweep (../adversaries/false-fields.ts). The counts decide only which states get a sweep (untried.ts), and
-// not what happens in it, because a route must give the same run in a later search.
+// The lies of a sweep (../adversaries/false-fields.ts). The counts decide only which states get a sweep (untried.ts),
+// and not what happens in it, because a route must give the same run in a later search.
 import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
 import type { FieldCounts } from "../../../driver/field-counts.js";
