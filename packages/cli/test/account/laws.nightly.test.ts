@@ -1,7 +1,7 @@
 import { without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { matrix, seeds } from "../../../../test/support/profile.js";
+import { seeds } from "../../../../test/support/profile.js";
 import { frameOf } from "../../src/dashboard/picture.js";
 import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.js";
 import { randomLecture } from "./lecture.js";
@@ -25,20 +25,20 @@ function expectLawsInLecture(protocol: string, faults: number, seed: number): vo
   }
 }
 
-// The saved scripts obey these laws too, so CI needs only a few random runs.
+// In CI, the saved scripts are compared with the same laws.
 describe("the screens obey the exact laws, and throw nothing", () => {
   for (const [protocol, share] of Object.entries(RUN_SHARES))
     it(`in random runs of ${protocol}`, () => {
       for (const seed of seeds(1, 10 * share)) expectLawsIn(randomRun(protocol, seed));
     });
 
-  for (const [name, faults] of matrix(Object.entries(RARE_FAULTS), ([name]) => name === "two liars with a plan"))
+  for (const [name, faults] of Object.entries(RARE_FAULTS))
     it(`with ${name}`, () => {
       for (const seed of seeds(1, 8)) expectLawsIn(randomRun("pbft", seed, faults));
     });
 
-  for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "pbft" || name === "raft"))
-    for (const faults of matrix([1, 2], (each) => each === 1))
+  for (const protocol of ALL_PROTOCOL_NAMES)
+    for (const faults of [1, 2])
       it(`after each step of a random lecture (${protocol}, f = ${faults})`, () => {
         for (const seed of seeds(1, faults === 1 ? 60 : 10)) expectLawsInLecture(protocol, faults, seed);
       });
