@@ -161,7 +161,7 @@ describe("the story of a stall in a user's protocol", () => {
 
     it("first quotes the threshold that all correct replicas together don't reach", () => {
       expect(suspectsIn(storyIn(source, split)).slice(0, 2)).to.deep.equal([
-        "Suspect mine.ts:28: Replica 1 still waits for vote in view 0. Its rules stop at this condition. No sample run without liars goes this way.",
+        "Suspect mine.ts:28: Replica 1 still waits for vote in view 0. This line makes it skip a part of its rules. No sample run without liars goes this way.",
         `mine.ts:28: ${count} gives false; the left side is 3, replica.quorum is 3`,
       ]);
     });

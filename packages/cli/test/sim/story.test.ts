@@ -81,6 +81,19 @@ describe("a story in the terminal", () => {
       .and.not.include("executed === 0");
   });
 
+  it("doesn't give the value of a field beside that of a variable with the same name", () => {
+    const protocol = path.join(folder, "shadowed.js");
+    const shadowed = STUBBORN.replace("{ hasSpoken: false }", "{ best: null }").replace(
+      "if (my.hasSpoken) return;",
+      "const best = { view: replica.executed };\nif (best.view <= (my.best?.view ?? 0)) return;",
+    );
+    writeFileSync(protocol, shadowed);
+    const actions = [{ at: 5, kind: "submit", client: 0, operations: ["set x a"], readOnly: false }] as const;
+    const heal = { at: 1, core: [0, 1, 2, 3], withinMs: 1_000, clients: "idle" } as const;
+    const lines = storyLines(storyFor({ ...calm, protocol, clients: 1, actions, heal }) as Counterexample).map(lineText);
+    expect(lines.join("\n")).to.include("best.view is 0").and.not.include("best = null");
+  });
+
   it("quotes the early return at which stuck replicas stop, and names its field", () => {
     const protocol = path.join(folder, "stubborn.js");
     writeFileSync(protocol, STUBBORN);
@@ -97,7 +110,7 @@ describe("a story in the terminal", () => {
         .map(lineText)
         .join("\n"),
     )
-      .to.match(/Replica 0 does nothing more.*Its rules stop at this condition/s)
+      .to.match(/Replica 0 does nothing more.*This line makes it skip a part of its rules/s)
       .and.to.include("> 9 | if (my.hasSpoken) return;\n    | → the condition is true")
       .and.to.include("It reads hasSpoken, which this line has set.");
   });

@@ -124,10 +124,10 @@ export class RunRecording implements Watcher {
       if (isTaken) this.#noteTaken(letter, replica);
     }
     const own = effects.flatMap((each) => (each.kind === "told-itself" ? [each.own] : []));
-    const honest = [
-      ...effects.flatMap((each) => (each.kind === "send" || each.kind === "broadcast" ? [each.signed] : [])),
-      ...own,
-    ];
+    const honest = effects.flatMap((each) => {
+      if (each.kind === "told-itself") return [each.own];
+      return each.kind === "send" || each.kind === "broadcast" ? [each.signed] : [];
+    });
     const news = honest.filter((signed) => !HOUSEKEEPING.has(signed.kind) && !this.#honest.has(keyOf(signed)));
     for (const signed of news) this.#honest.add(keyOf(signed));
     const hasLocked = this.reports.note(process, input.kind === "start", effects);

@@ -7,6 +7,7 @@ import {
   type Protocol,
   range,
   relayKind,
+  runsOf,
   stakeOf,
   thresholdsOf,
   type VotesToDecide,
@@ -177,7 +178,7 @@ export class TraceSlice {
     this.letters = until(recording.letters);
     this.isChainedProgram = isChainedProgram(this.letters, decisions);
     this.lastSteps = recording.lastSteps;
-    const placed = this.#placed(until(this.index.sent));
+    const placed = this.#placed(this.#inOrderOfRules(until(this.index.sent)));
     // Any block of a DAG can have a part in any later decision.
     const usual = this.#select(placed, protocol.hasLinks ? 0 : before);
     const further = this.#isForReport ? this.#ofOtherNumbers(placed, usual) : [];
@@ -232,11 +233,21 @@ export class TraceSlice {
     return this.violation.checker === "liveness" ? highest + 1 : Math.max(1, highest);
   }
 
+  /** A recording notes what a replica tells itself before the other messages of the same step. */
+  #inOrderOfRules(letters: readonly Letter[]): readonly Letter[] {
+    if (!this.#isOfFile) return letters;
+    const placeOf = ({ from, reaction, signed }: Letter) => (this.lies(from) ? 0 : (reaction?.honest.indexOf(signed) ?? 0));
+    const steps = runsOf(letters, ([first], each) => first.reaction === each.reaction);
+    return steps.flatMap((step) => step.toSorted((a, b) => placeOf(a) - placeOf(b)));
+  }
+
   /** Reads the messages, and gives each a view. */
   #placed(letters: readonly Letter[]): readonly SliceMessage[] {
     const ofProgram = sayingsOf(simProtocolNamed(this.plan.protocol), this.letters, this.seq);
     const read = ({ program, signed, from, to }: Letter) =>
       program ? ofProgram(program, from) : this.reader.read(signed, this.seq, [...to][0]);
+    // A vote can come before the first message with its batch, and the reader knows a digest only by that batch.
+    if (this.#isOfFile) letters.filter(hasBatch).forEach(read);
     for (const letter of letters) {
       const said = letter.from < this.replicas && read(letter);
       if (said) this.sayings.set(letter, said);

@@ -7,7 +7,7 @@ import { type BeatDraft, type DrawnTurn, type GridMark, type LastSection, type L
 import type { Locks } from "./locks.js";
 import { claimSigns, idsText, showsMemory, TERMS, VERBS } from "./marks.js";
 import type { ReportNames } from "./names.js";
-import { inTrueOrder } from "./order.js";
+import { aroundEndOfFaults, inTrueOrder } from "./order.js";
 import { likenessText } from "./stalls/loop.js";
 import { absenceOf } from "./stalls/turn.js";
 import { summaryOf, type ViewChapter } from "./views.js";
@@ -23,7 +23,8 @@ const SEPARATE_COLUMNS_MAX = 4;
 const WAY_IN_LINES = 14;
 
 /** A row before the replicas have their columns. `kind` is set if the row shows reports. */
-type Step = Words & Readonly<{ label: string; view?: number; marks: readonly GridMark[] | null; kind?: string | undefined }>;
+type Step = Words &
+  Readonly<{ label: string; view?: number; marks: readonly GridMark[] | null; kind?: string | undefined; endsFaults?: boolean }>;
 
 /** `drawn` has the lines of all cells. */
 export type ReportPicture = Pick<Counterexample, "grid" | "loopRows"> & Readonly<{ drawn: readonly GridMark[] }>;
@@ -54,7 +55,7 @@ export function pictureOf(
     loop === undefined ? inOneView(names, turn) : aroundLoop(slice, names, locks, loop, turn, inTrueOrder(inLoop, slice));
   const steps: readonly Step[] = [
     ...wayIn,
-    ...inTrueOrder(shortened(slice, names, before, stepsIn, room), slice),
+    ...aroundEndOfFaults(inTrueOrder(shortened(slice, names, before, stepsIn, room), slice), slice),
     ...end,
     ...again,
   ];
@@ -129,7 +130,8 @@ function stepsOf(
           ),
     );
     const isSentence = (tone === "fault" && end === "stuck") || turn?.steps.some((move) => move === each);
-    if (marks === undefined) return isSentence ? [{ label, view, text, tone, marks: null }] : [];
+    const endsFaults = Math.floor(each.tick) === slice.healed?.tick && tone === "fault";
+    if (marks === undefined) return isSentence ? [{ label, view, text, tone, marks: null, endsFaults }] : [];
     if (isBare(each) && hasMore && !isTelling(each) && here.length === 0 && each !== lastTalk) return [];
     const pointers = here.map(({ from, tick }): GridMark => {
       const index = marks.findLast((one) => one.replica === from && one.tick === tick)?.index;

@@ -41,7 +41,7 @@ export function marksOfTalk(
   const talk = { slice, names, first, messages, inView, collector: collectorOf(slice, messages) };
   const areReports = showsMemory(slice, names, messages);
   const said = [...groupBy(messages, ({ from }) => from)].flatMap(([replica, own]) => {
-    const lines = areReports ? betweenRestarts(slice, own).flatMap((some) => reportedBy(talk, some)) : saidBy(talk, own);
+    const lines = areReports ? reportsBy(talk, replica, own) : saidBy(talk, own);
     return lines.map((line): GridMark => ({ replica, ...line, tone: lying.includes(replica) ? "lie" : "plain" }));
   });
   const hearing = areReports ? reportsHeard : first.phase === 0 ? proposalHeard : first.phase === null ? () => null : votesHeard;
@@ -146,6 +146,18 @@ function proposalOf({ inView }: Talk, replica: number | null): SliceMessage | un
 /** What a replica has reported before a restart can be the promise that it breaks afterwards. */
 function betweenRestarts(slice: TraceSlice, own: readonly SliceMessage[]): readonly (readonly SliceMessage[])[] {
   return runsOf(own, ([first], each) => slice.index.restartOf(each.from, first.tick, each.tick - 1) === undefined);
+}
+
+/** If a liar's reports are not for a correct leader, each of their versions counts. */
+function reportsBy(talk: Talk, replica: number, own: readonly SliceMessage[]): readonly Line[] {
+  const { slice, names, first } = talk;
+  const versions = [...groupBy(own, ({ details }) => claimSigns(names, details).join()).values()];
+  const isTwoFaced = slice.lies(replica) && versions.length > 1 && (slice.leaderOf(first.view) ?? replica) === replica;
+  if (!isTwoFaced) return betweenRestarts(slice, own).flatMap((some) => reportedBy(talk, some));
+  return versions.slice(0, VERSIONS_MAX).flatMap((all) => {
+    const to = idsText(all.flatMap((each) => [...each.to]));
+    return reportedBy(talk, all).map((line, index) => (index === 0 ? { ...line, text: `${line.text} to ${to}` } : line));
+  });
 }
 
 /** A liar can report many things. The one that counts is the last one that the leader has got before it proposes. */

@@ -47,6 +47,24 @@ export function inTrueOrder<Row extends { readonly marks: readonly GridMark[] | 
   return ordered;
 }
 
+/** Moves each step to its side of the end of the faults. What a replica hears stays with the last step of its row. */
+export function aroundEndOfFaults<Row extends { readonly marks: readonly GridMark[] | null; readonly endsFaults?: boolean }>(
+  rows: readonly Row[],
+  { healed }: TraceSlice,
+): readonly Row[] {
+  const end = rows.findIndex(({ endsFaults }) => endsFaults);
+  if (end < 0 || healed === undefined) return rows;
+  const side = (wantsLate: boolean) =>
+    rows.flatMap((row, index) => {
+      const ticks = (row.marks ?? []).flatMap(({ tick }) => tick ?? []);
+      if (ticks.length === 0) return index >= end === wantsLate ? [row] : [];
+      const isLate = ({ tick = Math.max(...ticks) }: GridMark) => Math.floor(tick) > healed.tick;
+      return [{ ...row, marks: row.marks?.filter((mark) => isLate(mark) === wantsLate) }];
+    });
+  const late = side(true);
+  return [...side(false), ...late.filter(({ endsFaults }) => endsFaults), ...late.filter(({ endsFaults }) => !endsFaults)];
+}
+
 /** For each cell of a correct replica: that replica's earlier cells, and those of the messages on which it acts. */
 function predecessorsAmong<Cell extends { readonly mark: GridMark }>(cells: readonly Cell[], slice: TraceSlice) {
   const steps = [...slice.reactions, ...slice.executions.flatMap(({ reaction }) => reaction ?? [])];

@@ -31,7 +31,7 @@ export function restartBehind(slice: TraceSlice, names: ReportNames, turn: Slice
   const isTelling = !slice.protocol.hasLinks && (carried.length > 0 || (isReport(names, message) && names.showsNothing(message)));
   const carries = isTelling ? ` with ${listed(carried) || "nothing"}` : "";
   const what = names.dated(message, names.kindFor(message) + carries);
-  const text = `${restartText(slice, message.from, lost)} Then it sends ${what}${earlierText(slice, names, message, tick)}. Without its restart, the same script has no such message, and no ${harmName(slice)}.`;
+  const text = `${restartText(slice, message.from, lost)} Then it sends ${what}${earlierText(slice, names, message, tick)}. Without its restart, the same script has no ${harmName(slice)}.`;
   const further = [...groupBy(others, (each) => listed(each.lost))].map(([also, some]) => {
     const who = some.map((each) => each.message.from);
     const loses = also && `, which ${who.length > 1 ? "lose" : "loses"} ${also}`;
@@ -79,10 +79,11 @@ function restartText({ protocol }: TraceSlice, replica: number, lost: readonly s
 function lostFromMemory(names: ReportNames, replica: number, tick: number): readonly string[] {
   // A start is noted with the tick before its step.
   const [before, after] = [names.memory(replica, tick), names.memory(replica, tick + 1)];
-  const kept = names.claims(after);
+  const isKept = (claim: Claim) =>
+    names.claimsIn(after).some((each) => each.name === claim.name && names.claimText(each) === names.claimText(claim));
   const lowered = Object.entries(before).filter(([name, value]) => typeof value === "number" && Number(after[name]) < value);
   return [
-    ...names.claims(before).filter((claim) => !kept.includes(claim)),
+    ...names.claimTexts(names.claimsIn(before).filter((claim) => !isKept(claim))),
     ...lowered.map(([name, value]) => `${name} = ${value}`),
   ];
 }

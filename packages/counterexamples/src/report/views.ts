@@ -229,7 +229,8 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   const kinds = distinct(ofCorrect.map((each) => (each.digest === NIL ? names.kindFor(each) : each.kind)));
   if (kinds.length === 0 && slice.isChainedProgram) return "No correct replica proposes or votes.";
   if (kinds.length === 0) return `No correct replica sends a message that names ${names.seq()}.`;
-  if (votes.length === 0) return `Correct replicas send ${listed(kinds)}.`;
+  const kindsText = `Some correct replicas send ${listed(kinds)}.`;
+  if (votes.length === 0) return kindsText;
   const correctIn = (vote: SliceMessage) => slice.stakeBehind(slice.alike(vote).filter(({ from }) => !slice.lies(from)));
   const bestOf = (all: readonly SliceMessage[]) => all.reduce((best, each) => (correctIn(each) > correctIn(best) ? each : best));
   if (views <= FEW_VIEWS) {
@@ -252,7 +253,7 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   const hasQuorum = slice.usesQuorum && counts.some((each) => each.most + Number(slice.isProposalVote) >= slice.quorum);
   if (most === undefined && hasQuorum)
     return `In some of these ${slice.protocol.words.view}s, a quorum votes for the same batch.`;
-  if (most === undefined) return `Correct replicas send ${listed(kinds)}.`;
+  if (most === undefined) return kindsText;
   if (slice.plan.stakes)
     return `In each ${slice.protocol.words.view}, the correct replicas that send the same ${kind} for a batch hold at most stake ${most}.`;
   return `In each ${slice.protocol.words.view}, at most ${countText(most)} of the correct replicas ${most > 1 ? "send" : "sends"} the same ${kind} for a batch.`;

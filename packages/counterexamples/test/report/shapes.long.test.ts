@@ -2,7 +2,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { parseTranscript } from "@bft/sim";
 import { expect } from "chai";
 import type { Counterexample } from "../../src/index.js";
-import { BLIND, DEAF, lonely, RIVALS, waiting } from "./shapes.js";
+import { BLIND, collected, DEAF, FORGETFUL, lonely, PARTLY_MUTE, RESTLESS, RIVALS, WISHFUL, waiting } from "./shapes.js";
 import { textsIn, trueStory } from "./told.js";
 
 const CALM = `
@@ -22,6 +22,51 @@ script:
   3 ms  fire 1's timer calm
   4 ms  fire 2's timer calm
   5 ms  end of faults; none must finish`;
+
+const LATE_END = `
+script:
+  0 ms  client 0 submits "set x a"
+  1000 ms  end of faults; 0, 1, 2, 3 must finish; clients are idle`;
+
+const TWO_RESULTS = `
+liars: 0 silent
+without: liveness
+
+script:
+  0 ms  client 0 submits "set x a"
+  1 ms  liar 0 tells 1: done {acks: null, batch: <batch of nothing>}
+  2 ms  liar 0 tells 2: done {acks: null, batch: <batch of set x a>}
+  500 ms  end of faults; none must finish`;
+
+const RESTART = `
+liars: 0 silent
+without: liveness
+
+script:
+  0 ms  client 0 submits "set x a"
+  1 ms  liar 0 tells 1, 2: offer {batch: <batch of set x a>}
+  2 ms  liar 0 tells 1: echo {value: <digest of set x a>}
+  200 ms  kill 2
+  300 ms  restart 2
+  400 ms  liar 0 tells 2, 3: offer {batch: <batch of nothing>}
+  401 ms  liar 0 tells 3: echo {value: <digest of nothing>}
+  900 ms  end of faults; none must finish`;
+
+const EXTRA_WISH = `
+liars: 3 silent
+
+script:
+  0 ms  client 0 submits "set x a"
+  500 ms  liar 3 tells 2: wish {round: 2}
+  1000 ms  end of faults; 0, 1, 2 must finish; clients are idle`;
+
+const EARLY_VOTE = `
+liars: 3 silent
+
+script:
+  0 ms  client 0 submits "set x a"
+  0 ms  liar 3 tells 0: ack {hash: <digest of set x a>}
+  1000 ms  end of faults; 0, 1, 2 must finish; clients are idle`;
 
 let files = 0;
 
@@ -84,6 +129,56 @@ describe("the report on a protocol that is unlike the templates", () => {
   it("names the message that arrives without effect", () => {
     expect(textsIn(reportOn(DEAF), "cause")).to.include(
       "The open in round 1 from 0 reaches 1, 2 and 3 without effect: they send and remember nothing new when it arrives.",
+    );
+  });
+
+  it("draws a leader's vote for itself after its proposal, and with its batch", () => {
+    const cells = cellsOf(reportOn(collected(true), LATE_END));
+    expect(cells.filter((cell) => cell.startsWith("0: ")).slice(0, 2)).to.deep.equal([
+      '0: offer "set x a"',
+      '0: ack "set x a" to 0',
+    ]);
+  });
+
+  it("draws the batch of a vote that comes before the proposal", () => {
+    expect(cellsOf(reportOn(collected(true), EARLY_VOTE)).join("\n")).to.include('3: ack "set x a"');
+  });
+
+  it("doesn't say in a summary that each correct replica has sent a message", () => {
+    expect(allWordsOf(reportOn(PARTLY_MUTE))).to.include("Some correct replicas send next.");
+  });
+
+  it("draws a step below the end of the faults if it comes later", () => {
+    const { rows } = reportOn(collected(true), LATE_END).grid;
+    const end = rows.findIndex(({ text }) => text.startsWith("The faults end"));
+    const ackOf = (id: number) => rows.findIndex(({ cells }) => cells?.[id]?.some(({ text }) => text.startsWith("ack")));
+    expect(end).to.be.above(ackOf(1)).and.below(ackOf(2));
+  });
+
+  it("draws each version of a result that a liar announces", () => {
+    expect(cellsOf(reportOn(collected(false), TWO_RESULTS))).to.include.members([
+      "0: shows batch n to 1",
+      "0: shows batch a to 2",
+    ]);
+  });
+
+  it("names only the field that a restart loses, although another one has the same batch", () => {
+    expect(textsIn(reportOn(FORGETFUL, RESTART), "cause").join(" "))
+      .to.include('Replica 2 restarts, and loses lock = "set x a".')
+      .and.to.include("Without its restart, the same script has no fork.");
+  });
+
+  it("doesn't say that the replicas of a loop wait", () => {
+    const report = reportOn(RESTLESS);
+    expect(report.violation.witness?.kind).to.equal("loop");
+    expect(allWordsOf(report))
+      .to.include("New next messages are sent until the run ends.")
+      .and.not.to.match(/WAITS|has sent/);
+  });
+
+  it("compares the wishes for the next round, and not those for a round that all have entered", () => {
+    expect(textsIn(reportOn(WISHFUL, EXTRA_WISH), "cause").join(" ")).to.include(
+      "Replicas 0 and 1 hold too few wish messages in round 2, but 2 holds enough.",
     );
   });
 });

@@ -76,3 +76,100 @@ export function lonely(needed: (replica: Readonly<{ quorum: number }>) => number
     }),
   };
 }
+
+/**
+ * Replica 0 collects the votes, its own too, and announces the result. Nobody checks that result. With `stalls`,
+ * nobody executes it either, and replica 2 votes only after a wait.
+ */
+export function collected(stalls: boolean): CustomProtocol {
+  return {
+    ...BARE,
+    messages: { offer: { batch: "batch" }, ack: { hash: "digest" }, done: { acks: "acks | null", batch: "batch" } },
+    certificates: { acks: { of: "ack", same: ["hash"] } },
+    start: (replica) => ({
+      advance() {
+        if (replica.executed > 0) return;
+        const own = replica.id === 0 ? replica.take() : null;
+        if (own !== null) replica.tell({ kind: "offer", batch: own });
+        const batch = replica.heard({ kind: "offer" }).get(0)?.["batch"];
+        const isReady = !stalls || replica.id !== 2 || replica.waited("slow", 3_000);
+        if (batch !== undefined && isReady) replica.tell({ kind: "ack", hash: batch.digest }, 0);
+        const done = replica.heard({ kind: "done" }).get(0);
+        if (done !== undefined && !stalls) replica.execute(done["batch"]);
+      },
+    }),
+  };
+}
+
+/** A replica keeps the first offer in two fields, and echoes it. A start clears one field, so it takes another offer. */
+export const FORGETFUL: CustomProtocol = {
+  ...BARE,
+  messages: { offer: { batch: "batch" }, echo: { value: "digest" } },
+  certificates: { echoes: { of: "echo", same: ["value"] } },
+  start(replica) {
+    const my = replica.remember({ first: null, lock: null });
+    let isNew = true;
+    return {
+      advance() {
+        if (isNew) my.lock = null;
+        isNew = false;
+        const batch = replica.heard({ kind: "offer" }).get(0)?.["batch"];
+        if (batch === undefined || replica.executed > 0) return;
+        my.first ??= batch;
+        if (my.lock === null) replica.tell({ kind: "echo", value: batch.digest });
+        my.lock ??= batch;
+        if (replica.id !== 2 && replica.certificate("echoes", { value: batch.digest })) replica.execute(batch);
+      },
+    };
+  },
+};
+
+/** The views go on without end, in a field whose name a report doesn't know. */
+export const RESTLESS: CustomProtocol = {
+  ...BARE,
+  messages: { next: { lap: "number" } },
+  start(replica) {
+    const my = replica.remember({ view: 0 });
+    return {
+      advance() {
+        replica.view = my.view;
+        replica.tell({ kind: "next", lap: my.view });
+        if (replica.waited("lap", 1_000, my.view)) my.view += 1;
+      },
+    };
+  },
+};
+
+/** Enough wishes open a round. All wish for round 1, but only 0 and 1 for round 2. */
+export const WISHFUL: CustomProtocol = {
+  ...BARE,
+  words: { view: "round" },
+  messages: { wish: { round: "number" } },
+  certificates: { wishes: { of: "wish", same: ["round"] } },
+  start(replica) {
+    const my = replica.remember({ round: 0 });
+    return {
+      advance() {
+        replica.view = my.round;
+        if (my.round < (replica.id < 2 ? 2 : 1)) replica.tell({ kind: "wish", round: my.round + 1 });
+        if (replica.certificate("wishes", { round: my.round + 1 })) my.round += 1;
+      },
+    };
+  },
+};
+
+/** The replicas go through ten rounds, which all but replica 1 announce. */
+export const PARTLY_MUTE: CustomProtocol = {
+  ...BARE,
+  messages: { next: { round: "number" } },
+  start(replica) {
+    const my = replica.remember({ round: 0 });
+    return {
+      advance() {
+        replica.view = my.round;
+        if (replica.id !== 1) replica.tell({ kind: "next", round: my.round });
+        if (my.round < 9 && replica.waited("round", 1_000, my.round)) my.round += 1;
+      },
+    };
+  },
+};

@@ -36,6 +36,10 @@ export function positions(
 
 /** Without a witness, all that is known is what the replicas have last sent. */
 export function silent(slice: TraceSlice, names: ReportNames, core: readonly number[]): StallSection {
+  const silence = draft(silenceText(slice, names, core), "fatal", WEIGHTS.vital, slice.end);
+  // A loop is cut at any moment, so the last steps of its replicas don't show what they wait for.
+  if (slice.violation.witness?.kind === "loop" && lateKindsOf(slice, core).length > 0)
+    return { ...viewsAtRest(slice, core), drafts: truthy([absentOf(slice, core, false), silence]), questions: [] };
   const lastsOf = (some: readonly number[]) => some.flatMap((id) => lastStepOf(slice, id) ?? []);
   const waiting = positions(
     slice,
@@ -46,7 +50,6 @@ export function silent(slice: TraceSlice, names: ReportNames, core: readonly num
   const marks = range(slice.replicas).flatMap((replica) =>
     lastMarksOf(slice, replica, core).map((text) => ({ replica, text, tone: "fatal" as const })),
   );
-  const silence = draft(silenceText(slice, names, core), "fatal", WEIGHTS.vital, slice.end);
   // The replicas that are furthest behind usually hold up the others.
   const byView = core.toSorted((a, b) => slice.viewAt(slice.end + 1, [a]) - slice.viewAt(slice.end + 1, [b]));
   const questions = byView.map((replica) => {

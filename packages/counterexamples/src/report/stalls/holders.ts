@@ -17,8 +17,12 @@ export function holdersOf(slice: TraceSlice, names: ReportNames, core: readonly 
       isEnough(slice, vote, index.count(slice.alike(vote), id, end).stake) || kept.some((votes) => isMadeOf(slice, votes, vote))
     );
   };
-  const isCurrent = ({ view, namesView }: SliceMessage, id: number) =>
-    !namesView || viewInEpoch(slice.standingOf(id)) === viewInEpoch(view);
+  // A wish to enter a view names that view, but is cast and counted in the one before.
+  const isWish = (vote: SliceMessage) =>
+    vote.digest === null &&
+    slice.alike(vote).some(({ from, reaction }) => !slice.lies(from) && reaction?.place?.view === vote.view - 1);
+  const isCurrent = (vote: SliceMessage, id: number) =>
+    !vote.namesView || viewInEpoch(slice.standingOf(id)) === viewInEpoch(vote.view) - Number(isWish(vote));
   const isCounted = ({ kind, isBroadcast }: SliceMessage) => isBroadcast && slice.tallies.some(({ of }) => of === kind);
   const votes = slice.messages.filter((each) => isCounted(each) && core.some((id) => isCurrent(each, id)));
   for (const [vote] of groupBy(votes.toReversed(), (each) => slice.ballotOf(each)).values()) {

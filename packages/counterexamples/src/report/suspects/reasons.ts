@@ -35,7 +35,7 @@ function partOf(suspect: Candidate): string {
 
 /** The line is the one that acts. */
 function ownPartOf({ question }: Candidate): string {
-  if (question.did === "skip") return "Its rules stop at this condition.";
+  if (question.did === "skip") return "This line makes it skip a part of its rules.";
   if (question.did === "accept" || question.did === "refuse") return "This line gives that verdict.";
   return question.did === "wait" ? "This line decides when the timer starts anew." : "This line takes that step.";
 }

@@ -27,7 +27,9 @@ export function resultText(names: ReportNames, each: Evaluation, sides?: string)
     const age = since === undefined ? "" : ` (unchanged since ${names.view(since)})`;
     const isPlain = typeof value === "boolean" || sides?.includes(`${field} is `) === true;
     const isBeside = sides !== undefined && !sides.includes(field) && (age === "" || typeof value === "number");
-    return text === null || isBeside || (isPlain && age === "") ? [] : `${field} = ${text}${age}`;
+    // A local variable can have the name of a field, and another value.
+    const isShadowed = sides?.split(/[ (]/).some((word) => word.replace("?", "").startsWith(`${field}.`));
+    return text === null || isBeside || isShadowed || (isPlain && age === "") ? [] : `${field} = ${text}${age}`;
   });
   const timers = [...each.oldTimers].map(([timer, since]) => `the timer "${timer}" not restarted since ${names.view(since)}`);
   const grounds = [...timers.slice(0, 1), ...read].slice(0, MENTIONS_MAX);
