@@ -45,7 +45,7 @@ function minified(script) {
 
 /**
  * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
- * Its clients neither lie nor share requests, and its runs end without a period of recovery.
+ * Its clients neither lie, pace themselves nor share requests, and its runs end without a period of recovery.
  * Its game runs the classics without the simulator.
  * These texts replace the modules that only those need.
  * @type {Record<string, string>}
@@ -58,6 +58,7 @@ const LEFT_OUT = {
   "core/dist/runtime/one-file/links/messages.js": "export const LINK_MESSAGES = {}, BLOCK_RECORD = {}, FETCH_TIMER = null;",
   "core/dist/runtime/one-file/replica/earlier-forms.js": "export class EarlierForms { areValid = false; canBeLarge = false }",
   "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
+  "observe/dist/messages/short-new-views.js": "export const shortNewViewReader = () => (event) => event;",
   "observe/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
   "observe/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
   "lies/dist/classic.js": "export let classicLies, customClassicLie;",
@@ -77,6 +78,7 @@ const LEFT_OUT = {
   "sim/dist/world/last-messages.js": "export class LastMessages {}",
   "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
   "sim/dist/world/passages.js": "export class Passages { heal() {} }",
+  "sim/dist/world/program-pace.js": "export class ProgramPace {}",
   "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",
   "sim/dist/world/script/classic.js": "export class ClassicScript {}",
   "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import type { Chart } from "../../observe/src/chart.js";
+import type { Chart } from "../../observe/src/chart/chart.js";
 import { Playback } from "../src/playback.js";
 import { runOf } from "../src/run/recording.js";
 import { factsOf, Run } from "../src/run/run.js";

@@ -6,14 +6,12 @@ import type { Freedom } from "../../driver/freedoms.js";
 /** Watches which kinds of crashes really happen in a run. One that is planned can come too late. */
 export class CrashWatch {
   readonly used = new Set<Freedom>();
-  readonly #journal: Journal;
   readonly #promises: readonly string[];
   readonly #latestSteps = new Map<number, Step["honest"]>();
   /** After how many more effects a process dies. */
   readonly #effectsLeft = new Map<number, number>();
 
-  constructor({ phases, complaints }: Habits, journal: Journal) {
-    this.#journal = journal;
+  constructor({ phases, complaints }: Habits) {
     this.#promises = [...phases, ...complaints];
   }
 
@@ -26,15 +24,14 @@ export class CrashWatch {
     if (kind === "healed") this.#effectsLeft.clear();
   }
 
-  noteStep({ process, replica, input, honest }: Step): void {
+  noteStep({ process, replica, input, honest }: Step, journal: Journal): void {
     const before = this.#latestSteps.get(process);
     const isRestart = input.kind === "start" && before !== undefined;
     // A liar that has failed starts again when the faults end. That tests nothing, because it may forget its votes.
-    if (isRestart && !lyingReplicas(this.#journal.run.plan).includes(replica)) {
+    if (isRestart && !lyingReplicas(journal.run.plan).includes(replica)) {
       this.used.add("restarts");
       const sent = before.flatMap((effect) => (effect.kind === "send" || effect.kind === "broadcast" ? [effect.signed] : []));
-      if (sent.some((each) => this.#promises.includes(this.#journal.topicOf(each).type)))
-        this.used.add("restarts-after-promises");
+      if (sent.some((each) => this.#promises.includes(journal.topicOf(each).type))) this.used.add("restarts-after-promises");
     }
     const left = this.#effectsLeft.get(process) ?? 0;
     const isCutShort = left > 0 && left < honest.length;

@@ -86,11 +86,11 @@ export class Run implements Stage {
     this.#strategies = new Map(order.strategies);
     this.#longestPauseMs = setting.habits.timeoutMs;
     this.#heal = { withinMs: 0, ...setting.plan.heal, at: Number.POSITIVE_INFINITY };
+    this.crashes = new CrashWatch(setting.habits);
     this.#checks = new Checks(factsOf(setting.plan), [], order.without);
     this.#world = new World({ ...setting.plan, heal: this.#heal }, (event) => this.#observe(event), false);
     this.program = programRunOf(this.#world);
     this.journal = this.program.journal;
-    this.crashes = new CrashWatch(setting.habits, this.journal);
     this.inventor = order.inventor;
     this.sight = new Sight(setting, this.journal);
     this.script = new Script(this.#world, (action) => this.crashes.noteAction(action));
@@ -99,7 +99,7 @@ export class Run implements Stage {
     this.#world.gates.stops = (crossing) => this.#adversary.stops(crossing);
     this.#world.onStep = (step) => {
       this.inputs[this.#period] += 1;
-      this.crashes.noteStep(step);
+      this.crashes.noteStep(step, this.journal);
       this.sight.noteDecisions(step);
       if (setting.lies.areInvented && setting.correct.includes(step.process)) this.inventor.noteStep(step, this.journal);
       if (setting.kind === "course") this.clocks.note(step);
