@@ -4,6 +4,9 @@
 //
 // For each try, the loop's schedule chooses a *variant* of the cluster (variants.ts), a state and an adversary. The
 // target lets that adversary play (adversaries/table.ts). It knows nothing about the protocol.
+//
+// Most states are *ordinary*: the network isn't timely yet, and the run isn't cut down to one decision. The tries that
+// have led to a state are its *route*. A saved finding keeps its route, so that a later search can repeat those tries.
 import type { Random } from "@bft/basics/random";
 import { invariant, truthy } from "@bft/core";
 import type { Pins } from "@bft/sim";
@@ -18,14 +21,14 @@ import type { Tuning } from "../../tuning/table.js";
 import { type Adversary, isOrdinary } from "./adversaries/adversary.js";
 import { ADVERSARIES } from "./adversaries/table.js";
 import { beginningOf, Cluster, type Snapshot } from "./cluster.js";
-import { inspect } from "./confirm.js";
+import { inspect as withAllCheckers } from "./confirm.js";
 import { countViews, Judge } from "./judge.js";
-import { offer } from "./offer.js";
+import { offer as offerToArchive } from "./offer.js";
 import type { Roles } from "./setting.js";
 import { SmallSteps } from "./small-steps/small-steps.js";
 import { type Clusters, variantsOf } from "./variants.js";
 
-/** The faults that this target draws, or why it can't. The verdict names those that no run has had. */
+/** For each fault of the model (driver/freedoms.ts explains them): this target draws it, or why it can't. */
 const FREEDOMS: Freedoms = {
   liars: "drawn",
   "stops-for-good": "drawn",
@@ -47,8 +50,9 @@ const FREEDOMS: Freedoms = {
 };
 
 /**
- * A try near an old finding names no adversary, and gets one of these at random. Saved findings repeat that draw, so
- * the list must stay as it is.
+ * After repeating the route of a saved finding, the search makes further tries from the states on that route. Those
+ * tries name no adversary, and get one of these at random; `swings` is twice as likely as the others. Saved routes
+ * repeat the draw, so the list must stay as it is.
  */
 const FOR_UNNAMED_TRIES = ["smallSteps", "swings", "swings", "recovery", "game"];
 
@@ -57,16 +61,22 @@ export class PlainTarget implements Target<Snapshot> {
   readonly freedoms = FREEDOMS;
   readonly variants: readonly Variant<Snapshot>[];
   readonly adversaries: Readonly<Record<string, Shares>>;
+  /** These two are for the loop; driver/contract.ts explains them. */
   readonly pauseViews: number;
   readonly burst: number;
   readonly #table: readonly Adversary[];
   readonly #judge = new Judge();
+  /** How often each field of the protocol's messages was lied about. */
   readonly #fields = new FieldCounts();
   /** The views that all tries have played. They are the clock of this search. */
   #views = 0;
   #nextInspection: number;
 
-  /** @throws RangeError if the protocol is not of one file */
+  /**
+   * @param pins the options that the user has fixed, such as the protocol and f
+   * @param allowed the faults that the user allows
+   * @throws RangeError if the protocol is not of one file
+   */
   constructor(pins: Pins, allowed: Allowed, tuning: Tuning, factories = ADVERSARIES) {
     const clusters = variantsOf(pins, allowed);
     const arena = { clusters, allowed, tuning, judge: this.#judge, fields: this.#fields };
@@ -90,7 +100,8 @@ export class PlainTarget implements Target<Snapshot> {
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
     const { setting, restarts } = from.roles;
     this.#views = Math.max(this.#views, attempt.views);
-    // If the protocol keeps variables outside of `remember()`, a node must not reuse an earlier copy of itself.
+    // Hidden state is what a protocol keeps in its own variables, and not in `replica.remember()`. Snapshots lack it,
+    // so nodes must then take fewer shortcuts. The variant with restarts exists only for such protocols.
     setting.hasHiddenState = this.#judge.hasHiddenState || restarts === true;
 
     const isNew = from.history === null && isOrdinary(from);
@@ -98,7 +109,7 @@ export class PlainTarget implements Target<Snapshot> {
     // Plain nodes notice only forks, crashes and stalls. So now and then, the simulator's checkers see a run.
     if (!isNew && isOrdinary(from) && attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + attempt.tuning().tries.inspect.every;
-      return attempt.inspect(inspect(from));
+      return attempt.inspect(withAllCheckers(from));
     }
     return this.#playAdversary(from, attempt, isNew);
   }
@@ -111,7 +122,7 @@ export class PlainTarget implements Target<Snapshot> {
     const start = steps.cluster.snapshot();
     countViews(attempt, start, used, views);
     if (ending !== null) return this.#judge.ending(attempt, ending, start);
-    offer(attempt, start, true);
+    offerToArchive(attempt, start, true);
     return this.#playAdversary(start, attempt, true);
   }
 
@@ -127,6 +138,7 @@ export class PlainTarget implements Target<Snapshot> {
 
   #variantsFor(clusters: Clusters, { tries, variants: shares }: Tuning): readonly Variant<Snapshot>[] {
     const sizeOf = ([roles]: readonly Roles[]) => roles?.setting.plan.replicas ?? 0;
+    // The first variant is the smallest cluster.
     const fewest = sizeOf([...clusters.values()].flat());
     return [...clusters]
       .filter(([, allRoles]) => allRoles.length > 0)
