@@ -142,7 +142,7 @@ describe("the grader's restarts just after a promise", () => {
     const program = protocolOf(mistake, () => singleRequest(mistake));
     for (const [world, { search }] of test.worlds.entries()) {
       if (search?.splits !== 1) continue;
-      const { failure } = judge(program, planOf(program, test, world, 1), test);
+      const { failure } = judge(planOf(program, test, world, 1), test);
       if (failure !== null) return failure.checker;
     }
     return null;

@@ -186,7 +186,7 @@ describe("a world that the grader's search makes", () => {
     const world = test.worlds.findIndex(({ search }) => search !== undefined);
     const [one, other] = [1, 2].map(() => {
       const program = protocolOf("graded", () => new SmallEngine({ mistake: "no lock" }));
-      return judge(program, planOf(program, test, world, 1), test).failure;
+      return judge(planOf(program, test, world, 1), test).failure;
     });
     expect(one?.checker).to.equal("agreement");
     expect(other).to.deep.equal(one);
