@@ -115,15 +115,17 @@ describe("load alone never brings a simulated cluster down", () => {
     expect(programs.wait(60_000)).to.be.above(0.6 * 62);
   });
 
-  it("short requests with large answers wait in their clients too", () => {
-    const programs = new Programs({ protocol: "pbft", seed: SEED, programs: 8, valueBytes: 60_000, reads: true });
-    for (const call of range(4_000)) programs.call(call);
-    const queued = range(6).map(() => {
-      programs.wait(250);
-      return programs.cluster.replicas[0].status().queued;
+  // With seed 5, several clients get quick answers in the same round trip, and all widen their windows.
+  for (const seed of new Set([SEED, 5]))
+    it(`short requests with large answers wait in their clients too, with seed ${seed}`, () => {
+      const programs = new Programs({ protocol: "pbft", seed, programs: 8, valueBytes: 60_000, reads: true });
+      for (const call of range(4_000)) programs.call(call);
+      const queued = range(30).map(() => {
+        programs.wait(50);
+        return programs.cluster.replicas[0].status().queued;
+      });
+      expect(Math.max(...queued)).to.be.within(1, 64);
     });
-    expect(Math.max(...queued)).to.be.within(1, 64);
-  });
 
   for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "pbft")) {
     it(`${protocol} keeps its leader during a burst of clients that don't pace themselves`, () => {

@@ -151,7 +151,10 @@ export class Pace {
     // The first answers can't be compared with any other, so they could hide a backlog.
     if (earlierLatencyMs === 0 && latencyMs > LATE.ms) return this.#window;
     const wasFull = openBytes + bytes > this.#window;
-    return Math.max(this.#window, Math.min(2, headroom) * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
+    // This latency doesn't show yet what all clients have added since the request was sent. So the window uses the
+    // headroom over two round trips. If it used all of it in one, the clients together would overshoot.
+    const growth = Math.min(2, Math.sqrt(headroom));
+    return Math.max(this.#window, growth * openBytes) + (wasFull ? WINDOW.stepBytes : 0);
   }
 
   /**
