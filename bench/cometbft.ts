@@ -8,7 +8,13 @@ import { type Servers, startPeer } from "./servers.js";
 
 const VALIDATORS = 4;
 
-/** For CometBFT 0.38. docs/maintainers/performance-profile.md lists what else we have tried. */
+/**
+ * For CometBFT 0.38. A `timeout_commit` of 15 ms beats none, and both a `flush_throttle_timeout` of 1 ms and limiting
+ * `GOMAXPROCS` save CPU time. Other values of `peer_gossip_sleep_duration` and `create_empty_blocks` make no clear
+ * difference. etcd keeps its defaults, because `GOGC=400` is no faster, whether alone, with `GOMAXPROCS=1` or with
+ * `--backend-batch-interval=1s`. These choices rest on interleaved runs with a lone write and with 200 open calls. The
+ * host was busy, so small gains would not have shown.
+ */
 const SETTINGS = new Map<string, unknown>([
   ["proxy_app", "kvstore"],
   ["pex", false],

@@ -11,27 +11,31 @@ export interface Origin {
   readonly isQuick: boolean;
 }
 
+const WHOLE_PAGE = {
+  title: "Performance",
+  introduction: "This page shows the latency, throughput and CPU time of real clusters.",
+};
+
 /** Returns the text of a page such as docs/results/performance.md. All its figures come from one run. */
 export function page(origin: Origin, sections: readonly Section[]): string {
   const { command, date, commit, machine, wasBusy, isQuick } = origin;
   const sentences = [
     `One run on ${date}, of commit ${commit}, on ${machine}.`,
-    "Servers and clients share these cores, so trust the ratios more than the figures.",
-    "Don't compare figures of different runs: on another day, the same virtual machine can run both bft and etcd three times as slowly.",
+    "Servers and clients share these cores, so trust the ratios more than the figures, which [vary between runs](variation.md).",
     ...(wasBusy ? ["**Other programs kept the machine busy, so only CPU times mean something.**"] : []),
     ...(isQuick ? ["**This was a quick run, with a few short measurements.**"] : []),
   ];
-  return `# Performance${sections.length === 1 ? (sections[0]?.topic ?? "") : ""}
+  const { title, introduction } = (sections.length === 1 ? sections[0]?.ownPage : undefined) ?? WHOLE_PAGE;
+  return `# ${title}
 
-This page shows the latency, throughput and CPU time of real clusters. The following command measures them, and writes the page:
+${introduction} The following command measures that, and writes the page:
 
 \`\`\`
 ${command}
 \`\`\`
 
 ${sentences.join("\n")}
-\`npm run bench -- --help\` lists all benchmarks, and [the profile](../maintainers/performance-profile.md) says where the time goes.
-To measure your own cluster, use [\`bft bench\`](../clusters/charts.md#measure-a-cluster) or an [experiment](../clusters/experiments.md). [The search's benchmark](../maintainers/search-benchmark.md) has the speed of the search.
+[The profile](../maintainers/performance-profile.md) says where the time goes. To measure your own cluster, use [\`bft bench\`](../clusters/charts.md#measure-a-cluster).
 
 ${sections.map(sectionMarkdown).join("\n")}`;
 }

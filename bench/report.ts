@@ -13,8 +13,8 @@ export interface Row {
 
 export interface Section {
   readonly title: string;
-  /** Continues the heading of a page that has only this section. */
-  readonly topic?: string;
+  /** The beginning of a page that has only this section. */
+  readonly ownPage?: Readonly<{ title: string; introduction: string }>;
   /** Explains what the section shows, and how it is measured. */
   readonly about: string;
   readonly rows: readonly Row[];

@@ -20,7 +20,7 @@ function addressesPage(pages) {
   const rows = Object.entries(pages)
     .filter(([name, page]) => posix.basename(page, ".md") !== name)
     // These pages came after release 0.9.0, so no copied file cites them.
-    .filter(([name]) => !name.endsWith("-results"))
+    .filter(([name]) => !/-(?:results|reference)$|^app-lies|^two-hosts$/.test(name))
     .map(([name, page]) => `| \`${name}.md\` | ${link(page, page)} |`);
   return [
     "# Earlier names of pages",

@@ -94,7 +94,7 @@ const DIFFERENCES = `
 | a lone write, which follows the previous one at once | waits for no timer | waits for no timer | can wait for the 15 ms between two blocks, and for an empty block |
 | a value between client and server | travels once | travels once | travels as base64 in JSON, and returns in its block |
 | spreads messages | directly | directly | by gossip, which also works without links between all validators |
-| settings | the defaults | the defaults; others were no faster | [tuned for speed](../maintainers/performance-profile.md#the-settings-of-the-peers), at the cost of memory |`;
+| settings | the defaults | the defaults; others were no faster | tuned for speed in \`bench/cometbft.ts\`, at the cost of memory |`;
 
 /** A peer with its version, or one of our protocols. `isEarlier` marks those of the other clone. */
 type Entrant = Readonly<{ name: string; version?: string; isEarlier?: boolean }>;

@@ -20,6 +20,14 @@ describe("docs/results/performance.md", () => {
     expect(text).to.contain("commit 0123abcd, on 1 core").and.not.contain("**");
   });
 
+  it("promises CPU times only if its only section has no introduction of its own", () => {
+    const own = { ...SECTIONS[0], ownPage: { title: "B", introduction: "It counts calls." } };
+    expect(page(ORIGIN, SECTIONS)).to.match(/^# Performance\n\n.*CPU time/);
+    expect(page(ORIGIN, [own]))
+      .to.match(/^# B\n\nIt counts calls\./)
+      .and.not.contain("CPU time");
+  });
+
   it("warns if the machine was busy, or if the run was short", () => {
     expect(page({ ...ORIGIN, wasBusy: true }, SECTIONS)).to.contain("**Other programs kept the machine busy");
     expect(page({ ...ORIGIN, isQuick: true }, SECTIONS)).to.contain("**This was a quick run");

@@ -14,24 +14,50 @@ export function commandsPage() {
   /** @type {{ commands: Record<string, Command> }} */
   const { commands } = JSON.parse(readFileSync(inRoot("packages", "cli", "oclif.manifest.json"), "utf8"));
   const shown = Object.values(commands).filter(({ hidden }) => hidden !== true);
-  const sections = shown.sort((a, b) => a.id.localeCompare(b.id)).map(sectionOf);
-  return `# Commands\n\nThe same texts appear with \`bft <command> --help\`, except that only this page has the fields of \`--json\`.\n\n${sections.join("\n")}`;
+  const common = commonRows(shown);
+  const sections = shown.sort((a, b) => a.id.localeCompare(b.id)).map((command) => sectionOf(command, common));
+  return [
+    "# Commands\n",
+    "The same texts appear with `bft <command> --help`, except that only this page has the fields of `--json`.\n",
+    "Many commands have the following flags. A command that has one shows it in its first line.\n",
+    tableOf([...common]),
+    ...sections,
+  ].join("\n");
 }
 
-/** @param {Command} command */
-function sectionOf({ id, summary, description = "", examples = [], args, flags }) {
+/** A flag that this many commands describe in the same words is explained only once. */
+const COMMON_FROM = 20;
+
+/** @param {readonly Command[]} commands */
+function commonRows(commands) {
+  const rows = commands.flatMap(({ flags }) => Object.values(flags).map(flagRow));
+  return new Set(rows.filter((each) => rows.filter((other) => other === each).length >= COMMON_FROM));
+}
+
+/** @param {readonly string[]} rows */
+function tableOf(rows) {
+  return `| | |\n|---|---|\n${rows.join("\n")}\n`;
+}
+
+/**
+ * @param {Command} command
+ * @param {ReadonlySet<string>} common
+ */
+function sectionOf({ id, summary, description = "", examples = [], args, flags }, common) {
   const name = `bft ${id.replaceAll(":", " ")}`;
   const words = Object.values(args).map((arg) => (arg.required === true ? `<${arg.name}>` : `[${arg.name}]`));
-  const own = Object.values(flags).filter(({ hidden }) => hidden !== true);
+  const shown = Object.values(flags).filter(({ hidden }) => hidden !== true);
+  const own = shown.filter((flag) => !common.has(flagRow(flag)));
+  const shared = shown.filter((flag) => !own.includes(flag)).map((flag) => `[--${flag.name}]`);
   const uses = examples.map((each) => (typeof each === "string" ? each : `${each.command}  # ${each.description}`));
   const rows = [...Object.values(args).map((arg) => row(`<${arg.name}>`, arg)), ...flagRows(own)];
   return [
     `## ${name}\n`,
     `${summary[0]?.toUpperCase()}${summary.slice(1)}.\n`,
-    `\`\`\`\n${[name, ...words].join(" ")}\n\`\`\`\n`,
+    `\`\`\`\n${[name, ...words, ...shared].join(" ")}\n\`\`\`\n`,
     `${plain(description)}\n`,
-    ...(uses.length === 0 ? [] : [`For example:\n\n\`\`\`\n${uses.join("\n")}\n\`\`\`\n`]),
-    ...(rows.length === 0 ? [] : [`| | |\n|---|---|\n${rows.join("\n")}\n`]),
+    ...(uses.length === 0 ? [] : [`\`\`\`\n${uses.join("\n")}\n\`\`\`\n`]),
+    ...(rows.length === 0 ? [] : [tableOf(rows)]),
   ].join("\n");
 }
 
@@ -39,12 +65,16 @@ function sectionOf({ id, summary, description = "", examples = [], args, flags }
 function flagRows(flags) {
   const groups = new Map([["GLOBAL", /** @type {string[]} */ ([])]]);
   for (const flag of flags) {
-    const { name, type, helpGroup = "GLOBAL" } = flag;
+    const { helpGroup = "GLOBAL" } = flag;
     const rows = groups.get(helpGroup) ?? [`| **for ${helpGroup}** | |`];
-    const usage = type === "option" ? `--${name} ${placeholderOf(flag)}` : `--${name}`;
-    groups.set(helpGroup, [...rows, row(usage, flag)]);
+    groups.set(helpGroup, [...rows, flagRow(flag)]);
   }
   return [...groups.values()].flat();
+}
+
+/** @param {Word} flag */
+function flagRow(flag) {
+  return row(flag.type === "option" ? `--${flag.name} ${placeholderOf(flag)}` : `--${flag.name}`, flag);
 }
 
 /** @param {Word} flag */

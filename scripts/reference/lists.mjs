@@ -3,7 +3,8 @@ import { load } from "../lib/compiled.mjs";
 
 /**
  * @typedef {{ group: string, name: string, summary: string, holds: string }} Lie
- * @typedef {{ name: string, title: string, toleratesLies: boolean, explanations: { reasons: object } }} Protocol
+ * @typedef {Record<string, { kind: string, words: string, section: string | null }>} Reasons
+ * @typedef {{ name: string, title: string, toleratesLies: boolean, explanations: { reasons: Reasons } }} Protocol
  */
 
 /** @returns {Promise<readonly Protocol[]>} */
@@ -47,6 +48,14 @@ function byFirstCell(rows) {
   return [...rows].sort(([a = ""], [b = ""]) => a.localeCompare(b, "en"));
 }
 
+/** In the further rows of one name, empties the cells that repeat the row above. @param {readonly string[][]} rows */
+function withoutRepeats(rows) {
+  return rows.map((cells, index) => {
+    const above = rows[index - 1] ?? [];
+    return above[0] === cells[0] ? cells.map((cell, column) => (column > 0 && cell === above[column] ? "" : cell)) : cells;
+  });
+}
+
 /** Returns a page in Markdown with all lies of `bft byzantine --list`. */
 export async function liesPage() {
   const { behavioursOf, CLIENT_BEHAVIOURS } = await load("lies", "dist", "index.js");
@@ -59,11 +68,11 @@ export async function liesPage() {
   /** @param {readonly Protocol[]} among @param {string} holds */
   const section = (among, holds) => {
     const rows = mergedRows(among, ({ name }) => behavioursOf(name).map(cellsOf));
-    return [meaningOfAll(among), table([...head, holds, "protocols"], byFirstCell(rows))];
+    return [meaningOfAll(among), table([...head, holds, "protocols"], withoutRepeats(byFirstCell(rows)))];
   };
   return [
     "# All lies",
-    "This page lists all Byzantine behaviours. A lie has several rows if it differs between protocols. `bft byzantine --list --all --protocol <name>` prints the lies of one protocol.",
+    "This page lists all Byzantine behaviours. A lie has several rows if it differs between protocols; an empty cell repeats the one above. `bft byzantine --list --all --protocol <name>` prints the lies of one protocol.",
     "## Protocols that tolerate lies",
     ...section(byzantine, "what must hold"),
     "## Protocols that tolerate only crashes",
@@ -75,19 +84,26 @@ export async function liesPage() {
 
 /** Returns a page in Markdown with all reasons that `bft explain` can explain. */
 export async function reasonsPage() {
-  const { NET_REASONS, reasonText } = await load("cluster", "dist", "explain", "reasons.js");
+  const { NET_REASONS, NORMAL } = await load("cluster", "dist", "explain", "reasons.js");
   const all = await protocols();
-  /** @param {string | undefined} protocol @param {object} reasons */
-  const rowsOf = (protocol, reasons) => Object.keys(reasons).map((reason) => [`\`${reason}\``, reasonText(protocol, reason)]);
-  const rows = mergedRows(all, ({ name, explanations }) => rowsOf(name, explanations.reasons));
+  /** @param {Reasons} reasons */
+  const rowsOf = (reasons) =>
+    Object.entries(reasons).map(([reason, { kind, words, section }]) => [
+      `\`${reason}\``,
+      section === null ? words : `${words} (${section})`,
+      kind,
+    ]);
+  const head = ["reason", "refused because", "kind"];
+  const rows = mergedRows(all, ({ explanations }) => rowsOf(explanations.reasons));
   return [
     "# Refused messages",
-    "`bft status` counts the messages that a replica refuses. `bft explain view-old` explains such a reason.",
+    "`bft status` counts the messages that a replica refuses. `bft explain view-old` explains such a reason. Each reason is of one of these kinds:",
+    table(["kind", "is it normal?"], Object.entries(NORMAL)),
     "## The network",
-    table(["reason", "meaning"], byFirstCell(rowsOf(all[0]?.name, NET_REASONS))),
+    table(head, byFirstCell(rowsOf(NET_REASONS))),
     "## The protocols",
     `A reason has several rows if its meaning differs between protocols. ${meaningOfAll(all)}`,
-    table(["reason", "meaning", "protocols"], byFirstCell(rows)),
+    table([...head, "protocols"], byFirstCell(rows)),
   ].join("\n\n");
 }
 

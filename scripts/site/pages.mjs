@@ -4,10 +4,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { address, fence, packageFile } from "../address.mjs";
 import { manualPages } from "../lib/compiled.mjs";
+import { lessons } from "../lib/lessons.mjs";
 import { filesIn, inRoot } from "../lib/paths.mjs";
 
 const INDEX = "docs/README.md";
 const DECISIONS = "docs/adr/README.md";
+const LESSONS = lessons().map(({ name }) => name);
 
 /** Also matches code, so that what looks like a link in there stays as it is. */
 const LINK = /^```[\s\S]*?^```|`[^`\n]*`|(?<!!)\[([^\]]+)\]\(([^)#\s]*)(#[^)\s]*)?\)/gm;
@@ -52,17 +54,30 @@ export async function sitePages() {
 function relinked(file, text, pages) {
   const wayTo = (/** @type {string} */ target) => posix.relative(posix.dirname(file), target);
   return text.replace(LINK, (link, words, target, anchor = "") => {
+    const place = placeInPlay(link);
+    if (place !== null) return fileLink(`${wayTo("play.html")}${place}`, link);
     if (!target || /^https?:/.test(target)) return link;
-    // With a target, VitePress leaves a link to the browser.
-    const toFile = (/** @type {string} */ other) => `<a href="${wayTo(other)}${anchor}" target="_self">${words}</a>`;
     const page = pageAt(file, target);
-    // In the repository, this link leads to the command that opens the chapter. Here, the chapter is only a click away.
-    if (/^#(chapter|board)=/.test(anchor)) return toFile("play.html");
     if (pages.has(page)) return `[${words}](${wayTo(renamed(page))}${anchor})`;
     if (!existsSync(inRoot(page))) throw new Error(`${file} links to ${target}, which does not exist`);
     // The website contains no source files.
-    return page.startsWith("docs/examples/") ? toFile(page) : words;
+    return page.startsWith("docs/examples/") ? fileLink(`${wayTo(page)}${anchor}`, words) : words;
   });
+}
+
+/** With a target, VitePress leaves a link to the browser. @param {string} address @param {string} words */
+function fileLink(address, words) {
+  return `<a href="${address}" target="_self">${words}</a>`;
+}
+
+/**
+ * In the repository, a reader types the command that opens a chapter or a lesson. The website makes it a link.
+ * @param {string} code with its backticks
+ */
+function placeInPlay(code) {
+  const [, chapter, name] = /^`bft play (?:--chapter (\d)|([a-z-]+))`$/.exec(code) ?? [];
+  if (chapter !== undefined) return `#chapter=${chapter}`;
+  return name !== undefined && LESSONS.includes(name) ? `#board=${name}` : null;
 }
 
 /** Returns a file of HTML for the earlier address of each page. It leads to the page, and keeps the anchor. */

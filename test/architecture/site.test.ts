@@ -41,8 +41,15 @@ describe("the pages of the website", () => {
   it("are all in the index, or are chapters of a page that is", () => {
     const links = sidebar().flatMap(({ items }) => items.map(({ link }) => link));
     const listed = links.map((link) => `${link.slice(1).replace(/#.*/, "").replace(/\/$/, "/index")}.md`);
-    const needed = [...pages.keys()].filter((file) => !/^(?:docs\/)?index\.md$|^docs\/(?:adr|course)\/(?!index)/.test(file));
+    const needed = [...pages.keys()].filter((file) => !/^(?:docs\/)?index\.md$|^docs\/(?:adr|course)\/(?!index|teachers)/.test(file));
     expect([...new Set(listed)]).to.have.members(needed);
+  });
+
+  it("turn the commands that open a chapter or a lesson into links, and no other command", () => {
+    const text = pages.get("docs/learn/lecture.md");
+    expect(text).to.contain('<a href="../../play.html#chapter=2" target="_self">`bft play --chapter 2`</a>');
+    expect(text).to.contain('<a href="../../play.html#board=three-replicas" target="_self">`bft play three-replicas`</a>');
+    expect(pages.get("docs/learn/board.md")).to.contain("bft play simplex").and.not.contain("#board=simplex");
   });
 
   it("are reached from their earlier addresses", async () => {

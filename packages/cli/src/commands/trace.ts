@@ -32,7 +32,7 @@ export default folderCommand({
     "The chart shows one sequence number or view change, with a lane for each client and replica. Lies and lost messages are marked. By default, it shows the last sequence number.",
     "The chart is text unless you choose another format, with --format or with the extension of --output (.txt, .svg, .png, .html, .mmd or .json). The HTML page also shows the state of each replica at every step.",
     "With --events, the command saves the whole trace instead. Use --file to draw charts from it later, or from a trace saved by bft sim replay.",
-    `With --json, it prints the chart as data (${manualPage("charts")}): {version, title, protocol, replicas, faults, lanes, rows, messages, marks, bands, executions, states, notes}. With --output: {output, format, bytes}.`,
+    `With --json, it prints the chart as data (${manualPage("trace-format")}): {version, title, protocol, replicas, faults, lanes, rows, messages, marks, bands, executions, states, notes}. With --output: {output, format, bytes}.`,
     "Exit codes: 0 for success; 1 if the trace does not contain what you asked for; 2 for a usage error.",
   ],
   examples: [

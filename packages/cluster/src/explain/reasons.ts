@@ -70,7 +70,8 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "client-not-connected": timing("the client disconnected before it was answered"),
 };
 
-const NORMAL: Readonly<Record<ReasonKind, string>> = {
+/** Whether a refusal of each kind is a reason to worry. */
+export const NORMAL: Readonly<Record<ReasonKind, string>> = {
   repeat: "This is always normal, because the message contained nothing new.",
   timing: "This is normal now and then, for example during a view change. The message comes again if it matters.",
   bound: "A limit was reached, or a replica is behind. If the count keeps growing, find the sender.",

@@ -2,7 +2,7 @@ import type { OperationResult } from "@bft/core";
 import type { Finding } from "../account/findings.js";
 
 /**
- * A message sequence chart as plain data. `bft trace --json` prints it (docs/clusters/charts.md).
+ * A message sequence chart as plain data. `bft trace --json` prints it (docs/reference/trace-format.md).
  * A message always arrives in a later row than the one in which it was sent.
  */
 export interface Chart {

@@ -30,6 +30,7 @@ type Began = Readonly<{ view: number; at: number }>;
 /**
  * For a run with a deadline. Counts the views that the correct replicas go through without a decision, after the faults
  * have ended and while a client waits. Such views can be as quick as the network, so the deadline is out of reach.
+ * A correct protocol needs f+1 views once its timeouts suffice, but on slow links, Multi-Paxos can need 24 ballots.
  */
 export class FruitlessViews implements LivenessJudge {
   isHopeless = false;

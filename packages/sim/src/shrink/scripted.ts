@@ -22,6 +22,9 @@ export function isCarry(action: Action): action is Action & Carry {
 /**
  * Runs the plan, and writes into its script what the network has drawn for each message. Returns plans without a random
  * network that probably break the same rule, the plainest first.
+ *
+ * A script names a message by its link, kind, view and position among those that share all three, so changing one line
+ * leaves most others valid. A signature, which `deliver` uses, would change with each batch.
  */
 export function scriptedPlans(plan: Plan): readonly Plan[] {
   const drawn: Drawn[] = [];

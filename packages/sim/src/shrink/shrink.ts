@@ -36,7 +36,10 @@ type Search = Generator<ShrinkStep, Shrunk, Violation | null>;
 
 /** If more scripted messages than this remain, they explain no more than the seed did. */
 const CARRIED_MAX = 60;
-/** The time limit with which a stall is shrunk at first: a share of the real one, but at least so many delays. */
+/**
+ * The time limit with which a stall is shrunk at first: a share of the real one, but at least so many delays. A stall
+ * without a deadline gets fewer views and ticks instead. The result must also fail with the full limits.
+ */
 const HASTY_SHARE = 1 / 12;
 const HASTY_DELAYS = 100;
 /** The share of the runs that is kept for the script, as long as the network is random. */

@@ -6,6 +6,8 @@ import { MeasuredCluster } from "../../src/perf/cluster.js";
 import { coreOf } from "../releases/releases.js";
 
 // Programs that call a simulated cluster as `connect()` does, on a slow host with the settings of `bft up`.
+// They run the real clients' queue in the experiments' model of CPUs and links. That model has no limit on a link's
+// queue, so the tests of `net` cover that limit.
 
 /** Microseconds. `hashKb` includes the disk and the trace. */
 const SLOW_HOST = { sign: 60, verify: 160, hash: 3, hashKb: 35, step: 50, receive: 40, send: 30, kb: 5, execute: 60 };

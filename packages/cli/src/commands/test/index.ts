@@ -34,7 +34,7 @@ export default command({
     "With --json, real processes add live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, spared, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
     "Exit codes: 0 if nothing new was found, even if the test is inconclusive (a run got no verdict); 1 for a finding that is not marked as known; 2 if it could not test, if the replay of a saved stall is unconfirmed, or with --fail-if-short if it has searched too little or is inconclusive; 130 if you interrupted it before any such finding.",
     `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}).`,
-    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
+    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants-reference")} has its JSON and exit codes.`,
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
