@@ -4,7 +4,7 @@ import { load } from "../lib/compiled.mjs";
 /**
  * @typedef {{ group: string, name: string, summary: string, holds: string }} Lie
  * @typedef {Record<string, { kind: string, words: string, section: string | null }>} Reasons
- * @typedef {{ name: string, title: string, toleratesLies: boolean, explanations: { reasons: Reasons } }} Protocol
+ * @typedef {{ name: string, title: string, toleratesLies: boolean, usesRuntime: boolean, explanations: { reasons: Reasons } }} Protocol
  */
 
 /** @returns {Promise<readonly Protocol[]>} */
@@ -35,12 +35,30 @@ function mergedRows(among, rowsOf) {
       merged.set(key, { cells, titles: [...(merged.get(key)?.titles ?? []), protocol.title] });
     }
   }
-  return [...merged.values()].map(({ cells, titles }) => [...cells, titles.length === among.length ? "all" : titles.join(", ")]);
+  const groups = new Map(groupsOf(among).map(([name, titles]) => [titles.join(", "), name]));
+  return [...merged.values()].map(({ cells, titles }) => [...cells, groups.get(titles.join(", ")) ?? titles.join(", ")]);
+}
+
+/**
+ * The names under which a table lists several protocols, each with the titles of those protocols.
+ * @param {readonly Protocol[]} among
+ * @returns {readonly [string, string[]][]}
+ */
+function groupsOf(among) {
+  const titlesOf = (/** @type {readonly Protocol[]} */ group) => group.map(({ title }) => title);
+  const inOneFile = titlesOf(among.filter(({ usesRuntime }) => usesRuntime));
+  /** @type {[string, string[]][]} */
+  const groups = [
+    ["all", titlesOf(among)],
+    ["one-file", inOneFile],
+  ];
+  return groups.filter(([, titles]) => titles.length > 0);
 }
 
 /** @param {readonly Protocol[]} among */
-function meaningOfAll(among) {
-  return `In this table, "all" means ${new Intl.ListFormat("en-GB").format(among.map(({ title }) => title))}.`;
+function meaningOfGroups(among) {
+  const meanings = groupsOf(among).map(([name, titles]) => `"${name}" means ${new Intl.ListFormat("en-GB").format(titles)}`);
+  return `In this table, ${meanings.join("; ")}.`;
 }
 
 /** @param {readonly string[][]} rows */
@@ -64,11 +82,12 @@ export async function liesPage() {
   const crashOnly = all.filter(({ toleratesLies }) => !toleratesLies);
   /** @param {Lie} lie */
   const cellsOf = ({ name, group, summary, holds }) => [`\`${name}\``, group, summary, holds];
+  const withoutGroup = (/** @type {string[]} */ [name = "", , ...rest]) => [name, ...rest];
   const head = ["name", "group", "what it does"];
   /** @param {readonly Protocol[]} among @param {string} holds */
   const section = (among, holds) => {
     const rows = mergedRows(among, ({ name }) => behavioursOf(name).map(cellsOf));
-    return [meaningOfAll(among), table([...head, holds, "protocols"], withoutRepeats(byFirstCell(rows)))];
+    return [meaningOfGroups(among), table([...head, holds, "protocols"], withoutRepeats(byFirstCell(rows)))];
   };
   return [
     "# All lies",
@@ -78,7 +97,7 @@ export async function liesPage() {
     "## Protocols that tolerate only crashes",
     ...section(crashOnly, "what it breaks, and what PBFT has against it"),
     "## Clients",
-    table([...head, "what must hold"], byFirstCell(CLIENT_BEHAVIOURS.map(cellsOf))),
+    table(["name", "what it does", "what must hold"], byFirstCell(CLIENT_BEHAVIOURS.map(cellsOf).map(withoutGroup))),
   ].join("\n\n");
 }
 
@@ -102,7 +121,7 @@ export async function reasonsPage() {
     "## The network",
     table(head, byFirstCell(rowsOf(NET_REASONS))),
     "## The protocols",
-    `A reason has several rows if its meaning differs between protocols. ${meaningOfAll(all)}`,
+    `A reason has several rows if its meaning differs between protocols. ${meaningOfGroups(all)}`,
     table([...head, "protocols"], byFirstCell(rows)),
   ].join("\n\n");
 }

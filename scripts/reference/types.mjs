@@ -6,6 +6,9 @@ import { inRoot } from "../lib/paths.mjs";
 const DECLARATION =
   /^(?:\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?(?:export )?(?:declare )?(?:interface|type|class|function|const) (\w+).*\n(?:[ }\])>].*\n)*/gm;
 
+/** A generic type that is not exported only computes other types, so no user needs to read it. */
+const HELPER = /^type \w+</m;
+
 /**
  * Returns a page in Markdown with the types that users import from `bft-cli/<name>`.
  * @param {string} name
@@ -14,7 +17,8 @@ const DECLARATION =
  */
 export function typesPage(name, subject, guide) {
   const declarations = readFileSync(inRoot("packages", "cli", "bundle", `${name}.d.ts`), "utf8");
-  const sections = Array.from(declarations.matchAll(DECLARATION), ([code, title]) => `## ${title}\n\n\`\`\`ts\n${code}\`\`\``);
+  const shown = [...declarations.matchAll(DECLARATION)].filter(([code]) => !HELPER.test(code));
+  const sections = shown.map(([code, title]) => `## ${title}\n\n\`\`\`ts\n${code}\`\`\``);
   const about = `These are the types of \`bft-cli/${name}\`, with the comments that your editor shows. For an example, see ${guide}.`;
   return [`# Types for ${subject}`, about, ...sections].join("\n\n");
 }

@@ -58,9 +58,11 @@ describe("the manual", () => {
   });
 
   for (const name of ["protocol", "lie", "service", "node", "client"] as const) {
-    it(`has every line of the types in bft-cli/${name}`, () => {
+    it(`has every line of the types in bft-cli/${name}, except the generic ones that it doesn't export`, () => {
       const page = new Set(readFileSync(inManual(`${name}-types`), "utf8").split("\n"));
-      const lines = read(`packages/cli/bundle/${name}.d.ts`).split("\n");
+      const lines = read(`packages/cli/bundle/${name}.d.ts`)
+        .replace(/^(?:\/\*\*.*\*\/\n)?type \w+<.*\n(?:[ }].*\n)*/gm, "")
+        .split("\n");
       expect(lines.filter((line) => !page.has(line) && !/^\/\/\/|^export \{\};$/.test(line))).to.deep.equal([]);
     });
   }

@@ -8,7 +8,11 @@ export interface Moment {
   readonly memories: readonly (Readonly<Record<string, unknown>> | null)[];
 }
 
-/** A moment in a form that can be compared. `shape` has everything but the numbers. */
+/**
+ * A moment in a form that can be compared. `shape` has everything but the numbers. Two moments count as equal if the
+ * correct replicas remember the same, apart from signatures, the names of batches and hashes, and numbers that have
+ * risen with the view.
+ */
 export interface Situation {
   readonly view: number;
   readonly leader: number | null;
