@@ -41,7 +41,9 @@ describe("the pages of the website", () => {
   it("are all in the index, or are chapters of a page that is", () => {
     const links = sidebar().flatMap(({ items }) => items.map(({ link }) => link));
     const listed = links.map((link) => `${link.slice(1).replace(/#.*/, "").replace(/\/$/, "/index")}.md`);
-    const needed = [...pages.keys()].filter((file) => !/^(?:docs\/)?index\.md$|^docs\/(?:adr|course)\/(?!index|teachers)/.test(file));
+    const needed = [...pages.keys()].filter(
+      (file) => !/^(?:docs\/)?index\.md$|^docs\/(?:adr|course)\/(?!index|teachers)/.test(file),
+    );
     expect([...new Set(listed)]).to.have.members(needed);
   });
 
