@@ -19,6 +19,7 @@ export function typesPage(name, subject, guide) {
   const declarations = readFileSync(inRoot("packages", "cli", "bundle", `${name}.d.ts`), "utf8");
   const shown = [...declarations.matchAll(DECLARATION)].filter(([code]) => !HELPER.test(code));
   const sections = shown.map(([code, title]) => `## ${title}\n\n\`\`\`ts\n${code}\`\`\``);
-  const about = `These are the types of \`bft-cli/${name}\`, with the comments that your editor shows. For an example, see ${guide}.`;
+  const omitted = HELPER.test(declarations) ? ", but without the generic types that it doesn't export" : "";
+  const about = `These are the types of \`bft-cli/${name}\`, with the comments that your editor shows${omitted}. For an example, see ${guide}.`;
   return [`# Types for ${subject}`, about, ...sections].join("\n\n");
 }

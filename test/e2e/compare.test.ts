@@ -102,6 +102,7 @@ describe("bft compare", () => {
   it("bft compare --honest runs a scenario with no lying replicas", async () => {
     const { code, stdout, stderr } = await lab.run("compare", "equivocating-primary", "--honest", "--sim", "--all");
     expect(code, `${stdout}\n${stderr}`).to.equal(0);
+    expect(stdout).to.match(/^With --honest, nobody lies in this run\.$/m);
     expect(stdout).to.match(/^replicas +4, f = 1 +3, f = 1 +3, f = 1$/m);
     expect(stdout).to.match(/^agreement +held +held +held$/m);
     expect(stdout).to.match(/^linearizable +yes +yes +yes$/m);

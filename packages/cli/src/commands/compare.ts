@@ -5,7 +5,7 @@ import { command } from "../command-line/command.js";
 import { switchFlag, textFlag } from "../command-line/flags.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
 import { compareJson, compareLines, shortCompareLines } from "../scenario/compare-lines.js";
-import { entryLines, introLines, premiseLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
+import { entryLines, introLines, premiseLines, scenarioExitCode, stageLines, withoutLiesLines } from "../scenario/lines.js";
 import type { Line } from "../terminal/line.js";
 
 export default command({
@@ -41,6 +41,7 @@ export default command({
     };
     const showsSteps = flags.all || output.json;
     output.lines(flags.all ? introLines({ ...scenario, question: null }, columns) : premiseLines(scenario, columns));
+    if (request.withoutLies) output.lines(withoutLiesLines(columns));
     const outcomes = await playScenario({
       ...request,
       protocol: null,

@@ -33,6 +33,11 @@ export function premiseLines({ about }: Scenario, columns: number): readonly Lin
   return paragraph(paragraphsOf(about)[0] ?? "", columns);
 }
 
+/** A scenario's description tells of its lies, even if the run leaves them out. */
+export function withoutLiesLines(columns: number): readonly Line[] {
+  return paragraph("With --honest, nobody lies in this run.", columns, "warn");
+}
+
 export function stageLines({ protocol, system }: Stage): readonly Line[] {
   return [[], [span(titleOf(protocol), "strong"), span(`  ${sizeText(system, system.replicas)}`, "dim")]];
 }

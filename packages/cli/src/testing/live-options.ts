@@ -59,7 +59,7 @@ async function requireUsable(node: string, hasCommand: boolean): Promise<void> {
   if (system.submit === undefined)
     throw misuse(`${node} has no submit(), so no request can get through; see ${manualPage("node-files")}`);
   if (!hasCommand && (system.load ?? system.sample) === undefined)
-    throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("test-nodes")})`);
+    throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("node-tests-reference")})`);
   await requireProgram(system);
 }
 

@@ -95,8 +95,10 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
     return upTo(`fetching the state at ${transfer.seq} (${transfer.fetched} parts received${missingText(transfer)})`);
   if (has.every((other) => isCut(other, replica))) return upTo(`cut off from ${replicasNamed(has)}`);
   if (viewChange !== null) return upTo(`changing to ${s.viewText(viewChange.view)}`);
-  if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared)
-    return { one: `has executed only ${lastExecuted}`, many: `have executed only ${lastExecuted}` };
+  if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared) {
+    const what = lastExecuted === 0 ? "nothing yet" : `only ${lastExecuted}`;
+    return { one: `has executed ${what}`, many: `have executed ${what}` };
+  }
   const { decided } = s.slotWords;
   return {
     one: `has it, but does not know yet that it is ${decided}`,

@@ -7,7 +7,7 @@ import { command } from "../../command-line/command.js";
 import { fileFlag, invariantFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
-import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
+import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines, withoutLiesLines } from "../../scenario/lines.js";
 import { loadFlags } from "../../scenario/under-load.js";
 
 export default command({
@@ -46,6 +46,7 @@ export default command({
     const { scenario, columns } = request;
     const isOne = protocol !== null || scenario.plays.length === 1;
     output.lines(introLines(scenario, columns));
+    if (request.withoutLies) output.lines(withoutLiesLines(columns));
     const outcomes = await playScenario({
       ...request,
       protocol,

@@ -22,6 +22,14 @@ export const EXECUTED: readonly Case[] = [
     section: "§4.2",
   },
   {
+    title: "a slot that a replica lacks which has executed nothing",
+    subject: SEQ,
+    replicas: [executed, executed, executed, at(0, [], { timers: [{ timer: "status", dueInMs: 120 }] })],
+    kind: "behind",
+    verdict: "sequence number 12 was executed by replicas 0, 1 and 2; replica 3 has executed nothing yet",
+    section: "§4.2",
+  },
+  {
     title: "a slot that one replica has yet to execute",
     subject: SEQ,
     replicas: [executed, executed, executed, at(7, [], { timers: [{ timer: "status", dueInMs: 120 }] })],
