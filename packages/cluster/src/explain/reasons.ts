@@ -70,7 +70,10 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "client-not-connected": timing("the client disconnected before it was answered"),
 };
 
-/** Whether a refusal of each kind is a reason to worry. */
+/**
+ * Whether a refusal of each kind is a reason to worry.
+ * @public for `scripts/reference`, which loads the compiled file
+ */
 export const NORMAL: Readonly<Record<ReasonKind, string>> = {
   repeat: "This is always normal, because the message contained nothing new.",
   timing: "This is normal now and then, for example during a view change. The message comes again if it matters.",

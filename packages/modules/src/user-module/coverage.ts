@@ -9,8 +9,8 @@ export type Stretch = SourceLine & Readonly<{ lastLine: number }>;
 const LEAVING: readonly string[] = ["ReturnStatement", "ThrowStatement", "ContinueStatement", "BreakStatement"];
 
 /**
- * Makes stretch `i` of the user's files set `bftWatch.ran[i]`. Call this before other text is added. V8's coverage is no
- * substitute, because it would count in all code of the search, and not only in the user's module.
+ * Makes stretch `i` of the user's files set `bftWatch.ran[i]`. Call this before other text is added. V8's coverage
+ * would count in all code of the search, and not only in the user's module.
  */
 export function markStretches(text: MagicString, program: Program, places: Places): readonly Stretch[] {
   const stretches: Stretch[] = [];
