@@ -41,7 +41,8 @@ describe("lies to an application on the published CometBFT", function () {
       "--app",
       "abci-cli kvstore --abci grpc --address $ABCI_ADDRESS",
     );
-    await lieUntil("refused the proposal", "tx-invalid");
+    // This application can accept random bytes, so the seed chooses the variant with an empty transaction.
+    await lieUntil("refused the proposal", "tx-invalid", "--seed", "1");
     await lieUntil("was decided", "tx-repeat");
     const { code, stdout } = await lab.run("byzantine", "1", "extension-late");
     expect([code, stdout.includes("no vote extension")], stdout).to.deep.equal([1, true]);
