@@ -304,6 +304,14 @@ const CLAIMS: readonly Claim[] = [
       every(ids, (id) => truth.voters(id, 0, null, null).length > 0 && (!name || truth.hasExecuted(id, name))),
   ],
   [
+    "A client might have accepted a false answer to another request of this batch(?:; see: bft check)?",
+    ({ truth, answers }) => {
+      const lies = truth.all("replied").filter(({ seq, replica }) => seq === truth.seq && truth.wasSetToLie(replica));
+      const liars = new Set(lies.map(({ replica }) => replica));
+      return liars.size >= answers && truth.executed.some(({ requests }) => requests.length > 1);
+    },
+  ],
+  [
     "(?:So far, the lie has failed|The lie failed): the liars sent enough matching replies, but the client got the true ones first",
     ({ truth, answers }) => {
       const lies = truth.all("replied").filter(({ seq, replica }) => seq === truth.seq && truth.wasSetToLie(replica));
