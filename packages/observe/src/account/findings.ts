@@ -141,7 +141,7 @@ function endingOf(account: Account, lies: readonly Lie[], hidden: readonly Hidde
   }
   if (lies.length + hidden.length === 0) return liars.length === 0 ? null : unseenLies(account, liars);
   if (outcome.kind === "open") return finding("open", `No correct replica has executed this ${account.rules.words.seq} yet.`);
-  // An account has the replies to only one request, and each request is a race of its own between true and false replies.
+  // An account has the replies to only one request, and true and false replies race separately for each request.
   if (couldMislead(account, lies) && correctExecutions(account).some(({ requests }) => requests.length > 1))
     return finding("open", "A client might have accepted a false answer to another request of this batch", "; see: bft check");
   const why = lies.length > 0 ? whyItFailed(account, lies) : whyHiddenLiesFailed(account, hidden);

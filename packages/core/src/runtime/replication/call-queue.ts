@@ -187,6 +187,7 @@ function bytesOf({ operations }: Call): number {
 /**
  * A call with several operations could run out of steps halfway, and then could not be sent again.
  * The operations of bft itself begin with a zero byte. They apply to a whole request, as an idempotency key does.
+ * `keys`, `clear` and `sweep` of `kv` do less if few steps are left.
  */
 function canShareRequest({ operations }: Call): boolean {
   const [only = ""] = operations;
