@@ -28,7 +28,7 @@ export function page(origin: Origin, sections: readonly Section[]): string {
   const { title, introduction } = (sections.length === 1 ? sections[0]?.ownPage : undefined) ?? WHOLE_PAGE;
   return `# ${title}
 
-${introduction} The following command measures that, and writes the page:
+${introduction} The following command runs the measurements, and writes the page:
 
 \`\`\`
 ${command}
