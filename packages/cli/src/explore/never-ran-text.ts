@@ -5,7 +5,7 @@ import type { NeverRan } from "@bft/testing/report/never-ran";
 /** More ranges than this would hide the other lines. --json has them all. */
 const RANGES_MAX = 12;
 
-const ALL_RAN = "no line or message; but that says little, because a wrong or missing check shows only in the run that needs it";
+const ALL_RAN = "no gaps in coverage; but a wrong or missing check shows only in the run that needs it";
 
 export function neverRanText({ messages, lines }: NeverRan): string {
   const places = [...groupBy(lines.slice(0, RANGES_MAX), ({ file }) => file)].map(([file, all]) => {
