@@ -8,6 +8,7 @@ export class TextError extends Error {
 }
 
 const LINE_FEED = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
 
 /**
  * Decodes UTF-8, or UTF-16 with a byte-order mark. Throws TextError for other encodings, which cannot be told apart.
@@ -49,30 +50,52 @@ function utf16Of(bytes: Buffer): "utf-16le" | "utf-16be" | null {
   return bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : null;
 }
 
+/** Splits pieces of bytes into lines. Each byte is copied a fixed number of times, however long its line is. */
 export class LineDecoder {
-  #rest: Buffer = Buffer.alloc(0);
+  #rest: Buffer[] = [];
+  #restBytes = 0;
+  #lineBytes = 0;
   #count = 0;
 
   get restBytes(): number {
-    return this.#rest.length;
+    return this.#restBytes;
+  }
+
+  /** The size of the unfinished line. The rest can be longer, because some encodings are split only at the end. */
+  get lineBytes(): number {
+    return this.#lineBytes;
+  }
+
+  /** How many lines were returned. */
+  get count(): number {
+    return this.#count;
   }
 
   add(piece: Buffer): readonly string[] {
-    this.#rest = Buffer.concat([this.#rest, piece]);
+    this.#rest.push(piece);
+    this.#restBytes += piece.length;
+    const lineFeed = piece.lastIndexOf(LINE_FEED);
+    const lineEnd = Math.max(lineFeed, piece.lastIndexOf(CARRIAGE_RETURN));
+    this.#lineBytes = lineEnd < 0 ? this.#lineBytes + piece.length : piece.length - lineEnd - 1;
     // In UTF-16, the byte of a line feed can belong to another character, so wait for the end of the input.
-    if (this.#count === 0 && utf16Of(this.#rest) !== null) return [];
-    return this.#take(this.#rest.lastIndexOf(LINE_FEED) + 1);
+    const mustWait = lineFeed < 0 || (this.#count === 0 && utf16Of(Buffer.concat(this.#rest.slice(0, 2), 2)) !== null);
+    if (!mustWait) return this.#take(this.#restBytes - piece.length + lineFeed + 1);
+    // The caller might reuse its buffer.
+    this.#rest[this.#rest.length - 1] = Buffer.from(piece);
+    return [];
   }
 
   end(): readonly string[] {
-    return this.#take(this.#rest.length);
+    return this.#take(this.#restBytes);
   }
 
   #take(length: number): readonly string[] {
     if (length === 0) return [];
-    const text = decodeText(this.#rest.subarray(0, length), this.#count);
+    const bytes = Buffer.concat(this.#rest);
+    const text = decodeText(bytes.subarray(0, length), this.#count);
     const lines = text.split(text.includes("\r") ? /\r?\n/ : "\n");
-    this.#rest = this.#rest.subarray(length);
+    this.#rest = [bytes.subarray(length)];
+    this.#restBytes -= length;
     if (lines.at(-1) === "") lines.pop();
     this.#count += lines.length;
     return lines;

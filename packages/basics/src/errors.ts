@@ -2,6 +2,7 @@ import { accessSync, constants, lstatSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
 import { types } from "node:util";
+import { shellWord } from "./commands.js";
 
 export type ClusterErrorCode =
   | "no-cluster"
@@ -150,9 +151,7 @@ export function dirFlag(dir: string): string {
   return dir === ".bft" || dir === process.env["BFT_DIR"] ? "" : ` --dir ${shellWord(dir)}`;
 }
 
-export function shellWord(word: string): string {
-  return /^[\w.,:=/+@%-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
+export { shellWord };
 
 /** Use this only where the reason for an error makes no difference. */
 export function orNull<T>(work: () => T): T | null {

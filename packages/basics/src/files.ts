@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  readSync,
   renameSync,
   rmSync,
   statSync,
@@ -153,4 +154,24 @@ function tryToUpdate(path: string, change: (text: string | null) => string | nul
 
 export function linkAt(path: string): string | null {
   return orNull(() => readlinkSync(path));
+}
+
+const READ_PIECE_BYTES = 1 << 16;
+
+/** Returns null as soon as the file has more than `bytesMax` bytes. A pipe or a device doesn't tell its size before. */
+export function readUpTo(path: string, bytesMax: number): Buffer | null {
+  const fd = openSync(path, "r");
+  try {
+    const buffer = Buffer.allocUnsafe(READ_PIECE_BYTES);
+    const pieces: Buffer[] = [];
+    for (let total = 0; total <= bytesMax; ) {
+      const count = readSync(fd, buffer);
+      if (count === 0) return Buffer.concat(pieces);
+      pieces.push(Buffer.from(buffer.subarray(0, count)));
+      total += count;
+    }
+    return null;
+  } finally {
+    closeSync(fd);
+  }
 }

@@ -1,4 +1,5 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { bft } from "@bft/basics/commands";
 import { readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, reasonOf } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
@@ -33,10 +34,10 @@ export async function askNodes<Name extends keyof Requests>(
 ): Promise<Awaited<ReturnType<Requests[Name]>>> {
   const at = dirFlag(dir);
   const socket = await connected({ path: new ClusterPaths(dir).supervisorSocket });
-  const stopped = new ClusterError("not-running", `the cluster in ${dir} is not running; start it with: bft up${at}`);
+  const stopped = new ClusterError("not-running", `the cluster in ${dir} is not running; start it with: ${bft`up`}${at}`);
   if (socket === null) throw stopped;
   const reply = await new Promise<Reply>((resolve, reject) => {
-    const silent = `the supervisor of the nodes does not answer; stop it with: bft down${at}`;
+    const silent = `the supervisor of the nodes does not answer; stop it with: ${bft`down`}${at}`;
     socket.setTimeout(silentMs).on("timeout", async () => {
       // After this process was suspended, the timer fires before the socket is read.
       const { bytesRead } = socket;

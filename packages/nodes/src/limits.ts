@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { orNull } from "@bft/basics/errors";
 import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
@@ -11,7 +12,7 @@ import { canRun } from "./system.js";
 export function whyNoTwins({ title, tolerates, setUpTwin }: NodeSystem): string | null {
   if (setUpTwin !== undefined) return null;
   if (tolerates === "lies") return `the file for ${title} has no setUpTwin(); see ${manualPage("node-files")}`;
-  return `${title} tolerates only crashes, so its nodes have no twins; try bft kill, pause or partition`;
+  return `${title} tolerates only crashes, so its nodes have no twins; try ${bft`kill`}, pause or partition`;
 }
 
 export function whyNoAppLies(system: NodeSystem, layout: Cluster): string | null {

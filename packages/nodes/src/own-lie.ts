@@ -1,4 +1,5 @@
 import { runInNewContext } from "node:vm";
+import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import * as v from "valibot";
@@ -46,7 +47,7 @@ export function loadOwnLie(file: string, name = file): AppLie {
   const { issues } = v.safeParse(fileSchema, lie);
   if (issues !== undefined || typeof lie === "function") {
     const problem = issues && typeof lie === "object" ? problemOf(issues) : "its default export is no object";
-    const next = `for an example: bft new lie mine --node (${manualPage("app-lies")})`;
+    const next = `for an example: ${bft`new lie mine --node`} (${manualPage("app-lies")})`;
     throw new ClusterError("bad-lie", `${name} is no lie for a validator: ${problem}; ${next}`);
   }
   const own = lie as ValidatorLie;

@@ -3,6 +3,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, type ClusterErrorCode, orNull, reasonOf, systemCode } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
@@ -55,7 +56,7 @@ export function loadSystem(name: string): NodeSystem {
   const builtIn = BUILT_IN.get(name);
   if (builtIn !== undefined) return builtIn;
   if (!isCustomModule(name) || !/\.[cm]?[jt]s$/.test(name)) {
-    const own = "describe another in a file, with: bft new node mine.ts";
+    const own = `describe another in a file, with: ${bft`new node mine.ts`}`;
     throw new ClusterError("bad-node", `unknown node "${oneLine(name)}"; bft knows ${listed(NODE_NAMES)}; ${own}`);
   }
   const system = defaultExportIn(name, "bad-node", "the node's file");

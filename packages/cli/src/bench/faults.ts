@@ -1,4 +1,5 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
 import { replicasNamed } from "@bft/basics/format";
@@ -97,10 +98,10 @@ export function faultInjector(cluster: RunningCluster): FaultInjector {
     get left() {
       const flag = dirFlag(cluster.dir);
       return [
-        ...now.down.map((id) => ({ what: `replica ${id} is down`, undo: `bft restart ${id}${flag}` })),
-        ...now.paused.map((id) => ({ what: `replica ${id} is paused`, undo: `bft resume ${id}${flag}` })),
-        ...now.lying.map((id) => ({ what: `replica ${id} is lying`, undo: `bft byzantine ${id} --off${flag}` })),
-        ...(now.hasLinkFaults ? [{ what: "links are faulty", undo: `bft heal${flag}` }] : []),
+        ...now.down.map((id) => ({ what: `replica ${id} is down`, undo: `${bft`restart ${id}`}${flag}` })),
+        ...now.paused.map((id) => ({ what: `replica ${id} is paused`, undo: `${bft`resume ${id}`}${flag}` })),
+        ...now.lying.map((id) => ({ what: `replica ${id} is lying`, undo: `${bft`byzantine ${id} --off`}${flag}` })),
+        ...(now.hasLinkFaults ? [{ what: "links are faulty", undo: `${bft`heal`}${flag}` }] : []),
       ];
     },
     async undo(): Promise<void> {

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
 import { RATE_REACHED } from "./offer.js";
 
@@ -38,9 +39,9 @@ export function limitOf(facts: LimitFacts): Bottleneck {
   if (outage !== null) {
     const { sinceMs, headline } = outage;
     const when = sinceMs <= 0 ? "before anything was measured" : `after ${(sinceMs / 1000).toFixed(1)} s`;
-    return found("outage", `The cluster stopped serving ${when} (${headline}). See: bft status.`);
+    return found("outage", `The cluster stopped serving ${when} (${headline}). See: ${bft`status`}.`);
   }
-  if (operations === 0) return found("nothing-answered", "No request was answered. See: bft status.");
+  if (operations === 0) return found("nothing-answered", `No request was answered. See: ${bft`status`}.`);
   if (offered !== null && offered.got >= RATE_REACHED * offered.wanted)
     return found("rate", "Limited by --rate: the cluster kept up with it. Try a higher rate.");
   // Judge the clients by their processor time.

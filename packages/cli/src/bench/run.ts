@@ -2,6 +2,7 @@ import { setMaxListeners } from "node:events";
 import { cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
 import { exact, timeSpan } from "@bft/basics/format";
@@ -79,12 +80,12 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   const service = serviceOf(cluster);
   const allowed = config.clients.length;
   if (plan.clients > allowed) {
-    const fresh = `bft bench --fresh --clients ${plan.clients}${flagsFor(config)}`;
+    const fresh = `${bft`bench --fresh --clients ${plan.clients}`}${flagsFor(config)}`;
     throw misuse(`this cluster allows ${allowed} clients, not ${plan.clients}; to measure a temporary one: ${fresh}`);
   }
   if (plan.fastReads && config.reads !== "fast")
     throw misuse(
-      `--fast-reads: this cluster orders its reads; run bft down${dirFlag(dir)}, then: bft up --reads fast${dirFlag(dir)}`,
+      `--fast-reads: this cluster orders its reads; run ${bft`down`}${dirFlag(dir)}, then: ${bft`up --reads fast`}${dirFlag(dir)}`,
     );
   checkFaults(plan.faults, cluster, plan.durationMs);
   const faults = plan.faults.map(({ fault }) => fault);

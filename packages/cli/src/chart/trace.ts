@@ -1,5 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { plural } from "@bft/basics/format";
 import { type Cluster, clusterAt, clustersIn, crashedIn } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
@@ -73,7 +73,7 @@ export function clusterSource(cluster: Cluster): TraceSource {
       (last?.summaries() ?? []).flatMap(({ replica, damage }) =>
         damage === null ? [] : `the trace of replica ${replica} ends early, because ${damage}`,
       ),
-    silence: config.trace === "off" ? "the replicas record no traces; to change this: bft up --trace full" : null,
+    silence: config.trace === "off" ? `the replicas record no traces; to change this: ${bft`up --trace full`}` : null,
   };
 }
 
@@ -86,7 +86,7 @@ function windowOf(selection: Selection | null, ahead: number): TraceWindow {
 export function fileSource(path: string): TraceSource {
   const read = readMerged(path);
   if ("problem" in read) {
-    const hint = `save one with: bft trace --events --output ${shellWord(path)}`;
+    const hint = `save one with: ${bft`trace --events --output ${path}`}`;
     throw new CliError("bad-trace", `${path} is not a trace: ${read.problem}; ${hint}`, 2);
   }
   let damage: readonly string[] = [];
@@ -110,7 +110,7 @@ function missingMessage(selection: Selection, { seqs, views }: TraceContents, pr
     const began = selection.view === 0 ? `; every cluster begins in ${words.view} 0` : "";
     return `the trace does not contain the change to ${words.view} ${viewName(selection.view)}; it contains ${contents}${began}`;
   }
-  if (seqs === null) return 'the trace contains no requests yet; submit one with: bft submit "set x 1"';
+  if (seqs === null) return `the trace contains no requests yet; submit one with: ${bft`submit`} "set x 1"`;
   const there = seqs.first === seqs.last ? `${seqs.first}` : `${seqs.first} to ${seqs.last}`;
   const asked = selection.kind === "seq" ? `${words.seq} ${selection.seq}` : `the last ${plural(words.seq)}`;
   return `the trace does not contain ${asked}, only ${there}`;

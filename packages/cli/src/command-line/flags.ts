@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
 import { misuse } from "@bft/basics/cli-error";
+import { bft, shellOperation } from "@bft/basics/commands";
 import { parseDuration } from "@bft/basics/duration";
-import { orNull, shellWord } from "@bft/basics/errors";
+import { orNull } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { bytesIn, shareIn, wholeNumberIn } from "@bft/basics/numbers";
 import { isCustomModule, viewNamed } from "@bft/core";
@@ -169,14 +170,15 @@ export function protocolFlag(summary: string) {
 /** @throws CliError unless real replicas can run it */
 export function checkedProtocol(name: string): string {
   if (BUILT_IN_NAMES.includes(name)) return name;
-  if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: bft up --protocol oral-messages --replicas 3`);
-  if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
+  if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: ${bft`up --protocol oral-messages --replicas 3`}`);
+  if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: ${bft`up --node ${name}`}`);
   if (isExecutable(name)) {
     const nodes = `to run it unchanged, describe it for bft up --node (${manualPage("nodes")})`;
-    throw misuse(`${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft test ${shellWord(name)}`);
+    throw misuse(`${name} is a program, not a module; ${nodes}; if it is an adapter, try: ${bft`test ${name}`}`);
   }
   if (isCustomModule(name)) return name;
-  if (/\s/.test(name)) throw misuse(`programs such as "${name}" run only in the simulator; try: bft test "${name}"`);
+  if (/\s/.test(name))
+    throw misuse(`programs such as "${name}" run only in the simulator; try: ${bft`test`} ${shellOperation(name)}`);
   throw misuse(`unknown protocol "${name}"; use ${BUILT_IN_NAMES.join(", ")} or the path of your own module`);
 }
 

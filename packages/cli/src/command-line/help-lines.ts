@@ -1,8 +1,8 @@
+import { PROGRAM } from "@bft/basics/commands";
 import { widthOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { groupBy, truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
-import { asTyped, PROGRAM } from "../terminal/commands.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { MANUAL } from "./bundled.js";
 
@@ -141,7 +141,9 @@ export function commandLines(command: Command.Loadable, subcommands: Commands, c
 }
 
 function exampleRow(example: Command.Example): Row {
-  return typeof example === "string" ? [asTyped(example), ""] : [asTyped(example.command), example.description];
+  const { command, description } = typeof example === "string" ? { command: example, description: "" } : example;
+  const [program, ...words] = command.split(" ");
+  return [program === "bft" ? [PROGRAM, ...words].join(" ") : command, description];
 }
 
 function flagRow(flag: Command.Flag.Cached): Row {

@@ -1,6 +1,8 @@
 // People type commands in a subfolder of their project. bft then names the cluster above, but never acts on it unasked.
+
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { beginsLike } from "@bft/basics/own-files";
@@ -31,7 +33,7 @@ export function whyNoCluster(dir: string): CliError | null {
   const strays = processesOf(dir);
   if (strays.length > 0) {
     const what = `the files of the cluster in ${dir} are gone, but it still has ${counted(strays.length, "process", "processes")}`;
-    return new CliError("no-cluster", `${what}; stop everything with: bft down${dirFlag(dir)}`);
+    return new CliError("no-cluster", `${what}; stop everything with: ${bft`down`}${dirFlag(dir)}`);
   }
   const operator = path.join(dir, OPERATOR_FOLDER);
   if (clusterExists(operator))

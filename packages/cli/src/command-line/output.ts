@@ -1,7 +1,6 @@
 import { openSync, writeFileSync } from "node:fs";
 import { writingTo } from "@bft/basics/cli-error";
 import { printable, printableLines } from "@bft/basics/format";
-import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
 import { columnsOf, escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.js";
 
@@ -58,9 +57,9 @@ export class Output {
 
 function painterFor(stream: NodeJS.WriteStream) {
   const paint = painter(wantsColour(stream, process.env) ? "colour" : "text", wantsAscii(process.env));
-  const typed = (part: Span | string): Span =>
-    typeof part === "string" ? typed(span(part)) : span(printable(asTyped(part.text)), part.tone);
-  return (parts: readonly (Span | string)[]) => folded(parts.map(typed), widthOfStream(stream)).map(paint).join("\n");
+  const escaped = (part: Span | string): Span =>
+    typeof part === "string" ? escaped(span(part)) : span(printable(part.text), part.tone);
+  return (parts: readonly (Span | string)[]) => folded(parts.map(escaped), widthOfStream(stream)).map(paint).join("\n");
 }
 
 /** Without a known width, the output has whole lines. */
@@ -74,7 +73,7 @@ export function outputWidth(otherwise: number): number {
 
 /** An error can quote a program's log. A pipe gets it escaped too, because people read it in a pager or a CI log. */
 export function writeError(message: string): void {
-  const lines = rowsFor(process.stderr, `error: ${printableLines(inLocale(asTyped(message)))}`).split("\n");
+  const lines = rowsFor(process.stderr, `error: ${printableLines(inLocale(message))}`).split("\n");
   const rows = lines.flatMap((line) => folded([span(line)], widthOfStream(process.stderr)));
   process.stderr.write(`${rows.map(lineText).join("\n")}\n`);
 }

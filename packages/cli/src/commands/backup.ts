@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { compact } from "@bft/basics/format";
 import { isPresent } from "@bft/basics/own-files";
 import { type Cluster, runningReplicas } from "@bft/cluster/folder/cluster";
@@ -18,7 +18,7 @@ import { running } from "../running/running.js";
 export default clusterCommand({
   summary: "save the data of a cluster to a file",
   description: [
-    "The cluster can be running or stopped. The file contains the data and the code of the service, but no keys, traces or evidence. To start a new cluster from it, use bft restore, or bft init --backup for several hosts.",
+    `The cluster can be running or stopped. The file contains the data and the code of the service, but no keys, traces or evidence. To start a new cluster from it, use bft restore, or ${bft`init --backup for several hosts`}.`,
     "If more replicas are lost for good than the cluster tolerates, it never answers again. Then use --from with the replica that has executed most (see bft status). The last answered operations can be missing. Start a new cluster from the file, and never start the old one again.",
     "With --json: {file, bytes}.",
   ],
@@ -39,10 +39,10 @@ export default clusterCommand({
 function commandToRestore({ dir, config }: Cluster, file: string): string {
   let free = "restored";
   for (let count = 2; existsSync(free); count++) free = `restored-${count}`;
-  if (!isSpread(config)) return `bft restore ${shellWord(file)} --dir ${free}`;
+  if (!isSpread(config)) return bft`restore ${file} --dir ${free}`.typed();
   const hosts = config.replicas.map(addressText).join(",");
   const tools = toolsIn(path.dirname(path.resolve(dir))).map((tool) => ` --${tool}`);
-  return `bft init --hosts ${hosts} --backup ${shellWord(file)}${tools.join("")} --dir ${free}`;
+  return `${bft`init --hosts ${hosts} --backup ${file}`}${tools.join("")} --dir ${free}`;
 }
 
 /** Starts the replicas for a moment, because only together do they know which operations were committed last. */

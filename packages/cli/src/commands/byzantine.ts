@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { LIE_SEED_MAX } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
@@ -91,10 +92,10 @@ export default folderCommand({
       const which = flags.protocol === undefined ? dirFlag(flags.dir) : ` --protocol ${shellWord(flags.protocol)}`;
       const lines = flags.all
         ? [...behaviourLines(instructiveFirst(behaviours), columns, protocol), ...programLiesLines(program !== null, columns)]
-        : firstLiesLines(behaviours, columns, `bft byzantine --list --all${which}`);
+        : firstLiesLines(behaviours, columns, `${bft`byzantine --list --all`}${which}`);
       return output.answer({ behaviours }, lines);
     }
-    if (flags.all) throw misuse("--all works only with --list; to make all replicas honest: bft byzantine all --off");
+    if (flags.all) throw misuse(`--all works only with --list; to make all replicas honest: ${bft`byzantine all --off`}`);
     if (flags.protocol !== undefined) throw misuse("--protocol works only with --list, because a cluster has its own protocol");
     if (args.replica === "client") {
       if (flags.off) throw misuse("a client stops lying when the command ends, so there is nothing to switch off");
@@ -109,11 +110,11 @@ export default folderCommand({
     if (args.behaviour !== undefined && /^[\d,]+$/.test(args.behaviour))
       throw misuse(
         /^[\d,]+$/.test(args.replica ?? "")
-          ? `separate several replicas with commas: bft byzantine ${args.replica},${args.behaviour}`
-          : `name the replica before the lie: bft byzantine ${args.behaviour} ${args.replica}`,
+          ? `separate several replicas with commas: ${bft`byzantine ${args.replica},${args.behaviour}`}`
+          : `name the replica before the lie: ${bft`byzantine ${args.behaviour} ${args.replica}`}`,
       );
     if (args.replica === undefined)
-      throw misuse("name the replica that should lie, such as: bft byzantine 0; to see all lies: bft byzantine --list");
+      throw misuse(`name the replica that should lie, such as: ${bft`byzantine 0`}; to see all lies: ${bft`byzantine --list`}`);
     const opened = await openAny();
     const cluster = running(opened);
     const { seed } = flags;
@@ -131,7 +132,7 @@ export default folderCommand({
     const excess = excessOf(model);
     const liars = idsOf(seen.filter(isLying));
     output.object({ replica: replicas[0], replicas, behaviour: behaviour?.name ?? null, liars });
-    const undo = `bft byzantine ${replicas.join(",")} --off${dirFlag(cluster.dir)}`;
+    const undo = `${bft`byzantine ${replicas.join(",")} --off`}${dirFlag(cluster.dir)}`;
     // What must hold despite a lie is promised only within f faults.
     const told = behaviour !== null && excess !== null && !trustsLeader(protocol) ? { ...behaviour, holds: "" } : behaviour;
     const turns = liarsTurns({ ...model, replicas: seen.filter(({ id }) => replicas.includes(id)) }).map(turnText);
@@ -152,8 +153,8 @@ function refuseMoreWords(words: readonly string[]): void {
   if (words.length <= 2) return;
   const ids = words.filter((word) => /^[\d,]+$/.test(word));
   const lie = without(words, ...ids).map(shellWord);
-  if (ids.length < 2 || lie.length > 1) throw misuse(`unexpected argument "${words[2]}"; see: bft byzantine --help`);
-  throw misuse(`separate several replicas with commas: ${["bft byzantine", ids.join(), ...lie].join(" ")}`);
+  if (ids.length < 2 || lie.length > 1) throw misuse(`unexpected argument "${words[2]}"; see: ${bft`byzantine --help`}`);
+  throw misuse(`separate several replicas with commas: ${[bft`byzantine`.typed(), ids.join(), ...lie].join(" ")}`);
 }
 
 interface Typed {

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
@@ -70,11 +71,11 @@ export default folderCommand({
       output.answer(report, checkLines({ ...report, liars: [] }, width));
       const shown = report.checks.find(({ seq }) => seq !== null);
       if (shown !== undefined && !output.json)
-        output.hint(`to see that instance: bft trace --seq ${shown.seq}${dirFlag(flags.dir)}`);
+        output.hint(`to see that instance: ${bft`trace --seq ${shown.seq}`}${dirFlag(flags.dir)}`);
       return checkExitCode(report);
     }
     const { auth, unseen } = report;
-    const more = flags.all ? null : `bft check --all${dirFlag(flags.dir)}`;
+    const more = flags.all ? null : `${bft`check --all`}${dirFlag(flags.dir)}`;
     const lines = unseen === undefined ? verdictLines(report, width, more) : nodesCheckLines({ ...report, unseen }, width);
     output.answer(report, [...(auth === null ? [] : authWarning({ auth }, width)), ...lines]);
     return checkExitCode(report);

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { titleOf } from "@bft/core/protocols";
 import { isProgram } from "@bft/testing/user-code/custom-code";
@@ -49,7 +50,7 @@ export default command({
       onEntry: (entry) => note(showsSteps ? entryLines({ ...entry, say: null }, columns) : []),
     });
     if (outcomes === null) return interrupted(output);
-    const more = ["bft compare", ...context.oclif.argv.map(shellWord), "--all"].join(" ");
+    const more = [bft`compare`.typed(), ...context.oclif.argv.map(shellWord), "--all"].join(" ");
     const lines = flags.all
       ? compareLines(outcomes, sim ? flags.seed : null, columns)
       : shortCompareLines(outcomes, columns, more);

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { loadCluster } from "@bft/replica";
@@ -41,7 +42,7 @@ export default command({
     const [shell = "", ...words] = oclif.argv;
     if (shell !== "--") {
       const script = SCRIPTS[shell];
-      if (script === undefined) throw misuse(`name your shell (${SHELLS.join(", ")}), such as: bft complete bash`);
+      if (script === undefined) throw misuse(`name your shell (${SHELLS.join(", ")}), such as: ${bft`complete bash`}`);
       return writeRows(`${script}\n`);
     }
     const found = completions(words, oclif.config.commands, await argumentValues());

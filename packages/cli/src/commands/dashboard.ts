@@ -1,5 +1,5 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { isNodes } from "@bft/cluster/folder/cluster";
 import { listed } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
@@ -108,7 +108,7 @@ async function showFinding(
   if (story === null)
     throw new CliError(
       "no-violation",
-      `${file} has no violation to play; to see its events: bft sim replay ${shellWord(file)} --events`,
+      `${file} has no violation to play; to see its events: ${bft`sim replay ${file} --events`}`,
       2,
     );
   if (svg === undefined && (output.json || !hasScreen())) return output.answer({ story }, storyLines(story));

@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { PROGRAM } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { replicasNamed } from "@bft/basics/format";
 import { requestDown, waitUntilUpEnds } from "@bft/cluster/lifecycle/lock";
@@ -7,7 +8,6 @@ import { truthy } from "@bft/core";
 import { replicaHere, replicaProcess } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { running } from "../running/running.js";
-import { PROGRAM } from "../terminal/commands.js";
 
 export default folderCommand({
   summary: "stop all replicas but keep their data",

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { misuse, writingTo } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { invariant } from "@bft/core";
@@ -74,7 +75,7 @@ export default command({
     const width = outputWidth(120);
     if (args.name === undefined) {
       if (flags.page !== undefined)
-        throw misuse(`--page needs the name of a protocol, such as: bft flaws zyzzyva --page ${shellWord(flags.page)}`);
+        throw misuse(`--page needs the name of a protocol, such as: ${bft`flaws zyzzyva --page ${flags.page}`}`);
       const all = { rules: RULE_LESSONS.map(ruleFields), flaws: FLAWS, classics: MISTAKES.map(mistakeFields) };
       return output.answer(all, listLines(FLAWS, width));
     }
@@ -147,7 +148,7 @@ export default command({
     }
     output.lines([[], ...repairLines(flaw, source, width)]);
     const { summary: repaired, isSearched } = await search(true, flags["repair-budget"] ?? REPAIR_BUDGET_MS);
-    output.answer({ ...found, repaired }, [[], `change it yourself: bft new protocol mine.ts --like ${flaw.name}`]);
+    output.answer({ ...found, repaired }, [[], `change it yourself: ${bft`new protocol mine.ts --like ${flaw.name}`}`]);
     if (repaired.violation !== null) return 1;
     if (repaired.interrupted) return 130;
     return isSearched ? 0 : 2;
@@ -191,7 +192,7 @@ function flawNamed(name: string): Flaw {
   const flaw = FLAWS.find((each) => each.name === name.toLowerCase());
   if (flaw !== undefined) return flaw;
   throw misuse(
-    `there is no flaw "${name.slice(0, 40)}"${didYouMean(name, [...RULE_LESSONS.map((each) => each.name), ...FLAW_NAMES, ...MISTAKE_NAMES])}; to list them: bft flaws`,
+    `there is no flaw "${name.slice(0, 40)}"${didYouMean(name, [...RULE_LESSONS.map((each) => each.name), ...FLAW_NAMES, ...MISTAKE_NAMES])}; to list them: ${bft`flaws`}`,
   );
 }
 

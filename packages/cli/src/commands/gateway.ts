@@ -1,5 +1,6 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
@@ -41,7 +42,7 @@ export default folderCommand({
   },
   async run({ flags, open, output, version, signals }) {
     const { http = null, redis = null, host, token = null } = flags;
-    if (http === null && redis === null) throw misuse("say what to serve: bft gateway --http 8080, --redis 6380, or both");
+    if (http === null && redis === null) throw misuse(`say what to serve: ${bft`gateway --http 8080`}, --redis 6380, or both`);
     if (token !== null && !/^[!-~]+$/.test(token))
       throw misuse("the token has to consist of visible ASCII characters, without spaces");
     requireToken(host, token, `gateway --host ${host}`);

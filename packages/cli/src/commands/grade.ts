@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft, shellOperation, shellWord } from "@bft/basics/commands";
 import { STAGES, STARTERS } from "@bft/grader";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { command } from "../command-line/command.js";
@@ -98,7 +99,9 @@ function subjectsOf(files: readonly string[], command: string | undefined): read
   if (process.platform === "win32") throw misuse("bft grade needs Linux or macOS; on Windows, run it in WSL");
   if (files.length > 0 && command !== undefined) throw misuse("name a program or use --run, not both");
   if (command !== undefined)
-    return [{ name: command, typed: `--run ${JSON.stringify(command)}`, command: directCommand(command) }];
-  if (files.length > 0) return files.map((file) => ({ name: file, typed: file, command: commandFor(file) }));
-  throw misuse("name your program, for example: bft grade replica.py; to begin one: bft grade --starter python > replica.py");
+    return [{ name: command, typed: `--run ${shellOperation(command)}`, command: directCommand(command) }];
+  if (files.length > 0) return files.map((file) => ({ name: file, typed: shellWord(file), command: commandFor(file) }));
+  throw misuse(
+    `name your program, for example: ${bft`grade replica.py`}; to begin one: ${bft`grade --starter python > replica.py`}`,
+  );
 }

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { FAULTS_MAX } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
@@ -22,7 +23,9 @@ export default clusterCommand({
     const next = flags.f ?? faults + 1;
     if (next > FAULTS_MAX) throw misuse(`the cluster already has f = ${faults}, and cannot grow further`);
     if (next <= faults)
-      throw misuse(`the cluster already has f = ${faults}${next < faults ? `; to remove replicas: bft shrink --f ${next}` : ""}`);
+      throw misuse(
+        `the cluster already has f = ${faults}${next < faults ? `; to remove replicas: ${bft`shrink --f ${next}`}` : ""}`,
+      );
     await changeMembers(cluster, { kind: "resize", faults: next }, output, flags.hosts);
   },
 });

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
 import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
@@ -106,7 +106,7 @@ export default command({
         : "on each host, install bft, copy the host's folder there, and start its replica, such as:",
       ...startCommands(host, replicas[0]?.folder ?? "", `bft${suffixOf(clusterId)}`).map(toType),
       "then, on this host:",
-      toType(`bft status --dir ${shellWord(operator)}`),
+      toType(bft`status --dir ${operator}`.typed()),
     ]);
   },
 });

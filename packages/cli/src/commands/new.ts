@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft, PROGRAM } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { isPresent } from "@bft/basics/own-files";
 import { distinct, listed } from "@bft/core";
@@ -19,7 +20,6 @@ import { newNode } from "../new/node.js";
 import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
 import { newValidatorLie } from "../new/validator-lie.js";
-import { PROGRAM } from "../terminal/commands.js";
 import { span } from "../terminal/line.js";
 
 export default command({
@@ -88,19 +88,22 @@ export default command({
     refuseFolderIn(args.name, process.argv.slice(2));
     const [, name = "", ending] = /^(?:\.\/)?(.*?)(?:\.(ts|js|yaml))?$/s.exec(args.name) ?? [];
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
-      throw misuse(`"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
+      throw misuse(
+        `"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: ${bft`new ${kind} mine`}`,
+      );
     if (flags.node && kind !== "lie") throw misuse("--node is only for lies");
     if (flags.node) return write(newValidatorLie(name, ending), output);
     if (ending !== undefined && !endingsOf(args.kind).includes(ending))
       throw misuse(`bft new ${kind} writes no .${ending} file; omit .${ending}`);
     if (flags.tolerates !== undefined && kind !== "protocol") throw misuse("--tolerates is only for protocols");
-    if (flags.like === "etcd" && args.kind !== "node") throw misuse(`etcd is a node; try: bft new node ${name}.ts --like etcd`);
+    if (flags.like === "etcd" && args.kind !== "node")
+      throw misuse(`etcd is a node; try: ${bft`new node ${name}.ts --like etcd`}`);
     if (args.kind === "adapter") return newAdapter(name, flags, output);
     if (flags.language !== undefined) throw misuse("--language is only for adapters");
     if (args.kind === "node") return write(newNode(name, ending, flags.like), output);
     if (flags.like !== undefined && kind !== "protocol") throw misuse("--like is only for protocols, nodes and adapters");
     if (ENGINE_NAMES.some((engine) => engine === flags.like))
-      throw misuse(`${flags.like} is an engine; copy its adapter with: bft new adapter ${name} --like ${flags.like}`);
+      throw misuse(`${flags.like} is an engine; copy its adapter with: ${bft`new adapter ${name} --like ${flags.like}`}`);
     const isTypeScript = ending === "ts";
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
     const source = templateOf(like, isTypeScript ? "ts" : "js");

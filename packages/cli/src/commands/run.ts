@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, shellWord } from "@bft/basics/errors";
 import { namesIn } from "@bft/basics/files";
 import { parseReplicaId } from "@bft/cluster/folder/cluster";
@@ -98,7 +99,7 @@ function replicaOf(dir: string, config: ClusterConfig): number {
   const paths = new ClusterPaths(dir);
   const [id, ...others] = new Set(replicaKeyFiles(dir).map(({ id }) => id));
   if (others.length > 0) {
-    const advice = `start them together with: bft up${dirFlag(dir)}`;
+    const advice = `start them together with: ${bft`up`}${dirFlag(dir)}`;
     throw new CliError("several-replicas", `${dir} has the keys of ${others.length + 1} replicas; ${advice}`);
   }
   if (id !== undefined) return id;
@@ -136,7 +137,7 @@ function refuseIfOtherInside(dir: string): void {
     .find((folder) => existsSync(new ClusterPaths(folder).config) && keysIn(folder).some((key) => !own.includes(key)));
   if (inside === undefined) return;
   const why = `${dir} has an older replica, and the folder of another one was copied into it`;
-  const next = `to start the new one: bft run${dirFlag(inside)}; to continue with the older one, first move ${shellWord(inside)} elsewhere`;
+  const next = `to start the new one: ${bft`run`}${dirFlag(inside)}; to continue with the older one, first move ${shellWord(inside)} elsewhere`;
   throw new CliError("other-replica-inside", `${why}; ${next}`, 2);
 }
 

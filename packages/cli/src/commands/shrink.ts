@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { protocolNamed } from "@bft/core/protocols";
 import { clusterCommand } from "../command-line/command.js";
@@ -19,9 +20,9 @@ export default clusterCommand({
     const next = flags.f ?? faults - 1;
     // After an interrupted `bft grow`, the cluster can have more replicas than its f needs.
     const hasSpare = replicas.length > protocolNamed(protocol).replicasFor(faults);
-    const spare = hasSpare ? `; to remove the replicas that it does not need: bft shrink --f ${faults}` : "";
+    const spare = hasSpare ? `; to remove the replicas that it does not need: ${bft`shrink --f ${faults}`}` : "";
     if (next < 1) throw misuse(`the cluster has f = 1, and cannot shrink further${spare}`);
-    if (next > faults) throw misuse(`the cluster has f = ${faults}; to add replicas: bft grow --f ${next}`);
+    if (next > faults) throw misuse(`the cluster has f = ${faults}; to add replicas: ${bft`grow --f ${next}`}`);
     if (next === faults && !hasSpare) throw misuse(`the cluster already has f = ${faults}`);
     await changeMembers(cluster, { kind: "resize", faults: next }, output);
   },

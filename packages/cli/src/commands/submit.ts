@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
@@ -61,7 +62,7 @@ export default folderCommand({
     if (!fromInput && operations.some((operation) => operation.trim() === "")) {
       const known = await openAny().catch(() => null);
       const isClassic = known !== null && !isNodes(known) && classicNamed(known.config.protocol) !== null;
-      throw misuse(`an operation must not be empty; try: ${isClassic ? submitToTry(known) : 'bft submit "set x 1"'}`);
+      throw misuse(`an operation must not be empty; try: ${isClassic ? submitToTry(known) : `${bft`submit`} "set x 1"`}`);
     }
     // Node.js replaces bytes that are not UTF-8 by this character.
     if (operations.some((operation) => operation.includes("\ufffd")))
@@ -88,7 +89,7 @@ export default folderCommand({
     let { fork } = rememberFork(cluster, null);
     const stopListening = onInterrupt(() =>
       output.warn(
-        `stopped waiting; ${input?.progressText() ?? "what was already sent might still be executed"}; see: bft explain`,
+        `stopped waiting; ${input?.progressText() ?? "what was already sent might still be executed"}; see: ${bft`explain`}`,
       ),
     );
     let isWaiting = process.stderr.isTTY && warning === null && !fromInput;

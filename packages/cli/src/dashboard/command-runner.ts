@@ -103,7 +103,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     if (!("agreed" in outcome)) return note(receiptText(outcome), tone);
     const fact = outcome.ordered ? ({ kind: "answer", seq: outcome.seq } as const) : undefined;
     note(outcomeSentence(outcome, client.facts.protocol), tone, fact);
-    const hint = isNodes(cluster) ? null : hintAbout(cluster, outcome);
+    const hint = isNodes(cluster) ? null : hintAbout(cluster, outcome, "prompt");
     if (hint !== null) note(hint, "warn");
   }
 

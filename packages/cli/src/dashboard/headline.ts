@@ -6,7 +6,6 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { capital, truthy, viewName } from "@bft/core";
 import { titleOf, wordsOf } from "@bft/core/protocols";
 import { verdictTone } from "../status/report.js";
-import { asTyped } from "../terminal/commands.js";
 import { fitLine, type Line, lineWidth, span } from "../terminal/line.js";
 import { sentenceLines } from "./overview/panel.js";
 import { classicOf } from "./state.js";
@@ -52,7 +51,7 @@ export function verdictLines(cluster: ClusterModel, columns: number, rowsMax: nu
   const texts = truthy([...sentences.map((text) => `${text}.`), advice]);
   const badge = span(` ${bar} `, `${verdictTone(verdict)}Bar`);
   // The sentences flow around the bar as around a long first word.
-  const [opening = span(""), ...later] = texts.map((text) => span(capital(asTyped(text))));
+  const [opening = span(""), ...later] = texts.map((text) => span(capital(text)));
   const word = span("x".repeat(badge.text.length), badge.tone);
   const [first = [], ...others] = sentenceLines([[word, span(" "), opening], ...later.map((each) => [each])], columns - 2, 1);
   const all = [[badge, ...first.slice(1)], ...others];

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, replicasNamed, replicasThat } from "@bft/basics/format";
 import { heldBy, votersNeeded } from "@bft/cluster/folder/stakes";
@@ -68,7 +69,7 @@ function causeSentences(cause: VerdictCause, cluster: ClusterModel): VerdictSent
     case "too-many-liars":
       return told("BEYOND THE LIMIT", excessText(cluster), "correct replicas could execute different things (a fork)");
     case "links-cut": {
-      const heal = advice && `heal the links with: bft heal${at}`;
+      const heal = advice && `heal the links with: ${bft`heal`}${at}`;
       if (cause.message !== undefined) return { ...told(label, detail, faultsText(cluster)), advice: heal };
       const needed = votersNeeded(facts);
       const votes = `${amountText(facts, needed, "votes")}${needed === facts.quorum ? " (a quorum)" : ""}`;
@@ -79,7 +80,7 @@ function causeSentences(cause: VerdictCause, cluster: ClusterModel): VerdictSent
       if (cause.remedy?.kind !== "start" || facts.isSpread)
         return told(label, lackText(cause.voters, cluster), faultsText(cluster) ?? why);
       // `bft up` would end a dashboard that owns the cluster.
-      return { ...told(label, "all replicas are down"), advice: `bring them back with: bft restart all${at}` };
+      return { ...told(label, "all replicas are down"), advice: `bring them back with: ${bft`restart all`}${at}` };
     }
     case "in-doubt":
     case "stuck-in-doubt":

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { CliError, whyUnreadable } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { decodeText, jsonProblem } from "@bft/basics/decode";
 import { clockTime, counted, replicasNamed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -86,7 +87,9 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
     return [
       [span("no replica is convicted", "good"), span(`: there is no contradiction in ${looked}`)],
       ...dim("A lie leaves proof if the liar signs two messages that contradict each other. Silence and delays leave none."),
-      ...(trace === "off" ? dim("The replicas record no messages; to change this: bft down, then bft up --trace full") : []),
+      ...(trace === "off"
+        ? dim(`The replicas record no messages; to change this: ${bft`down`}, then ${bft`up --trace full`}`)
+        : []),
       ...unproven,
     ];
   const accused = distinct(proofs.map((proof) => proof.accused));
@@ -103,7 +106,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
     ]),
     [],
     ...unproven,
-    ...dim("To check a proof: bft evidence verify <file>"),
+    ...dim(`To check a proof: ${bft`evidence verify <file>`}`),
     ...dim("On another host, also copy cluster.json from the cluster's folder, and add: --cluster cluster.json"),
   ];
 }

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { counted, timeSpan } from "@bft/basics/format";
 import { Random } from "@bft/basics/random";
 import { groupBy, sum } from "@bft/core";
@@ -49,7 +50,7 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
     await pool.close();
   }
   if (shard === undefined) return writeReport(store, live ? real.rows() : [], context);
-  const saved = `${counted(parts.length, "part")} saved in ${folder}; after all shards: bft experiment merge ${folder}`;
+  const saved = `${counted(parts.length, "part")} saved in ${folder}; after all shards: ${bft`experiment merge ${folder}`}`;
   output.answer({ folder, shard: `${shard.index}/${shard.of}`, parts: parts.length }, saved);
   return 0;
 }

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse, whyUnreadable, writingTo } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { decodeText } from "@bft/basics/decode";
-import { orNull, shellWord } from "@bft/basics/errors";
-import { ensureFolder, namesIn } from "@bft/basics/files";
+import { orNull } from "@bft/basics/errors";
+import { ensureFolder, namesIn, readUpTo } from "@bft/basics/files";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
 import { comparableCode } from "@bft/modules";
@@ -51,9 +52,7 @@ export function loadExperiment(file: string, version: string, report: Report): {
     return text;
   };
   if (existsSync(path.join(file, MANIFEST)))
-    throw misuse(
-      `${file} has the results of an experiment; to repeat some of its runs: bft experiment verify ${shellWord(file)}`,
-    );
+    throw misuse(`${file} has the results of an experiment; to repeat some of its runs: ${bft`experiment verify ${file}`}`);
   const source = textOf(file);
   if (!source.ok) throw new CliError("no-experiment", source.error, 2);
   const { experiment, notes } = parsed(file, source.value, read, report);
@@ -84,8 +83,8 @@ function parsed(name: string, source: string, read: ReadFile, report?: Report) {
 
 function textOf(file: string): Parsed<string> {
   try {
-    const { size } = statSync(file);
-    return size > FILE_BYTES_MAX ? refuse(`${file} is too large (${size} bytes)`) : accept(decodeText(readFileSync(file)));
+    const bytes = readUpTo(file, FILE_BYTES_MAX);
+    return bytes === null ? refuse(`${file} is too large (the limit is ${FILE_BYTES_MAX} bytes)`) : accept(decodeText(bytes));
   } catch (error) {
     return refuse(`${file} cannot be read: ${whyUnreadable(error)}`);
   }

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
@@ -66,12 +67,13 @@ export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly t
   if (replicas !== undefined && f !== undefined)
     throw misuse("--replicas decides f, except for a single-shot protocol; omit one of the two flags");
   if (replicas !== undefined && replicas > REPLICAS_MAX)
-    throw misuse(`the search takes at most ${REPLICAS_MAX} replicas; for more, use: bft sim run`);
+    throw misuse(`the search takes at most ${REPLICAS_MAX} replicas; for more, use: ${bft`sim run`}`);
   const texts = pinTextsOf({ protocol: flags.protocol, f, stakes, behaviour, without });
   const { protocol = DEFAULT_PROTOCOL, stakes: given = [], f: faults = 1 } = await pinsOf(texts);
-  if (given.length > REPLICAS_MAX) throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: bft sim run`);
+  if (given.length > REPLICAS_MAX)
+    throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: ${bft`sim run`}`);
   if (behaviour !== undefined && programNamed(protocol)?.core.toleratesLies !== true)
-    throw misuse("--behaviour is only for a program that tolerates lies; for other protocols, use it with: bft sim run");
+    throw misuse(`--behaviour is only for a program that tolerates lies; for other protocols, use it with: ${bft`sim run`}`);
   requireCorrectReplica(protocol, replicas ?? (given.length || protocolNamed(protocol).replicasFor(faults)), flags.liars);
   if (replicas === undefined) return { texts, mayGrow: f === undefined && stakes === undefined };
   // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.

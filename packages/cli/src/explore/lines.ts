@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { compact, counted, timeSpan } from "@bft/basics/format";
 import { listed, truthy } from "@bft/core";
@@ -63,9 +64,9 @@ export function subjectText({ protocol }: Plan, file: string): string {
 /** The commands for a saved finding. */
 export function nextSteps(plan: Plan, file: string): readonly string[] {
   const subject = subjectText(plan, file);
-  const play = plan.inputs === undefined ? [`  play it    bft play ${subject}`] : [];
+  const play = plan.inputs === undefined ? [`  play it    ${bft`play`} ${subject}`] : [];
   const debug = debugRows(plan.protocol, subject, "finding");
-  return [...play, `  watch it   bft dashboard ${subject}`, `  replay it  bft sim replay ${subject}`, ...debug];
+  return [...play, `  watch it   ${bft`dashboard`} ${subject}`, `  replay it  ${bft`sim replay`} ${subject}`, ...debug];
 }
 
 /** The verdict of a search that has found nothing: how much it has tried, how deep, and what to try next. */

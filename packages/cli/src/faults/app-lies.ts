@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { truthy } from "@bft/core";
 import { fateOf, fateText, type LieOutcome, toldText, wasAgreedTo } from "@bft/nodes";
 import { type Span, span } from "../terminal/line.js";
@@ -14,7 +15,10 @@ export function lieSentences({ replica, lie, told, whyNot, obstacle }: LieOutcom
     span(`  ${told.bytes}`, "dim"),
     span(fateText(told), isRefused ? "good" : "warn"),
     isFalseCommit && span(DECIDED_COMMIT, "warn"),
-    told.mustBeRefused && told.isExact && wasAgreedTo(told) && span(`${lie} says that it must be refused; see: bft check`, "bad"),
+    told.mustBeRefused &&
+      told.isExact &&
+      wasAgreedTo(told) &&
+      span(`${lie} says that it must be refused; see: ${bft`check`}`, "bad"),
     obstacle !== null && span(`after that, ${obstacle}`, "bad"),
   ]);
 }

@@ -1,4 +1,5 @@
 import { asMisuse, CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -16,7 +17,7 @@ type Behaviours = readonly BehaviourInfo[];
 /** `name` can also be the path of the user's own module. */
 export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourInfo {
   if (!isCustomModule(name)) {
-    const hint = `clients; use: bft byzantine client ${name}`;
+    const hint = `clients; use: ${bft`byzantine client ${name}`}`;
     const flag = isProgram(protocol) ? ` --protocol ${shellWord(protocol)}` : "";
     return find(name, behavioursOf(protocol), protocolNamed(protocol).title, flag ? [] : CLIENT_BEHAVIOURS, hint, flag);
   }
@@ -25,7 +26,7 @@ export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourI
 }
 
 export function clientBehaviourNamed(name: string): BehaviourInfo {
-  return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: bft byzantine 0 ${name}`);
+  return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: ${bft`byzantine 0 ${name}`}`);
 }
 
 function find(name: string, known: Behaviours, who: string, others: Behaviours, hint: string, flag = ""): BehaviourInfo {
@@ -35,14 +36,14 @@ function find(name: string, known: Behaviours, who: string, others: Behaviours, 
   if (others.some(isNamed)) throw new CliError("no-behaviour", `${name} is a lie for ${hint}`, 2);
   const names = known.map((behaviour) => behaviour.name);
   const what = `there is no lie "${name}" for ${who}${didYouMean(name, names)}`;
-  throw new CliError("no-behaviour", `${what}; to see all lies: bft byzantine --list${flag}`, 2);
+  throw new CliError("no-behaviour", `${what}; to see all lies: ${bft`byzantine --list`}${flag}`, 2);
 }
 
 /** The last lines of `bft byzantine --list --all`. Programs have other lies than the built-in protocols. */
 export function programLiesLines(isOfProgram: boolean, columns: number): readonly Line[] {
   const text = isOfProgram
-    ? `Try one with: bft sim run --protocol PROGRAM --behaviour NAME. An adapter can offer lies of its own: ${manualPage("engine-lies")}`
-    : "A program or an engine has other lies: bft byzantine --list --protocol ./replica";
+    ? `Try one with: ${bft`sim run --protocol PROGRAM --behaviour NAME`}. An adapter can offer lies of its own: ${manualPage("engine-lies")}`
+    : `A program or an engine has other lies: ${bft`byzantine --list --protocol ./replica`}`;
   return [[], ...paragraph(text, columns, "dim")];
 }
 
@@ -93,12 +94,12 @@ export function commonPlan({ replicas, facts }: ClusterModel, behaviour: string)
   const canCollude = behavioursOf(protocol).some(({ name }) => name === "collude");
   const isLed = primary === undefined || liars.includes(primary);
   if (!canCollude || stakeOf(facts, liars) <= faults || (behaviour === "collude" && isLed)) return null;
-  if (isLed) return `to break it, the liars need a common plan: bft byzantine ${liars.join()} collude${at}`;
+  if (isLed) return `to break it, the liars need a common plan: ${bft`byzantine ${liars.join()} collude`}${at}`;
   const swapped = [primary, ...liars.slice(1)];
   const commands =
     stakeOf(facts, swapped) > faults
-      ? `bft byzantine ${liars[0]} --off${at}, then bft byzantine ${swapped.join()} collude${at}`
-      : `bft byzantine ${[primary, ...liars].join()} collude${at}`;
+      ? `${bft`byzantine ${liars[0]} --off`}${at}, then ${bft`byzantine ${swapped.join()} collude`}${at}`
+      : `${bft`byzantine ${[primary, ...liars].join()} collude`}${at}`;
   return `to break it, the liars need a common plan, and the primary among them: ${commands}`;
 }
 
@@ -134,7 +135,7 @@ export function lieLines(
   const [lie, it] =
     replicas.length === 1 ? ["now lies", "it"] : [name === "collude" ? "now lie by a shared plan" : "now lie", "each"];
   const mustWait = primary !== undefined && !replicas.includes(primary) && behaviourOf(protocol, name).occasion.onlyLeaders;
-  const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now; try: bft byzantine ${primary} ${name}`;
+  const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now; try: ${bft`byzantine ${primary} ${name}`}`;
   return [
     [span(`${replicasNamed(replicas)} ${lie}: `), span(name, "lying")],
     ...rows(it, summary, "plain", width),

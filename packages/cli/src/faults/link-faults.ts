@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { type Fault, kindsOf, type LinkImpairment } from "@bft/basics/faults";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
@@ -22,7 +23,7 @@ export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag
   return [
     [span(what, "warn")],
     ...(notNamed.length === 0 ? [] : [[span(notNamedText(groups, notNamed), "dim")]]),
-    [span(`the links of clients do not change; undo it with: bft heal${flag}`)],
+    [span(`the links of clients do not change; undo it with: ${bft`heal`}${flag}`)],
   ];
 }
 
@@ -48,7 +49,7 @@ export function linkLines(ends: Ends, fault: LinkFault | null, flag: string): re
   const { from, to, oneWay } = ends;
   const which = endsText(ends);
   if (fault === null) return [[span(`${which}: `), span("link faults removed", "good")]];
-  const undo = `undo it with: bft link ${from} ${to} --off${oneWay ? " --one-way" : ""}${flag}`;
+  const undo = `undo it with: ${bft`link`} ${from} ${to} --off${oneWay ? " --one-way" : ""}${flag}`;
   return [[span(`${which}: `), span(faultWords(fault), "warn")], [span(undo)]];
 }
 

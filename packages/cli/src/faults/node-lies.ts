@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { fit, replicasNamed } from "@bft/basics/format";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
@@ -25,7 +26,9 @@ export function listNodeLies(cluster: RunningCluster, output: Output): void {
     return [[span(group, "strong")], ...(why === null ? rows : paragraph(`none here: ${why}`, columns, "dim", span("  ")))];
   });
   const behaviours = NODE_LIES.filter(({ name }) => whyNot(name) === null);
-  const own = behaviours.some(({ name }) => isAppLie(name)) ? [[span("to write your own: bft new lie mine --node", "dim")]] : [];
+  const own = behaviours.some(({ name }) => isAppLie(name))
+    ? [[span(`to write your own: ${bft`new lie mine --node`}`, "dim")]]
+    : [];
   output.answer({ behaviours }, [...lines, ...own]);
 }
 
@@ -47,7 +50,7 @@ export async function makeNodesLie(
   const model = await cluster.look();
   const [liars, twinned] = model.nodes === undefined ? [[], []] : [lyingIn(model.nodes), twinnedIn(model.nodes)];
   output.object({ replica: replicas[0], replicas, behaviour, liars, ...outcome });
-  const off = (ids: readonly number[]) => `bft byzantine ${ids.join()} --off${dirFlag(cluster.dir)}`;
+  const off = (ids: readonly number[]) => `${bft`byzantine ${ids.join()} --off`}${dirFlag(cluster.dir)}`;
   if (outcome === null) output.lines(honestLines(replicas));
   else if ("lies" in outcome) output.lines(outcome.lies.flatMap((each) => appLieLines(each, liars, off)));
   else output.lines(twinsLines(replicas, behaviour, outcome, twinned, off));

@@ -1,4 +1,4 @@
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { plural } from "@bft/basics/format";
 import { distinct, invariant, listed } from "@bft/core";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
@@ -23,8 +23,8 @@ export function lessonLines({ flaw, source, comparison, transcript }: Lesson, sc
     harm: paragraph(harmText(flaw, comparison.flawed), width, "bad"),
     remedy: [...fix, ...remedyLines(flaw, comparison, width)],
     code: (rows: number) => (code.length <= rows ? code : []),
-    command: commandLines("watch the whole run", `bft dashboard ${shellWord(transcript)}`, screen),
-    moreCommands: commandLines("let the search find it", `bft flaws ${flaw.name} --search`, screen),
+    command: commandLines("watch the whole run", bft`dashboard ${transcript}`.typed(), screen),
+    moreCommands: commandLines("let the search find it", bft`flaws ${flaw.name} --search`.typed(), screen),
   };
   return screenLines(comparison, text, screen);
 }

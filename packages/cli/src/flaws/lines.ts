@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { RULE_LESSONS } from "@bft/play";
 import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { type Line, paragraph, span } from "../terminal/line.js";
@@ -34,7 +35,7 @@ export function listLines(flaws: readonly Flaw[], width: number): readonly Line[
     ["breaks", 2, ({ breaks }) => breaks],
     ["usual mistake", 1, ({ title }) => title],
   ]);
-  const more = paragraph("questions about the running PBFT: bft scenario list", width, "dim");
+  const more = paragraph(`questions about the running PBFT: ${bft`scenario list`}`, width, "dim");
   return [
     ...rules,
     ...more,
@@ -43,7 +44,7 @@ export function listLines(flaws: readonly Flaw[], width: number): readonly Line[
     [],
     ...usual,
     [],
-    [span("see one now: ", "dim"), span("bft flaws no-commit-phase")],
+    [span("see one now: ", "dim"), span(bft`flaws no-commit-phase`.typed())],
   ];
 }
 

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { invariant, without } from "@bft/core";
 import { type Attack, CLASSICS, promisesOf } from "@bft/core/classics";
 import type { Finding } from "@bft/search";
@@ -103,8 +103,8 @@ export function mistakeLines(
   const picture = pair !== null && isPairShown ? pair : single;
   const fix = paragraph(`The fix: ${repair}`, width, "good");
   const commands = [
-    [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
-    [span("  fix it         ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
+    [span("  the whole run  ", "dim"), span(bft`sim replay ${path.join(out, "latest", `${name}.txt`)}`.typed())],
+    [span("  fix it         ", "dim"), span(bft`new protocol mine.ts --like ${name}`.typed())],
   ];
   const room = width < USUAL_WIDTH ? Number.POSITIVE_INFINITY : Math.max(0, rows - head.length - picture.length - fix.length);
   const terms = termLines([...head, ...fix], width).slice(0, Math.max(0, room - commands.length));

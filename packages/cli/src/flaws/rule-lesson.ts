@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { invariant } from "@bft/core";
 import { Board, openingText } from "@bft/counterexamples/board";
 import { attackOn, type BoardLevel, openingOf, wholeOf } from "@bft/play";
@@ -41,8 +42,8 @@ export function ruleLessonLines(rule: BoardLevel, comparison: Comparison, screen
     harm: paragraph(forkText(comparison), width, "bad"),
     remedy: remedyLines(rule, comparison, width),
     code: (rows: number) => changeLines(rule.name, screen.width, rows),
-    command: commandLines("find the attack yourself", `bft play ${rule.name}`, screen),
-    moreCommands: commandLines("copy the protocol", `bft new protocol mine.ts --like ${rule.name}`, screen),
+    command: commandLines("find the attack yourself", bft`play ${rule.name}`.typed(), screen),
+    moreCommands: commandLines("copy the protocol", bft`new protocol mine.ts --like ${rule.name}`.typed(), screen),
   };
   return screenLines(comparison, text, screen);
 }

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { counted, outputLinesOf } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
@@ -9,7 +10,7 @@ export function testLines(result: TestResult, program: string, { world, seed }: 
   const score = maximum === 0 ? "" : `${`${points}/${maximum}`.padStart(5)} points`;
   if (failed === null) return [[span("  ✓  ", "good"), span(`${score}  ${title}`)]];
   const indent = span(" ".repeat(score === "" ? 7 : 19));
-  const again = `bft grade ${program} --stage ${stage} --test ${test} --world ${failed.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
+  const again = `${bft`grade`} ${program} --stage ${stage} --test ${test} --world ${failed.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
   return [
     [failed.isUnfinished ? span("  …  ", "dim") : span("  ✗  ", "bad"), span(`${score}  ${title}`)],
     ...outputLinesOf(failed.because).flatMap((text) => paragraph(text, columns, "plain", indent)),

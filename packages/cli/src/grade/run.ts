@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { outputLinesOf } from "@bft/basics/format";
 import {
   budgetOf,
@@ -91,7 +92,7 @@ export async function runGrade(
     }
     details?.lines([[], scoreLine(results, choice)]);
     const isComplete = choice.stage === null && results.every(({ failed }) => failed === null);
-    if (isComplete) details?.lines([[span(`random worlds, without points: bft grade ${typed} --stage 8`, "dim")]]);
+    if (isComplete) details?.lines([[span(`random worlds, without points: ${bft`grade`} ${typed} --stage 8`, "dim")]]);
     return report(results);
   }
 

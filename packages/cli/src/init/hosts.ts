@@ -1,5 +1,6 @@
 import { isIPv6 } from "node:net";
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 import { type Address, addressOf } from "../command-line/address.js";
@@ -44,11 +45,11 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaDriver[] {
 
 /** The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
 export function startCommands(host: string, folder: string, to = "bft"): readonly string[] {
-  if (isLoopback(host)) return [`bft run --dir ${shellWord(folder)}`];
+  if (isLoopback(host)) return [bft`run --dir ${folder}`.typed()];
   // `scp` would take such a folder for a flag, or for a place on another host.
   const from = /^-|^[^/]*:/.test(folder) ? `./${folder}` : folder;
   return [
     `scp -r ${shellWord(from)} ${shellWord(`${isIPv6(host) ? `[${host}]` : host}:${to}`)}`,
-    `ssh -t ${host} bft run --dir ${to}`,
+    `ssh -t ${shellWord(host)} bft run --dir ${to}`,
   ];
 }

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -58,7 +59,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   const { dir } = cluster;
   refuseIfStopped(cluster);
   const client = programsElsewhere(dir).get(name);
-  if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: bft client list${dirFlag(dir)}`);
+  if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: ${bft`client list`}${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
     // A replica whose release lacks `refusesForGood` would still serve the revoked client.

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { compact, counted, prefixed, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -113,7 +114,7 @@ function flawLines({ protocol, baseline: { findings } }: MutationVerdict, { widt
     [span("failed", "bad"), span(`: ${protocol} has a finding without any change, so its mutants say nothing`)],
     ...findings.flatMap(({ id, what, file }) => [
       ...rows("new", [`${id}: ${what}`], "bad"),
-      ...rows("replay it", [`bft sim replay ${shellWord(file)}`]),
+      ...rows("replay it", [bft`sim replay ${file}`.typed()]),
     ]),
     ...rows("next", [`fix it, or mark it as known (${manualPage("test")}); then try --mutants again`]),
   ];
@@ -149,7 +150,7 @@ function summaryLines(verdict: MutationVerdict, { flags, page, width }: Surround
     ...rows("searched", [searchedText(totalOf(mutants)) + seed]),
     ...rows("report", [page]),
     ...rows("search one", [
-      shard === null && example && mutants.length > 1 && `bft test ${subject} --only ${example.id} --budget 5m${flags}`,
+      shard === null && example && mutants.length > 1 && `${bft`test`} ${subject} --only ${example.id} --budget 5m${flags}`,
     ]),
   ];
 }

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { isPresent } from "@bft/basics/own-files";
 import { bundled } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
@@ -39,7 +40,7 @@ export function newAdapter(
   }
   const files = Object.keys(texts).map((file) => path.join(name, file));
   const main = path.join(name, language.mainFiles.find((file) => file in sources) ?? "");
-  const next = [`cd ${name}`, "./build.sh", "bft test ./replica"];
+  const next = [`cd ${name}`, "./build.sh", bft`test ./replica`.typed()];
   output.answer({ files, next }, [
     [span("wrote "), span(main, "strong"), span(`, and what it needs to run with ${language.name}`)],
     ...next.map((command, index) => [span(index === 0 ? "try   " : "      ", "dim"), span(command)]),

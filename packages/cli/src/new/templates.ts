@@ -1,3 +1,5 @@
+import { bft } from "@bft/basics/commands";
+
 interface Example {
   readonly text: string;
   /** Code comes with a test, which can use `assert` and `test`. */
@@ -12,7 +14,7 @@ type Template = (wanted: Readonly<Record<"name" | "file" | "source", string> & {
 
 export const TEMPLATES: Readonly<Record<Kind, Template>> = {
   experiment: ({ name, file }) => ({
-    next: [`bft experiment run ${file}`],
+    next: [bft`experiment run ${file}`.typed()],
     text: `name: ${name}
 about: How protocols scale over five continents, and what happens when the leader crashes.
 protocols: [pbft, hotstuff]
@@ -26,7 +28,7 @@ plots: [latency over throughput, throughput over replicas, throughput over time]
 `,
   }),
   lie: ({ file }) => ({
-    next: [`bft byzantine 1 ./${file}`, `bft sim run --liars 1 --behaviour ./${file} --seeds 100`],
+    next: [bft`byzantine 1 ./${file}`.typed(), bft`sim run --liars 1 --behaviour ./${file} --seeds 100`.typed()],
     text: `/**
  * Gives clients a wrong answer, and sends nothing to the last replica.
  *
@@ -52,12 +54,16 @@ test("the last replica hears nothing, and the others hear the truth", () => {
 `,
   }),
   protocol: ({ file, source, isTypeScript }) => ({
-    next: [`bft test ./${file}`, `bft sim run --protocol ./${file} --seeds 100`, `bft up --protocol ./${file}`],
+    next: [
+      bft`test ./${file}`.typed(),
+      bft`sim run --protocol ./${file} --seeds 100`.typed(),
+      bft`up --protocol ./${file}`.typed(),
+    ],
     text: source,
     test: protocolTest(file, source, isTypeScript),
   }),
   scenario: ({ name, file }) => ({
-    next: [`bft compare ${file} --sim`, `bft scenario run ${file}`],
+    next: [bft`compare ${file} --sim`.typed(), bft`scenario run ${file}`.typed()],
     text: `name: ${name}
 about: The leader crashes, and the others go on without it.
 steps:
@@ -70,7 +76,11 @@ steps:
 `,
   }),
   service: ({ file }) => ({
-    next: [`bft up --service ./${file}`, 'bft submit "vote ann"', `bft sim run --service ./${file} --seeds 100`],
+    next: [
+      bft`up --service ./${file}`.typed(),
+      `${bft`submit`} "vote ann"`,
+      bft`sim run --service ./${file} --seeds 100`.typed(),
+    ],
     text: `/**
  * Counts votes. Every replica runs this for every operation, in the same order.
  * Keep everything in the store: variables are lost after each operation.
@@ -104,7 +114,7 @@ test("two votes are counted", () => {
 
 /** A classic needs no test of its own, because `bft test` tries all its runs. */
 export const classicTemplate: Template = ({ file, source }) => ({
-  next: [`bft test ./${file}`, `bft up --protocol ./${file}`],
+  next: [bft`test ./${file}`.typed(), bft`up --protocol ./${file}`.typed()],
   text: source,
 });
 

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { typeCheckOf, withTypes } from "./typescript.js";
 
 const SOURCE = `import type { ValidatorLie } from "bft-cli/node";
@@ -18,8 +19,11 @@ export default {
 
 /** The files of `bft new lie --node` by name, and the commands to try. */
 export function newValidatorLie(name: string, ending = "ts") {
-  if (ending !== "ts") throw misuse(`the example of a validator's lie is in TypeScript; try: bft new lie ${name}.ts --node`);
+  if (ending !== "ts") throw misuse(`the example of a validator's lie is in TypeScript; try: ${bft`new lie ${name}.ts --node`}`);
   const file = `${name}.ts`;
-  const test = `bft test --node cometbft --app ./my-app --faults app-lie --behaviour ./${file}`;
-  return { texts: withTypes(file, SOURCE, "node"), next: [`bft byzantine 1 ./${file}`, "bft check", test, typeCheckOf(file)] };
+  const test = bft`test --node cometbft --app ./my-app --faults app-lie --behaviour ./${file}`.typed();
+  return {
+    texts: withTypes(file, SOURCE, "node"),
+    next: [bft`byzantine 1 ./${file}`.typed(), bft`check`.typed(), test, typeCheckOf(file)],
+  };
 }

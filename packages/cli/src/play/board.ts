@@ -1,7 +1,7 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { asMisuse, CliError, misuse, writingTo } from "@bft/basics/cli-error";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
 import type { Counterexample } from "@bft/counterexamples";
@@ -66,7 +66,7 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
   const copied = template && `there is no ${template.named}, so the board uses a new copy of that template: ${template.copy}`;
   const preface = copied === null ? [] : [[span(copied)]];
   if (plan.inputs !== undefined)
-    throw misuse(`a single-shot protocol has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
+    throw misuse(`a single-shot protocol has no board; draw this run with: ${bft`sim replay ${file} --page run.html`}`);
   const playable = (page: string, notes: readonly Line[] = []) => ({
     page,
     hash: "",
@@ -114,7 +114,7 @@ function retrialFor(checker: string, { protocol, without = [] }: Plan, stale: St
     isUnchecked: without.includes(checker) || uncheckedIn(stale?.reason ?? null) !== null,
     misfit: hasLeftScript(stale) && !isUnconfirmed ? stale : null,
     isUnconfirmed,
-    search: `bft test ${shellWord(protocol)}`,
+    search: bft`test ${protocol}`.typed(),
   };
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { CliError, misuse, reasonOf, writingTo } from "@bft/basics/cli-error";
-import { shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
 import { verdictText } from "@bft/cluster/classic/words";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { capital, isCustomModule } from "@bft/core";
@@ -63,7 +63,7 @@ function gamePage(protocol: string, classic: Classic, lie: string | undefined): 
   const level = LEVELS.findIndex((each) => each.classic === classic) + 1;
   if (level === 0)
     throw new RangeError(
-      `of the single-shot protocols, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`,
+      `of the single-shot protocols, the page plays only oral-messages and dolev-strong; watch this one with: ${bft`up --protocol ${protocol}`}`,
     );
   if (lie !== undefined) throw new RangeError(`with ${protocol}, you choose the lies on the page; omit --behaviour`);
   return pageAt(addressOfLevel(level));
@@ -105,7 +105,7 @@ export function labPage(protocol: string | undefined, lie: string | undefined): 
     const classic = protocol === undefined ? null : classicNamed(protocol);
     if (protocol !== undefined && classic !== null) return gamePage(protocol, classic, lie);
     if (protocol !== undefined && protocolNamed(protocol).hasLinks)
-      throw new RangeError(`the page cannot show a DAG; watch one with: bft up --protocol ${protocol}`);
+      throw new RangeError(`the page cannot show a DAG; watch one with: ${bft`up --protocol ${protocol}`}`);
     if (lie !== undefined) behaviourOf(DEFAULT_PROTOCOL, lie);
   } catch (error) {
     throw error instanceof RangeError ? misuse(error.message) : error;

@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, fit, missingText, printable, shorten } from "@bft/basics/format";
 import { type Effect, type Input, type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
@@ -116,7 +117,7 @@ export function inputLines(seen: ShownInput, width: number): readonly Line[] {
   if (divergence !== null) {
     lines.push(...paragraph(`the recorded effects are different: ${kindsText(divergence.recordedKinds)}`, width, "bad"));
     if (divergence.thrown !== null) lines.push(...paragraph(`it throws: ${divergence.thrown}`, width, "bad"));
-    lines.push(...paragraph(`for details: bft replay ${replica} --run ${life}`, width));
+    lines.push(...paragraph(`for details: ${bft`replay ${replica} --run ${life}`}`, width));
   }
   if (status === null) return lines;
   const state = machineStateLines(status, protocol, width - INDENT).map((row) => [span(" ".repeat(INDENT)), ...row]);

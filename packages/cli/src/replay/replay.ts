@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { clockTime, counted, printable, timeSpan } from "@bft/basics/format";
 import { isHere } from "@bft/cluster/folder/cluster";
@@ -30,9 +31,9 @@ export function nothingRecorded({ dir, cluster, replica, life }: ReplayWish): Cl
   const what = life === null ? "nothing" : `no run ${life}`;
   const error = (hint: string) => new CliError("nothing-recorded", `${what} of replica ${replica} is recorded; ${hint}${at}`, 2);
   if (cluster.trace === "off")
-    return error(`the cluster runs with --trace off; to record from now on: bft down${at}, then bft up --trace full`);
-  if (life === null) return error(`to begin a recording: bft restart ${replica}`);
-  return error(`to see all recorded runs: bft replay ${replica}`);
+    return error(`the cluster runs with --trace off; to record from now on: ${bft`down`}${at}, then ${bft`up --trace full`}`);
+  if (life === null) return error(`to begin a recording: ${bft`restart ${replica}`}`);
+  return error(`to see all recorded runs: ${bft`replay ${replica}`}`);
 }
 
 /** What it takes to put a replica's inputs and effects into words. */
@@ -132,7 +133,7 @@ function divergenceLines({ life, lastDone }: ReplayedLife, report: ReplayReport,
     ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, report)}`, width, "bad"),
     ...texts.flatMap((text) => paragraph(text, width, "plain", span("  "))),
     ...paragraph(
-      `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: bft replay ${replica} --run ${life} --to ${number} --json${dirFlag}. Keep the cluster's folder, but do not publish it: it contains secret keys.`,
+      `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: ${bft`replay ${replica} --run ${life} --to ${number} --json`}${dirFlag}. Keep the cluster's folder, but do not publish it: it contains secret keys.`,
       width,
     ),
     [],
@@ -201,7 +202,7 @@ export function kindsText(kinds: readonly string[]): string {
 export function notDoneText({ notDone, inputsGone, inputs, inputsDone }: ReplayedLife, replica: number, at: string): string {
   const { kind, detail } = notDone ?? {};
   if (kind === "beginning-gone")
-    return `its first ${counted(inputsGone, "input")} were deleted to save space, and a run can be replayed only from its beginning; to begin a new run: bft restart ${replica}${at}`;
+    return `its first ${counted(inputsGone, "input")} were deleted to save space, and a run can be replayed only from its beginning; to begin a new run: ${bft`restart ${replica}`}${at}`;
   if (kind === "base-too-large") return "its initial state was too large to record";
   if (kind === "unknown-protocol") return "this version of bft does not know its protocol";
   const where = inputsDone > 0 && inputsDone < inputs ? ` after input ${inputsDone}` : "";

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { counted, fit, printable, replicasNamed } from "@bft/basics/format";
 import { sparedTexts } from "@bft/cluster/folder/spared-text";
 import { sizeText } from "@bft/cluster/folder/stakes";
@@ -148,7 +149,7 @@ export function questionListLines(questions: readonly Scenario[], columns: numbe
     paragraph(questionIn(about), columns, "plain", span(fit(name, width), "strong")),
   );
   const title = paragraph("question about the running PBFT", columns, "dim", span(fit("name", width), "dim"));
-  return [...title, ...rows, ...paragraph("see an answer: bft scenario run <name>", columns, "dim")];
+  return [...title, ...rows, ...paragraph(`see an answer: ${bft`scenario run <name>`}`, columns, "dim")];
 }
 
 /** A scenario that answers a question has it as the first paragraph of `about`. */

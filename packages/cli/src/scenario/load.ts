@@ -1,8 +1,8 @@
-import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { decodeText } from "@bft/basics/decode";
-import { namesIn } from "@bft/basics/files";
+import { namesIn, readUpTo } from "@bft/basics/files";
 import { counted, printable } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { requireLog } from "@bft/core/protocols";
@@ -47,9 +47,9 @@ function fileOf(name: string, nodes: Nodes): string {
   if (question !== undefined) return question;
   if (shippedNames(FOR_NODES).includes(name)) {
     if (nodes !== undefined) return path.join(FOR_NODES, `${name}.yaml`);
-    throw misuse(`the scenario ${name} is made for nodes; try: bft scenario run ${name} --node cometbft`);
+    throw misuse(`the scenario ${name} is made for nodes; try: ${bft`scenario run ${name} --node cometbft`}`);
   }
-  const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
+  const advice = `to see all scenarios: ${bft`scenario list`}; to run your own file, include its extension, such as mine.yaml`;
   throw new CliError(
     "no-scenario",
     `there is no scenario "${printable(name)}"${didYouMean(name, [...names, ...questions.keys()])}; ${advice}`,
@@ -60,10 +60,7 @@ function fileOf(name: string, nodes: Nodes): string {
 export async function loadScenario(nameOrFile: string, report?: Report, guest?: string, nodes?: Nodes): Promise<Scenario> {
   if (guest !== undefined) asMisuse(() => requireLog(guest));
   const file = fileOf(nameOrFile, nodes);
-  const bytes = await readFile(file).catch((error: Error) => {
-    throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
-  });
-  const text = textOf(file, bytes);
+  const text = textOf(file, bytesOf(file));
   const usual = parseScenario(text, null, nodes);
   if (guest !== undefined && usual.ok && usual.scenario.plays.length === 1)
     throw misuse(`the scenario ${usual.scenario.name} is made for ${usual.scenario.plays[0]?.protocol} alone; use another one`);
@@ -73,8 +70,16 @@ export async function loadScenario(nameOrFile: string, report?: Report, guest?: 
   return parsed.scenario;
 }
 
-function textOf(file: string, bytes: Buffer): string {
-  if (bytes.length > FILE_BYTES_MAX) throw invalidFile("scenario", file, `it is too large (${bytes.length} bytes)`);
+function bytesOf(file: string): Buffer | null {
+  try {
+    return readUpTo(file, FILE_BYTES_MAX);
+  } catch (error) {
+    throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
+  }
+}
+
+function textOf(file: string, bytes: Buffer | null): string {
+  if (bytes === null) throw invalidFile("scenario", file, `it is too large (the limit is ${FILE_BYTES_MAX} bytes)`);
   try {
     return decodeText(bytes);
   } catch (error) {

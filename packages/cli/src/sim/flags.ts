@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { distinct, truthy } from "@bft/core";
 import { flagsFor, listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 
@@ -23,7 +24,10 @@ export const pinFlags = flagsFor("the simulation", {
     'how the liars lie: a name from bft byzantine --list, a file that defines your own lie, or "any"',
     "<name|./file.js>",
   ),
-  set: listFlag("set any option, such as drop=0.3; can be repeated; to see all options: bft sim run --list", "<option=value>"),
+  set: listFlag(
+    `set any option, such as drop=0.3; can be repeated; to see all options: ${bft`sim run --list`}`,
+    "<option=value>",
+  ),
   without: withoutFlag,
 });
 

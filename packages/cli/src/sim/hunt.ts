@@ -1,5 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
 import { compileLess } from "@bft/testing/base/compiler";
@@ -121,7 +122,7 @@ function runnerOf(thread: SeedRunner, pins: PinTexts): SeedRunner {
       refuseIfUnrunnable(error);
       if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
       const what = `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`;
-      throw new CliError("simulator-failed", `${what}; to reproduce it: bft sim replay ${flagsToRepeat(seed, like, pins)}`);
+      throw new CliError("simulator-failed", `${what}; to reproduce it: ${bft`sim replay`} ${flagsToRepeat(seed, like, pins)}`);
     });
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { bft } from "@bft/basics/commands";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { isLitter } from "@bft/basics/files";
 import { counted, printable } from "@bft/basics/format";
@@ -93,6 +94,6 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   if (first === undefined && flags.strict && stale.length > 0) return 1;
   if (first === undefined) return hasUnconfirmedStall ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
-  output.hint(`to see the report: bft sim replay ${shellWord(first)}${program}`);
+  output.hint(`to see the report: ${bft`sim replay ${first}`}${program}`);
   return 1;
 }

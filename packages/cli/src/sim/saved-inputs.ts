@@ -1,9 +1,11 @@
 // The file of `bft sim replay --save-inputs` has the lines that one process has read, each with its answer in a further
 // field. So any program can read it on standard input. A restart is a new process, whose `init` line has all that was
 // on its disk, so a file has only one start.
+
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -37,7 +39,7 @@ export type SavedInputs = Readonly<Record<"replica" | "start" | "starts" | "inpu
 
 /** The row that follows `replay it`, if the subject is a program. */
 export function debugRows(protocol: string, replayArguments: string, name: string): readonly string[] {
-  return isProgram(protocol) ? [`  debug it   bft sim replay ${replayArguments} --save-inputs testdata/${name}.jsonl`] : [];
+  return isProgram(protocol) ? [`  debug it   ${bft`sim replay`} ${replayArguments} --save-inputs testdata/${name}.jsonl`] : [];
 }
 
 export function debugHint({ replica }: DecisiveStep): string {

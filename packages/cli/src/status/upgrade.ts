@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { replicasNamed } from "@bft/basics/format";
 import { heldBy } from "@bft/cluster/folder/stakes";
@@ -22,7 +23,7 @@ export function upgradeLines(model: ClusterModel, { serves }: Verdict): readonly
       `${missing}, so leaders don't follow stake yet`,
       `if that lasts, run all replicas with this release and without lies, or ${rescue(model, serves ? null : latest)}`,
     );
-  const replace = ids.length > facts.faults ? "" : `, or replace ${each}: bft replace ${ids[0]}${dirFlag(facts.dir)}`;
+  const replace = ids.length > facts.faults ? "" : `, or replace ${each}: ${bft`replace ${ids[0]}`}${dirFlag(facts.dir)}`;
   return warning(
     `${missing}, so the rules of an earlier release still hold`,
     `if that lasts, restart ${them} with this release${replace}`,
@@ -55,7 +56,7 @@ function latestOf({ replicas }: ClusterModel): Reporter | undefined {
 /** @param source null if the cluster can still agree on a backup */
 function rescue({ facts }: ClusterModel, source: Reporter | null): string {
   const from = source === null ? "" : ` --from ${source.id}`;
-  return `save the data for a new cluster: bft backup rescued.backup${from}${dirFlag(facts.dir)}`;
+  return `save the data for a new cluster: ${bft`backup rescued.backup`}${from}${dirFlag(facts.dir)}`;
 }
 
 function warning(what: string, next: string): readonly Line[] {

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { submitAndRemember } from "@bft/cluster/check/classic";
 import type { Cluster } from "@bft/cluster/folder/cluster";
@@ -57,7 +58,7 @@ function wasTooSlow({ verdict, liars, down, faults }: InstanceRun): boolean {
 
 async function remedyFor(cluster: Cluster): Promise<string> {
   const at = dirFlag(cluster.dir);
-  if (hasFaultyLinks(await lookAt(cluster, BRIEFLY_MS))) return `heal the links with: bft heal${at}`;
+  if (hasFaultyLinks(await lookAt(cluster, BRIEFLY_MS))) return `heal the links with: ${bft`heal`}${at}`;
   const longerMs = 4 * (cluster.config.roundMs ?? DEFAULT_ROUND_MS);
-  return `if this computer is busy, allow more time: bft down${at}, then bft up --round ${longerMs}ms${at}`;
+  return `if this computer is busy, allow more time: ${bft`down`}${at}, then ${bft`up --round ${longerMs}ms`}${at}`;
 }

@@ -7,6 +7,9 @@ import { TooLargeForNodes } from "@bft/cluster/running/nodes/submit";
 import type { OperationResult } from "@bft/core";
 import { refuseOddSpace } from "../command-line/pasted.js";
 
+/** No cluster takes an operation that fills such a line, even in UTF-16. */
+const LINE_BYTES_MAX = 4 << 20;
+
 /** The operations that `bft submit -` reads, one per line, and how far the cluster has answered them. */
 export class InputLines {
   readonly #input: Readable;
@@ -80,7 +83,12 @@ function atLine<Failure extends Error>(number: number, failure: Failure): Failur
 async function* linesOf(input: AsyncIterable<Buffer | string>): AsyncGenerator<string> {
   const decoder = new LineDecoder();
   try {
-    for await (const piece of input) yield* decoder.add(Buffer.from(piece as string));
+    for await (const piece of input) {
+      yield* decoder.add(Buffer.from(piece as string));
+      if (decoder.lineBytes <= LINE_BYTES_MAX) continue;
+      const why = `this line has more than ${LINE_BYTES_MAX >> 20} MB, which is too large for an operation; write one operation per line`;
+      throw atLine(decoder.count + 1, new CliError("operation-too-large", why));
+    }
     yield* decoder.end();
   } catch (error) {
     throw error instanceof TextError ? new CliError("not-text", `standard input cannot be read: ${error.message}`) : error;

@@ -1,8 +1,8 @@
 import { misuse } from "@bft/basics/cli-error";
-import { dirFlag } from "@bft/basics/errors";
+import type { Place, SuggestedCommand } from "@bft/basics/commands";
 import { printable } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { exampleOperations, quoted, submitToTry } from "@bft/cluster/folder/examples";
+import { exampleOperations, submitCommand, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
 import { type SubmitOutcome, serviceInUse } from "@bft/replica";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
@@ -23,9 +23,7 @@ export function refuseSlips({ dir, config }: Cluster, operations: readonly strin
   }
   const isBuiltIn = SERVICES.get(name)?.usage === usage;
   const refuse = (why: string, meant: readonly string[]) =>
-    misuse(
-      `${why}: bft submit${flags}${dirFlag(dir)} ${meant.map((each) => quoted(isBuiltIn ? asKnown(each, forms) : each)).join(" ")}`,
-    );
+    misuse(`${why}: ${submitCommand({ dir }, isBuiltIn ? meant.map((each) => asKnown(each, forms)) : meant, flags)}`);
   // A user's service can have operations that its usage omits.
   const [first = "", second] = operations;
   const isStrange = isBuiltIn && second !== undefined && !forms.has(first) && !first.includes(" ");
@@ -39,27 +37,28 @@ export function refuseSlips({ dir, config }: Cluster, operations: readonly strin
 export function hintAbout(
   cluster: Cluster,
   { operations, results }: Pick<SubmitOutcome, "operations" | "results">,
+  place: Place = "shell",
 ): string | null {
   for (const [index, operation] of operations.entries()) {
-    const hint = results[index]?.ok ? storedSignHint(cluster, operation) : refusalHint(cluster, operation);
+    const hint = results[index]?.ok ? storedSignHint(cluster, operation, place) : refusalHint(cluster, operation, place);
     if (hint !== null) return hint;
   }
   return null;
 }
 
 /** The value of `set` is the rest of the line, so `set x = 5` stores `= 5`. */
-function storedSignHint({ dir, config }: Cluster, operation: string): string | null {
+function storedSignHint({ dir, config }: Cluster, operation: string, place: Place): string | null {
   const [, key, stored, meant] = /^set (\S+) (:?= +(\S.{0,80}))$/.exec(operation) ?? [];
   if (key === undefined || config.service !== "kv" || config.module !== null) return null;
-  const instead = `bft submit${dirFlag(dir)} ${quoted(`set ${key} ${meant}`)}`;
+  const instead = submitCommand({ dir }, [`set ${key} ${meant}`]).typed(place);
   return printable(`this has stored "${stored}", because set needs no equals sign; try: ${instead}`);
 }
 
-function refusalHint(cluster: Cluster, operation: string): string | null {
+function refusalHint(cluster: Cluster, operation: string, place: Place): string | null {
   const instead = insteadOf(cluster, operation);
   if (instead === null) return null;
   const word = wordOf(operation);
-  return `the replicas agreed to refuse it${whyRefused(cluster, word) || omittedByRefusal(cluster, word)}; try: ${instead}`;
+  return `the replicas agreed to refuse it${whyRefused(cluster, word) || omittedByRefusal(cluster, word)}; try: ${instead.typed(place)}`;
 }
 
 /** The list in kv's refusal is a replicated result. It must stay as it is, or releases would disagree about it. */
@@ -76,11 +75,11 @@ function whyRefused({ dir, config }: Cluster, word: string): string {
 }
 
 /** What to submit instead of an operation that the service has refused. Null if the operation looks right. */
-function insteadOf(cluster: Cluster, operation: string): string | null {
+function insteadOf(cluster: Cluster, operation: string): SuggestedCommand | null {
   const { name, usage } = serviceInUse(cluster.dir, cluster.config);
   const forms = formsIn(usage);
   const meant = SERVICES.get(name)?.usage === usage ? asKnown(operation, forms) : operation;
-  if (meant !== operation) return `bft submit${dirFlag(cluster.dir)} ${quoted(meant)}`;
+  if (meant !== operation) return submitCommand(cluster, [meant]);
   const isRight = forms.has(wordOf(operation)) && isComplete(operation, forms);
   return isRight || exampleOperations(cluster).length === 0 ? null : submitToTry(cluster);
 }

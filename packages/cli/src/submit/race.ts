@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { printable } from "@bft/basics/format";
 import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
@@ -23,7 +24,7 @@ export function refuseUnfitRace(cluster: AnyCluster, operations: readonly string
   const { protocol } = cluster.config;
   if (classicNamed(protocol) !== null) throw misuse(`${protocol} is a single-shot protocol, and has no clients; omit --race`);
   if (operations.length >= 2 && operations.length <= RIVALS_MAX && !operations.includes("-")) return;
-  const example = 'bft submit --race "cas seat free Alice" "cas seat free Bob"';
+  const example = `${bft`submit --race`} "cas seat free Alice" "cas seat free Bob"`;
   throw misuse(`--race needs 2 to ${RIVALS_MAX} operations in quotes, such as: ${example}`);
 }
 
@@ -101,7 +102,7 @@ export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQ
     // A fork can take until now to show.
     if (isLiedAbout) standing = await standingOf(cluster);
     for (const hint of outcomes.flatMap((outcome) => hintAbout(cluster, outcome) ?? [])) output.hint(hint);
-    output.hint(`to compare what the replicas have executed: bft status --log${dirFlag(cluster.dir)}`);
+    output.hint(`to compare what the replicas have executed: ${bft`status --log`}${dirFlag(cluster.dir)}`);
   }
   warnOfFork(cluster, output, standing.fork);
   const accepted = outcomes.filter(({ results }) => results.every(({ ok }) => ok));

@@ -1,7 +1,7 @@
 import { asciiOf, cut, printable, widthOf } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import chalk from "chalk";
-import { asTyped, piecesOf } from "./commands.js";
+import { piecesOf } from "./commands.js";
 import { wrapped } from "./rows.js";
 
 export type Tone = keyof typeof styles;
@@ -54,7 +54,7 @@ export function fitLine(line: Line, columns: number): Line {
 /** Rows after the first are indented by the label's width plus `more` columns. */
 export function paragraph(text: string, columns: number, tone: Tone = "plain", label = span(""), more = 0): readonly Line[] {
   const indent = widthOf(label.text) + more;
-  return wrapped(asTyped(printable(text)), Math.max(20, columns - indent)).map((row, index) => [
+  return wrapped(printable(text), Math.max(20, columns - indent)).map((row, index) => [
     index === 0 ? label : span(" ".repeat(indent)),
     span(row, tone),
   ]);

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { counted, timeSpan } from "@bft/basics/format";
 import { distinct, groupBy, listed, truthy } from "@bft/core";
@@ -49,22 +50,18 @@ export function entryLines(
   const told = counterexample.length > 0 ? withTones(counterexample) : what.split("\n").map((text) => [span(text)]);
   if (live !== undefined) {
     const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
-    return [
-      ...told,
-      [span(`  logs       ${logs}`)],
-      [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)],
-    ];
+    return [...told, [span(`  logs       ${logs}`)], [span(`  play it    ${bft`scenario run ${file}`}${live.scenarioFlags}`)]];
   }
   const subject = transcriptArguments(file, protocol);
-  const play = singleShot === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
+  const play = singleShot === undefined ? [[span(`  play it    ${bft`play`} ${subject}`)]] : [];
   const excuse = counterexample.length > 0 ? [] : [[span(NOT_DESCRIBED, "dim")]];
   return [
     ...told,
     ...excuse,
-    ...(unshrunk === true ? [[span(`  shrink it  bft sim shrink ${subject} --replace`)]] : []),
+    ...(unshrunk === true ? [[span(`  shrink it  ${bft`sim shrink`} ${subject} --replace`)]] : []),
     ...play,
-    [span(`  watch it   bft dashboard ${subject}`)],
-    [span(`  replay it  bft sim replay ${subject}`)],
+    [span(`  watch it   ${bft`dashboard`} ${subject}`)],
+    [span(`  replay it  ${bft`sim replay`} ${subject}`)],
     ...debugRows(protocol, subject, id).map((row) => [span(row)]),
   ];
 }
@@ -72,8 +69,8 @@ export function entryLines(
 function briefLines({ protocol, live }: TestVerdict, { what, file }: ReportedFinding): readonly Line[] {
   const command =
     live === undefined
-      ? `  replay it  bft sim replay ${transcriptArguments(file, protocol)}`
-      : `  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`;
+      ? `  replay it  ${bft`sim replay`} ${transcriptArguments(file, protocol)}`
+      : `  play it    ${bft`scenario run ${file}`}${live.scenarioFlags}`;
   return [[span(what.split("\n", 1)[0] ?? "")], [span(command)]];
 }
 
@@ -85,7 +82,7 @@ function transcriptArguments(file: string, protocol: string): string {
 function unfinishedText({ outcome, unconfirmedRuns, replays, tried, protocol, live }: TestVerdict): string | false {
   if (outcome !== "passed" || live !== undefined) return false;
   const run = unconfirmedRuns.find(({ unjudged }) => unjudged !== undefined);
-  if (run !== undefined) return `play the run without a budget: bft sim replay ${transcriptArguments(run.file, protocol)}`;
+  if (run !== undefined) return `play the run without a budget: ${bft`sim replay`} ${transcriptArguments(run.file, protocol)}`;
   // A replay can't tell a fix from a change that only moves the bug, such as another order of leaders.
   const passed = hasTriedAnything(tried) ? 0 : replays.filter((replay) => replay.outcome === "passed").length;
   const runs = passed === 1 ? "only this one run passes" : `only these ${passed} runs pass`;

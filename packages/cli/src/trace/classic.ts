@@ -1,4 +1,5 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { prefixed } from "@bft/basics/format";
 import { readInstances } from "@bft/cluster/classic/follow";
@@ -19,7 +20,9 @@ export function traceInstances(cluster: Cluster, classic: Classic, flags: Flags,
   const { protocol } = cluster.config;
   if (flags.view !== undefined) throw misuse(`${protocol} has no views; choose an instance with --seq`);
   if (formatOf(flags.format ?? null, file) !== (file === null ? "text" : "html"))
-    throw misuse(`${protocol} is drawn in the terminal or as a page; try: bft trace --output rounds.html${dirFlag(cluster.dir)}`);
+    throw misuse(
+      `${protocol} is drawn in the terminal or as a page; try: ${bft`trace --output rounds.html`}${dirFlag(cluster.dir)}`,
+    );
   const runs = chosenRuns(cluster, classic, flags);
   if (file !== null) {
     const page = roundsPage(classic, runs);

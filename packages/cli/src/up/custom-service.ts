@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
 import { fromHere } from "@bft/basics/format";
 import { isCustomModule } from "@bft/core";
@@ -10,7 +11,7 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
   const changed = changedSource(dir, module);
   if (!changed) return null;
   const main = shellWord(fromHere(path.resolve(dir, sourcesInUse(dir, module)[0]?.path ?? "")));
-  const next = `to change the code and keep the data: bft service upgrade ${main}${dirFlag(dir)}`;
+  const next = `to change the code and keep the data: ${bft`service upgrade`} ${main}${dirFlag(dir)}`;
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
 }
 
@@ -20,7 +21,7 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
  */
 export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "protocol">): string | null {
   if (!isCustomModule(protocol) || !existsSync(protocol) || isSame(protocol, new ClusterPaths(dir).protocol)) return null;
-  const next = `to use the new one, and delete the data: bft up --protocol ${shellWord(protocol)} --fresh${dirFlag(dir)}`;
+  const next = `to use the new one, and delete the data: ${bft`up --protocol ${protocol} --fresh`}${dirFlag(dir)}`;
   return `${protocol} has changed, but this cluster still uses the old version; ${next}`;
 }
 

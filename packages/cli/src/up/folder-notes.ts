@@ -1,7 +1,9 @@
 // What `bft up` tells the user about the surroundings of a cluster.
+
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { distinct, listed } from "@bft/core";
@@ -29,7 +31,7 @@ export function exposedKeysNote(dir: string): string | null {
     const folders = distinct(tracked.map((file) => shellWord(path.join(dir, file.split("/")[0] ?? ""))));
     // This lists only the files that git now ignores, so the user's own stay.
     const remove = `git ls-files -ciz --exclude-standard ${folders.join(" ")} | xargs -0 git rm --cached`;
-    const next = `to keep them out of later commits: ${remove}; if others have seen them: bft up --fresh${dirFlag(dir)}`;
+    const next = `to keep them out of later commits: ${remove}; if others have seen them: ${bft`up --fresh`}${dirFlag(dir)}`;
     return `git tracks secret keys of this cluster; ${next}`;
   }
   if (keysIn("--others", "--exclude-standard").length === 0) return null;
@@ -47,5 +49,5 @@ function filesInGit(dir: string, flags: readonly string[]): readonly string[] {
 
 export function otherClusterNote(dir: string): string | null {
   const other = clusterNearby(dir);
-  return other?.isRunning ? `another cluster is running in ${other.dir}; to stop it: bft down${dirFlag(other.dir)}` : null;
+  return other?.isRunning ? `another cluster is running in ${other.dir}; to stop it: ${bft`down`}${dirFlag(other.dir)}` : null;
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { sizeWarning } from "@bft/cluster/classic/size";
@@ -107,8 +108,9 @@ async function leaveRunning(start: Start): Promise<boolean> {
     voting < quorum
       ? `no quorum: ${voters.length} of ${of} replicas can vote${stakeNote(system, voting)}, and ${quorum} are needed`
       : up;
-  const back = failed.length === 0 ? "" : `; restart ${replicasNamed(failed)} with: bft restart ${idsOf(failed).join(",")}${at}`;
-  output.note(span(`${what}${back}; watch: bft dashboard${at}; stop: bft down${at}`, voting < quorum ? "bad" : "dim"));
+  const back =
+    failed.length === 0 ? "" : `; restart ${replicasNamed(failed)} with: ${bft`restart ${idsOf(failed).join(",")}`}${at}`;
+  output.note(span(`${what}${back}; watch: ${bft`dashboard`}${at}; stop: ${bft`down`}${at}`, voting < quorum ? "bad" : "dim"));
   return voting >= quorum;
 }
 
@@ -149,7 +151,7 @@ async function stayWith({ cluster, output }: Start, showsDashboard: boolean, unt
     return runDashboard(cluster, true, until);
   }
   output.hint(
-    `in another terminal, try: ${isNodes(cluster) ? `bft status${dirFlag(cluster.dir)}` : submitToTry(cluster)}; Ctrl-C stops the cluster`,
+    `in another terminal, try: ${isNodes(cluster) ? `${bft`status`}${dirFlag(cluster.dir)}` : submitToTry(cluster)}; Ctrl-C stops the cluster`,
   );
   return printFeed(cluster, output, until);
 }
@@ -159,10 +161,10 @@ async function stop({ cluster, end, output }: Start, lifeline: Lifeline, signals
   const { dir } = cluster;
   const byDown = end.isDownAsked();
   const stopped = await stopOwn(cluster, lifeline, signals.second);
-  const next = `bft up${dirFlag(dir)} continues with the data in ${dir}`;
+  const next = `${bft`up`}${dirFlag(dir)} continues with the data in ${dir}`;
   if (byDown) output.note(`stopped by bft down; ${next}`);
   else if (stopped !== null) output.note(`stopped ${counted(stopped.length, "replica")}; ${next}`);
-  else if (clusterExists(dir)) output.note(`this command no longer controls the cluster; see: bft status${dirFlag(dir)}`);
+  else if (clusterExists(dir)) output.note(`this command no longer controls the cluster; see: ${bft`status`}${dirFlag(dir)}`);
   else output.note(`${dir} was moved or deleted, so its replicas stop; after a move, bft up continues in the new place`);
   output.object({ event: "down", stopped: stopped ?? [] });
 }

@@ -61,7 +61,7 @@ describe("the scenario loader", () => {
     const file = path.join(folder, "large.yaml");
     await writeFile(file, "#".repeat((1 << 20) + 1));
     expect((await refusal(loadScenario(file))).message).to.match(
-      /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\); docs\/reference\/scenarios\.md describes the format$/,
+      /large\.yaml is not a valid scenario: it is too large \(the limit is 1048576 bytes\); docs\/reference\/scenarios\.md describes the format$/,
     );
   });
 

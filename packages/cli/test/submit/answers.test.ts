@@ -32,6 +32,11 @@ describe("what bft submit says about its answers", () => {
     expect(hintFor("set x")).not.to.contain("incr");
   });
 
+  it("suggests the bare operation at the dashboard's prompt", () => {
+    const outcome = { operations: ["set x = it's $5"], results: [{ ok: true, value: "ok" }] };
+    expect(hintAbout(cluster, outcome, "prompt")).to.match(/; try: set x it's \$5$/);
+  });
+
   it("includes each rival of a race, whatever errors the earlier rivals have", async () => {
     const outcome = { results: [{ ok: true, value: "ok" }], seq: 1, view: 0, agreed: [], disagreed: [], silent: [] };
     const answered = { ...outcome, operations: ["set x 3"], client: 2, timestamp: 1, ordered: true, latencyMs: 1 };

@@ -17,6 +17,16 @@ describe("bft submit", () => {
     expect(await read("set x 1\n\n  get x  \r\n# a comment\nset y 2")).to.deep.equal(["set x 1", "get x", "set y 2"]);
   });
 
+  it("refuses an endless line", async () => {
+    function* endless() {
+      yield "set x 1\n";
+      for (;;) yield "a".repeat(1 << 16);
+    }
+    const requests = new InputLines(Readable.from(endless())).requestsUntil(new AbortController().signal);
+    expect((await requests.next()).value).to.deep.equal(["set x 1"]);
+    expect(String(await requests.next().catch((error) => error))).to.contain("line 2: this line has more than 4 MB");
+  });
+
   it("names the lines that were executed, refused or too large", async () => {
     const input = new InputLines(Readable.from(["# a comment\nset x 1\n\nput y\nset z 3\nset large 4\n"]));
     for await (const _ of input.requestsUntil(new AbortController().signal));

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { replicasNamed } from "@bft/basics/format";
 import { getOrCreate, groupBy, itemAtStake, requestText, stakeOf, type TraceEvent, without } from "@bft/core";
 import type { Acknowledged } from "@bft/replica";
@@ -64,8 +65,8 @@ export class Durability {
 
     const told = `requests were answered up to sequence number ${last}`;
     if (holders.length > 0)
-      return orUnknown(checked, `${told}, but that shows only at ${replicasNamed(holders)}; see: bft status`);
-    if (honest.length === 0) return orUnknown(checked, "no honest replica answers; see: bft status");
+      return orUnknown(checked, `${told}, but that shows only at ${replicasNamed(holders)}; see: ${bft`status`}`);
+    if (honest.length === 0) return orUnknown(checked, `no honest replica answers; see: ${bft`status`}`);
     const reached = Math.max(...honest.map(lastExecutedBy));
     const lacking = `${told}, but the state of ${replicasNamed(honest)} ends at ${reached}`;
     // A replica that has lost only unsynced records still has the proposal for which it has voted.
@@ -73,7 +74,7 @@ export class Durability {
       (replica) => !isHonest(replica) || replica.status.machine.slots.some(({ seq, prePrepared }) => seq >= last && prePrepared),
     );
     if (mightHave.length > 0)
-      return orUnknown(checked, `${lacking}; ${replicasNamed(mightHave)} might still have the rest; see: bft status`);
+      return orUnknown(checked, `${lacking}; ${replicasNamed(mightHave)} might still have the rest; see: ${bft`status`}`);
     return violated(checked, `${lacking}, so the later requests are lost`, { seq: reached + 1, mightRecover: true });
   }
 

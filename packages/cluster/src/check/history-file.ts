@@ -2,8 +2,9 @@ import { createReadStream, existsSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { CliError, misuse, whyUnreadable } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { decodeText, jsonProblem } from "@bft/basics/decode";
-import { shellWord, systemCode } from "@bft/basics/errors";
+import { systemCode } from "@bft/basics/errors";
 import { cut } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { SERVICES, type Service } from "@bft/core";
@@ -61,7 +62,7 @@ async function textOf(path: string): Promise<string> {
   const unreadable = (why: string) => new CliError("no-history", `${path} ${why}`, 2);
   const bytes = await buffer(createReadStream(path, { end: FILE_MIB_MAX << 20 })).catch((error) => {
     const inside = systemCode(error) === "EISDIR" ? historyIn(path) : undefined;
-    if (inside !== undefined) throw unreadable(`is a folder; check the history in it: bft check --history ${shellWord(inside)}`);
+    if (inside !== undefined) throw unreadable(`is a folder; check the history in it: ${bft`check --history ${inside}`}`);
     throw unreadable(`cannot be read: ${whyUnreadable(error)}`);
   });
   const head = bytes.toString("latin1", 0, 512);

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
 import type { TraceEvent } from "@bft/core";
 import {
@@ -16,7 +17,7 @@ import { searchLimits } from "./limits.js";
 import { type CheckLine, doubted, line, orUnknown, violated } from "./report.js";
 
 export const NAME = "linearizability";
-const ENDED = "the client histories are full, so later requests are not checked; to continue in a new cluster: bft backup saved";
+const ENDED = `the client histories are full, so later requests are not checked; to continue in a new cluster: ${bft`backup saved`}`;
 const ONE_STATE = "only one replica knows the state before these requests, and it could lie";
 
 type Records = Pick<ClusterTrace, "histories" | "stateAfter" | "otherEngine">;
@@ -74,7 +75,7 @@ export function judged(checked: CheckLine, result: LinearizabilityVerdict): Chec
   const limit = result.limit ?? `${result.steps} steps`;
   return orUnknown(
     checked,
-    `the search for a valid order of ${result.part} gave up after ${limit}; see --budget in: bft check --help`,
+    `the search for a valid order of ${result.part} gave up after ${limit}; see --budget in: ${bft`check --help`}`,
   );
 }
 

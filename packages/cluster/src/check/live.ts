@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { amountText, groupBy, moreThanFaulty, type Staked, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
@@ -8,7 +9,7 @@ import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes }
 import { coreOf } from "../model/quorum.js";
 import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";
 
-const REPAIR = "some links are faulty; heal them with: bft heal";
+const REPAIR = `some links are faulty; heal them with: ${bft`heal`}`;
 
 /** Liveness holds if a quorum of honest, connected replicas is in the same view, and no request is stuck. */
 export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: number): CheckLine {
@@ -25,7 +26,7 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   if (heldBy(now.facts, voters) < needed)
     return orUnknown(
       looked(voters, areHidden ? "answer here" : "take part"),
-      `${now.facts.stakes ? "" : "at least "}${amountText(now.facts, needed, "honest replicas")} must vote; see: bft status`,
+      `${now.facts.stakes ? "" : "at least "}${amountText(now.facts, needed, "honest replicas")} must vote; see: ${bft`status`}`,
     );
   const core = machinesOf(coreOf(now));
   const checked = core.length === 0 ? looked(voters, "are up") : looked(core, "take part");

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { counted, idsOf, replicasNamed } from "@bft/basics/format";
 import {
   distinct,
@@ -182,7 +183,7 @@ function missingIn(summaries: readonly TraceSummary[], { replicas }: ClusterMode
   });
   const untraced = summaries.filter(({ traced }) => !traced);
   if (untraced.length > 0)
-    return `${replicasNamed(untraced)} ran with --trace off, so some events are missing; record them from now on with: bft up --trace full`;
+    return `${replicasNamed(untraced)} ran with --trace off, so some events are missing; record them from now on with: ${bft`up --trace full`}`;
   return gaps.length === 0 ? null : gaps.join("; ");
 }
 

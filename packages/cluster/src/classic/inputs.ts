@@ -1,6 +1,7 @@
 import { misuse } from "@bft/basics/cli-error";
+import { shellOperation } from "@bft/basics/commands";
 import { cut } from "@bft/basics/format";
-import { quoted, range, truthy } from "@bft/core";
+import { range, truthy } from "@bft/core";
 import { type Classic, hasInput, type Value } from "@bft/core/classics";
 import type { Cluster } from "../folder/cluster.js";
 import { submitToTry } from "../folder/examples.js";
@@ -21,7 +22,7 @@ export function inputsIn(text: string, cluster: Cluster, { problem, values }: Cl
     if (value !== undefined) return value;
     const order = ORDERS.indexOf(word.toLowerCase());
     if (order >= 0 && values.includes(order)) return order;
-    throw refusal(`an input of ${protocol} must be ${values.join(" or ")}, not ${quoted(cut(word, WORD_SHOWN))}`);
+    throw refusal(`an input of ${protocol} must be ${values.join(" or ")}, not ${shellOperation(cut(word, WORD_SHOWN))}`);
   });
   const ids = range(replicas.length);
   const needed = ids.filter((id) => hasInput(problem, id)).length;

@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { idsOf } from "@bft/basics/format";
 import { truthy, without } from "@bft/core";
@@ -41,7 +42,7 @@ export async function submitInstance(
     const instances = read();
     const run = instances.run(instance);
     if (run === null && waitedMs > Math.max(ANSWER_MS, overdueMsOf(config, classic)))
-      throw new CliError("no-answer", `no replica has recorded instance ${instance}; see: bft status${dirFlag(dir)}`, 2);
+      throw new CliError("no-answer", `no replica has recorded instance ${instance}; see: ${bft`status`}${dirFlag(dir)}`, 2);
     if (run === null) continue;
     const isDone = run.isSettled && (!awaitsLiars(run) || instances.now - run.lastAt > liarsMs);
     if (isDone || stop?.aborted) return run;
@@ -62,7 +63,7 @@ async function beginInstance({ dir, config }: Cluster, inputs: readonly (Value |
   const connections = await fromEach(running, async (id) => ({ id, admin: await AdminClient.connect(dir, id, ANSWER_MS) }));
   try {
     const statuses = await statusesOnceLinked(connections);
-    if (statuses.length === 0) throw new CliError("no-answer", `no replica can take part; see: bft status${dirFlag(dir)}`, 2);
+    if (statuses.length === 0) throw new CliError("no-answer", `no replica can take part; see: ${bft`status`}${dirFlag(dir)}`, 2);
     const instance = newInstanceNumber(dir, Math.max(...statuses.map(({ machine }) => machine.instance?.number ?? 0)));
     const absent = without(all, ...idsOf(statuses));
     const present = connections.filter(({ id }) => !absent.includes(id));

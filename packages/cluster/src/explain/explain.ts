@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { idsOf, missingText, printable } from "@bft/basics/format";
 import { ascending, type RequestName, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
@@ -73,7 +74,7 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   if (subject === null) {
     if (replicas.some(({ answers }) => answers))
       throw new CliError("nothing-to-explain", `there has been no request yet; submit one with: ${submitToTry(cluster)}`);
-    const next = `see: bft status${dirFlag(cluster.dir)}`;
+    const next = `see: ${bft`status`}${dirFlag(cluster.dir)}`;
     throw new CliError("no-answer", `no replica answers, so the waiting requests are not known; ${next}`);
   }
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS, onStep });
@@ -219,7 +220,7 @@ export function explainSlot(s: Situation): Explanation {
     poolDrops: poolDropsIn(s.heard, s.nowMs).filter(({ isRecent }) => isRecent || !isFinal),
     next: isFinal || kind === "diverged" ? [] : upcoming(s, kind),
     advice: isFinal ? (isWorthRepeating(s, kind) ? "submit it again" : null) : adviceFor(s, kind),
-    chart: seq === null || WITHOUT_CHART.includes(kind) ? null : `bft trace --seq ${seq}${dirFlag(dir)}`,
+    chart: seq === null || WITHOUT_CHART.includes(kind) ? null : `${bft`trace --seq ${seq}`}${dirFlag(dir)}`,
     notes: truthy([trace.gap, unproven(config)]),
   };
 }

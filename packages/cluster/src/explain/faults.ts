@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
@@ -26,7 +27,7 @@ export function faultsOf({
   needed,
 }: Situation): readonly Point[] {
   const proven = distinct([...heard.flatMap(({ status }) => status.convicted), ...trace.accused]);
-  const proof = `there is proof that ${replicasNamed(proven)} lied; see it with: bft evidence`;
+  const proof = `there is proof that ${replicasNamed(proven)} lied; see it with: ${bft`evidence`}`;
   const amnesiacs = machines.flatMap(({ id, abstaining }) => (abstaining === null ? [] : `replica ${id} ${LOST_DISK}`));
   const others = replicas.filter((replica) => !isLying(replica));
   const points = (section: string, texts: readonly string[]) => texts.map((text): Point => ({ text, section }));
@@ -80,7 +81,7 @@ export function adviceFor(s: Situation, kind: ExplainKind): string | null {
   const witness = heard.find(({ id, hasLied }) => !hasLied && s.fork?.replicas.includes(id)) ?? heard[0];
   // An executed batch can't be undone, so the only fix is a new cluster.
   if (kind === "diverged" && witness !== undefined)
-    return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
+    return `${bft`backup rescued --from ${witness.id}`}${at}, which saves the version of replica ${witness.id} for a new cluster`;
   const remedy = remedyFor(s, Math.max(1, needed.voters - heldBy(s, voters)));
   const reason = remedy?.kind === "rescue" ? ", which saves the data, because too many disks are lost" : "";
   const advice = remedy === null ? null : remedyCommand(remedy, s.facts) + reason;
@@ -90,9 +91,9 @@ export function adviceFor(s: Situation, kind: ExplainKind): string | null {
     if (lost !== undefined) return `look at replica ${lost.id} on ${config.replicas[lost.id]?.host}`;
   }
   if (kind === "lost" && core.length > 0) return "submit it again";
-  if (cutLinks(replicas).length + impairedLinks(replicas).length > 0) return `bft heal${at}`;
+  if (cutLinks(replicas).length + impairedLinks(replicas).length > 0) return `${bft`heal`}${at}`;
   const liar = replicas.find(isLying);
-  if (liar !== undefined) return `bft byzantine ${liar.id} --off${at}`;
+  if (liar !== undefined) return `${bft`byzantine ${liar.id} --off`}${at}`;
   return advice;
 }
 

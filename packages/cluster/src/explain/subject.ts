@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import type { RequestName } from "@bft/core";
 
 export type Subject = { readonly kind: "seq"; readonly seq: number } | ({ readonly kind: "request" } & RequestName);
@@ -9,7 +10,7 @@ export function subjectOf(text: string): Subject {
   if (first === undefined || !numbers.every(Number.isSafeInteger))
     throw misuse(`"${text}" is neither a sequence number, such as 12, nor a request from bft submit, such as 0:523411`);
   if (timestamp !== undefined) return { kind: "request", client: first, timestamp };
-  if (first === 0) throw misuse("sequence numbers begin at 1; try: bft explain 1");
+  if (first === 0) throw misuse(`sequence numbers begin at 1; try: ${bft`explain 1`}`);
   return { kind: "seq", seq: first };
 }
 

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { replicasNamed } from "@bft/basics/format";
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
 import { type Account, Ledger, type Rules, requestKey, type Skip, skipOf } from "@bft/observe/account";
@@ -54,8 +55,7 @@ const EVENTS_PER_CHECK = 4_096;
 const END_BYTES = 8 << 20;
 /** A sequence number that is still open began within this much of a trace's end. */
 const OPEN_BYTES = 2 << 20;
-const NOT_TRACED =
-  "this cluster records no traces, so this shows only what the replicas report now; to record traces: bft up --trace full";
+const NOT_TRACED = `this cluster records no traces, so this shows only what the replicas report now; to record traces: ${bft`up --trace full`}`;
 const DELETED = "the oldest part of the traces has been deleted";
 
 /** `seq` is the subject's sequence number, if known. Never throws. */

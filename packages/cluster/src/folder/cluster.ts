@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { idsOf } from "@bft/basics/format";
 import { ascending, distinct } from "@bft/core";
@@ -53,7 +54,7 @@ export function refuseIfStopped(cluster: Cluster): void {
 }
 
 export function stoppedError(dir: string, note = ""): CliError {
-  return new CliError("not-running", `the cluster in ${dir} is not running${note}; start it with: bft up${dirFlag(dir)}`);
+  return new CliError("not-running", `the cluster in ${dir} is not running${note}; start it with: ${bft`up`}${dirFlag(dir)}`);
 }
 
 export function parseReplicaId(text: string, config: Members): number {

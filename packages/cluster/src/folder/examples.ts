@@ -1,3 +1,4 @@
+import { bft, type SuggestedCommand } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { hasInput } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
@@ -21,13 +22,13 @@ export function exampleOperations({ dir, config }: Cluster): readonly string[] {
   return serviceInUse(dir, config).examples ?? EXAMPLES[config.service] ?? [];
 }
 
-export function submitToTry(cluster: Cluster): string {
-  const [example] = exampleOperations(cluster);
-  return `bft submit${dirFlag(cluster.dir)} ${example === undefined ? '"<operation>"' : quoted(example)}`;
+export function submitCommand({ dir }: Pick<Cluster, "dir">, operations: readonly string[], flags = ""): SuggestedCommand {
+  return bft`submit`.withFlags(flags + dirFlag(dir)).submitting(operations);
 }
 
-export function quoted(operation: string): string {
-  return /["$`\\!]/.test(operation) ? `'${operation.replaceAll("'", "'\\''")}'` : `"${operation}"`;
+export function submitToTry(cluster: Cluster): SuggestedCommand {
+  const [example = "<operation>"] = exampleOperations(cluster);
+  return submitCommand(cluster, [example]);
 }
 
 export function trafficOperation({ dir, config }: Cluster, count: number): string {

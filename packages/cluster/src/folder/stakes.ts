@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { type QuorumSystem, readStakes, type Staked, stakeIn, totalStake } from "@bft/core";
 
 type Bounds = Pick<QuorumSystem, "stakes" | "faults" | "crashes">;
@@ -56,7 +57,7 @@ export function tallyText(cluster: Staked & { readonly quorum: number }, voters:
 /** @throws CliError if the cluster has stakes */
 export function refuseNewMembers({ stakes }: Staked): void {
   if (stakes !== undefined)
-    throw misuse("the members of a cluster with stakes cannot change; for new keys, use bft backup, then bft restore");
+    throw misuse(`the members of a cluster with stakes cannot change; for new keys, use bft backup, then ${bft`restore`}`);
 }
 
 /** The web page draws one place for each vote of a quorum. @throws CliError if the cluster has stakes */

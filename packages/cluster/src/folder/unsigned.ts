@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { plural } from "@bft/basics/format";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
@@ -13,7 +14,7 @@ export function unsignedKinds(protocol: string): string {
 /** @param dir the cluster's folder for the suggested command, or null if that folder is unknown */
 export function refuseUnsigned({ auth }: ClusterConfig, dir: string | null): void {
   if (auth !== "none") return;
-  const next = `to delete its data and start one with signatures: bft up --fresh${dir === null ? "" : dirFlag(dir)}`;
+  const next = `to delete its data and start one with signatures: ${bft`up --fresh`}${dir === null ? "" : dirFlag(dir)}`;
   const what = "this cluster does not sign its messages (--auth none), so nothing can be proven";
   throw new CliError("nothing-signed", `${what}; ${next}`, 2);
 }

@@ -2,6 +2,7 @@ import { existsSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, orNull } from "@bft/basics/errors";
 import {
   ClusterPaths,
@@ -39,7 +40,7 @@ export function lockCluster(dir: string): { release(): void } & Disposable {
   if (lock === null) {
     const suspended = suspendedHolder(dir);
     if (suspended !== null) throw new CliError("already-running", suspended);
-    const next = `wait until it ends, or watch it with: bft dashboard${dirFlag(dir)}`;
+    const next = `wait until it ends, or watch it with: ${bft`dashboard`}${dirFlag(dir)}`;
     throw new CliError("already-running", `another command is starting or changing the cluster in ${dir}; ${next}`);
   }
   const release = () => {

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { isCustomModule } from "@bft/core";
 import {
@@ -23,7 +24,7 @@ export async function prepareNodes(request: UpRequest, refuseIfInUse: () => Prom
   const { dir, fresh, node, app } = request;
   const at = dirFlag(dir);
   if (areNodesRunning(dir)) {
-    const next = fresh ? `stop it first with: bft down${at}` : `watch it with: bft dashboard${at}`;
+    const next = fresh ? `stop it first with: ${bft`down`}${at}` : `watch it with: ${bft`dashboard`}${at}`;
     throw new CliError("already-running", `the cluster in ${dir} is already running; ${next}`);
   }
   if (obstacleTo(dir, new ClusterPaths(dir).supervisor) === null) await killNodes(dir);
@@ -34,7 +35,7 @@ export async function prepareNodes(request: UpRequest, refuseIfInUse: () => Prom
     await refuseIfOther(request, there);
     return { cluster: there, created: false };
   }
-  if (node === undefined && app !== undefined) throw misuse("--app works only with --node, such as: bft up --node cometbft");
+  if (node === undefined && app !== undefined) throw misuse(`--app works only with --node, such as: ${bft`up --node cometbft`}`);
   if (node === undefined && request.faults === 0)
     throw misuse("--f 0 works only with --node; bft's own replicas need at least --f 1");
   if (node === undefined) return null;

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { fromHere, replicasNamed } from "@bft/basics/format";
 import { adviceAbout, isCustomModule, isLogName, truthy, warningAbout, whyNoStakes } from "@bft/core";
@@ -110,7 +111,7 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);
   const next = isOperators
     ? "on each host, use bft run in the host's folder"
-    : `start the replica of this host with: bft run${dirFlag(dir)}`;
+    : `start the replica of this host with: ${bft`run`}${dirFlag(dir)}`;
   throw new CliError("several-machines", `the cluster in ${dir} runs on several hosts; ${next}`);
 }
 
@@ -123,7 +124,7 @@ function refuseIfNameless(dir: string): void {
   if (!own.includes(paths.copies) && own.some((path) => dirname(path) === paths.keys)) return;
   const ids = (own.length === 0 ? [] : replicasIn(dir)).filter((id) => own.includes(paths.replica(id)));
   if (!ids.some((id) => readdirSync(paths.replica(id)).some(isLogName))) return;
-  const next = `copy it back from where you keep it, or delete the data and start again with: bft up --fresh${dirFlag(dir)}`;
+  const next = `copy it back from where you keep it, or delete the data and start again with: ${bft`up --fresh`}${dirFlag(dir)}`;
   throw new CliError("no-config", `${dir} contains the data of ${replicasNamed(ids)}, but not their cluster.json; ${next}`);
 }
 
@@ -137,11 +138,11 @@ function refuseIfRunning(request: UpRequest): void {
   const down = all.filter((id) => !running.includes(id));
   const refuse = (how: string, next: string) =>
     new CliError("already-running", `the cluster in ${dir} is already running${how}; ${next}`);
-  if (fresh) throw refuse("", `stop it first with: bft down${at}`);
-  if (asksForChange(request)) throw refuse("", `to change its settings, stop it first with: bft down${at}`);
-  if (down.length === 0) throw refuse("", `watch it with: bft dashboard${at}`);
+  if (fresh) throw refuse("", `stop it first with: ${bft`down`}${at}`);
+  if (asksForChange(request)) throw refuse("", `to change its settings, stop it first with: ${bft`down`}${at}`);
+  if (down.length === 0) throw refuse("", `watch it with: ${bft`dashboard`}${at}`);
   const them = down.length === 1 ? "it" : "them";
-  throw refuse(` without ${replicasNamed(down)}`, `start ${them} with: bft restart ${down.join(",")}${at}`);
+  throw refuse(` without ${replicasNamed(down)}`, `start ${them} with: ${bft`restart ${down.join(",")}`}${at}`);
 }
 
 function refuseReads(protocol: string, reads: UpRequest["reads"]): void {
@@ -155,7 +156,7 @@ function refuseReads(protocol: string, reads: UpRequest["reads"]): void {
 function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   const { dir, faults, protocol, service, clients } = request;
   const refuse = (flag: string, wanted: string, is: string) => {
-    const next = `to replace it and delete its data: bft up --${flag} ${shellWord(wanted)} --fresh${dirFlag(dir)}`;
+    const next = `to replace it and delete its data: ${bft`up --`}${flag} ${shellWord(wanted)} --fresh${dirFlag(dir)}`;
     return new CliError(`other-${flag}`, `the cluster in ${dir} ${is}; ${next}`);
   };
   if (protocol !== undefined && protocol !== there.protocol)
@@ -169,7 +170,7 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   }
   const held = there.stakes ? `has the stakes ${there.stakes}` : "has no stakes";
   if (request.stakes && String(request.stakes) !== String(there.stakes)) {
-    const next = `bft up --protocol ${shellWord(there.protocol)} --stakes ${request.stakes} --fresh${dirFlag(dir)}`;
+    const next = `${bft`up --protocol ${there.protocol} --stakes ${request.stakes.join()} --fresh`}${dirFlag(dir)}`;
     const why = whyNoStakes(protocolNamed(there.protocol));
     throw new CliError("other-stakes", why ?? `the cluster in ${dir} ${held}; to replace it and delete its data: ${next}`);
   }
@@ -179,14 +180,14 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
     const is = `has f = ${there.faults} (${there.replicas.length} replicas), not ${faults}`;
     const isRunning = replicasIn(dir).some((id) => replicaProcess(dir, id) !== null);
     const at = dirFlag(dir);
-    const replace = `to replace it and delete its data: ${isRunning ? `bft down${at}, then ` : ""}bft up --f ${faults} --fresh${at}`;
-    const keep = `to keep its data: ${isRunning ? "" : `bft up --detach${at}, then `}${change}`;
+    const replace = `to replace it and delete its data: ${isRunning ? `${bft`down`}${at}, then ` : ""}${bft`up --f ${faults} --fresh`}${at}`;
+    const keep = `to keep its data: ${isRunning ? "" : `${bft`up --detach`}${at}, then `}${change}`;
     throw new CliError("other-faults", `the cluster in ${dir} ${is}; ${replace}; ${keep}`);
   }
   if (clients !== undefined && clients < there.clients.length)
     throw refuse("clients", `${clients}`, `already has ${there.clients.length} clients and cannot remove any`);
   if (service !== undefined && !(isCustomModule(service) ? isMadeFrom(dir, there.module, service) : service === there.service)) {
-    const upgrade = `bft service upgrade ${shellWord(service)}${dirFlag(dir)}`;
+    const upgrade = `${bft`service upgrade ${service}`}${dirFlag(dir)}`;
     const otherCode = `runs other code than ${service}; to keep its data, start it without --service, then use: ${upgrade}`;
     const canUpgrade = there.module !== null && isCustomModule(service);
     throw refuse("service", service, canUpgrade ? otherCode : `uses the service ${there.service}, not ${service}`);

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasNamed } from "@bft/basics/format";
 import { listed, mostMissing, type Said, truthy, without } from "@bft/core";
@@ -148,7 +149,7 @@ export function forkWarnings(fork: Fork | null, facts: Pick<ClusterFacts, "dir" 
   const at = dirFlag(facts.dir);
   return truthy([
     distrustText(fork, facts.dir),
-    !facts.isSpread && `to delete the data and start again: bft down${at}, then bft up --fresh${at}`,
+    !facts.isSpread && `to delete the data and start again: ${bft`down`}${at}, then ${bft`up --fresh`}${at}`,
   ]);
 }
 

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasThat } from "@bft/basics/format";
 import { ascending, distinct, listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
@@ -198,12 +199,12 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   if (view.fork !== null) {
     const [a, b] = view.fork.sides;
     const what = a.replica === b.replica ? `replica ${a.replica} has replaced a block` : "correct replicas disagree for good";
-    return truthy([excess, `${what}; see: bft check${at}`]);
+    return truthy([excess, `${what}; see: ${bft`check`}${at}`]);
   }
   const failed = replicasOf(view).find(({ failure }) => failure !== null);
   if (failed !== undefined) {
     // The check ignores liars.
-    const see = view.liars.includes(failed.replica) ? `see ${failed.log}` : `see: bft check${at}`;
+    const see = view.liars.includes(failed.replica) ? `see ${failed.log}` : `see: ${bft`check`}${at}`;
     return truthy([excess, `replica ${failed.replica} has failed: ${failed.failure}; ${see}`]);
   }
   if (!excess) return [];

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { counted, plural, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
@@ -31,7 +32,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
   const at = dirFlag(facts.dir);
   const up = replicas.filter(({ answers }) => answers).length;
   const all = replicas.length;
-  const heal = `heal them with: bft heal${at}`;
+  const heal = `heal them with: ${bft`heal`}${at}`;
   const shareOf = (voters: readonly number[]) => `${voters.length} of ${all}${stakeNote(facts, stakeOf(facts, voters))}`;
   switch (cause.kind) {
     case "looking":
@@ -83,7 +84,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
       return doubtWords(cause, model);
     case "stuck-in-doubt": {
       const label = `STALLED for ${timeSpan(cause.waitedMs)}`;
-      if (cause.doubtful.length === 0) return { label, advice: `heal the links with: bft heal${at}` };
+      if (cause.doubtful.length === 0) return { label, advice: `heal the links with: ${bft`heal`}${at}` };
       return { label, why: `a quorum needs ${doubtfulText(cause)}` };
     }
     case "requests-wait":
@@ -95,7 +96,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
       return {
         label: `STALLED for ${timeSpan(cause.waitedMs)}`,
         why: openText(cause.requests) + prefixed("; ", formerLiarsText(model)),
-        advice: `see: bft explain${at}`,
+        advice: `see: ${bft`explain`}${at}`,
       };
     case "failover":
       return { label: `WAITING for ${timeSpan(cause.waitedMs)}`, why: failoverText(cause, model) };
@@ -104,7 +105,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
       const { seq, checkpoint } = wordsOf(facts.protocol);
       const label = `${cause.kind === "window-full" ? "WAITING" : "STALLED"} for ${timeSpan(cause.waitedMs)}`;
       const why = `the window is full at ${seq} ${cause.seq}, because ${checkpoint} ${cause.checkpoint} is not stable`;
-      return { label, why, advice: `see: bft explain${at}` };
+      return { label, why, advice: `see: ${bft`explain`}${at}` };
     }
     case "view-change":
     case "no-leader":
@@ -132,7 +133,7 @@ export function statusWords(cause: VerdictCause, model: ClusterModel): StatusWor
     case "nodes-fork":
       return { label: "FORK", why: nodes?.fork ? forkText(nodes.fork) : null };
     case "nodes-stopped":
-      return { label: "STOPPED", advice: `start it with: bft up${at}` };
+      return { label: "STOPPED", advice: `start it with: ${bft`up`}${at}` };
     case "nodes-replaced":
       return { label: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
     case "nodes-sign-twice":

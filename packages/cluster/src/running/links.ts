@@ -1,4 +1,5 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { allGroups, type Fault } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
 import { ascending } from "@bft/core";
@@ -27,7 +28,7 @@ export function planPartition(texts: readonly string[], oneWay: boolean, config:
   const groups = allGroups(named, config.replicas.length, oneWay);
   if (groups.length < 2)
     throw misuse(
-      "all replicas are in one group, so there is nothing to cut; name two groups, or remove a partition with: bft heal",
+      `all replicas are in one group, so there is nothing to cut; name two groups, or remove a partition with: ${bft`heal`}`,
     );
   const notNamed = idsOf(config.replicas).filter((id) => !all.includes(id));
   const cuts = (oneWay ? groups.slice(0, 1) : groups).flatMap((senders) =>

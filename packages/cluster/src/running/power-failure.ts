@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import type { KillOptions } from "@bft/basics/faults";
 import { counted } from "@bft/basics/format";
@@ -34,7 +35,10 @@ export async function failPower(
   const tracked = await Promise.all(replicas.map(steps.isTracked));
   const untracked = replicas.filter((_, index) => !tracked[index]).join();
   if (untracked !== "")
-    throw new ClusterError("not-now", `--power-failure needs tracked writes; first use: bft restart ${untracked} --track-writes`);
+    throw new ClusterError(
+      "not-now",
+      `--power-failure needs tracked writes; first use: ${bft`restart ${untracked} --track-writes`}`,
+    );
   const kills = replicas.map(steps.kill);
   const killed = (await Promise.allSettled(kills)).flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
   const outcomes = killed.map((each) => ({ ...each, discarded: steps.discard(each.replica) }));

@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
 import { groupOf, type Members } from "../folder/cluster.js";
@@ -29,10 +30,10 @@ export function refuseUnlessPaused(id: number, state: UpState): void {
 }
 
 function pausedError(dir: string, id: number, code: string, what: string): CliError {
-  return new CliError(code, `replica ${id} ${what}; resume it with: bft resume ${id}${dirFlag(dir)}`);
+  return new CliError(code, `replica ${id} ${what}; resume it with: ${bft`resume ${id}`}${dirFlag(dir)}`);
 }
 
 /** @param leader the protocol's word, such as `primary` */
 export function noLeaderError(dir: string, leader: string): CliError {
-  return new CliError("no-replica", `no replica is the ${leader} at the moment; see: bft status${dirFlag(dir)}`);
+  return new CliError("no-replica", `no replica is the ${leader} at the moment; see: ${bft`status`}${dirFlag(dir)}`);
 }

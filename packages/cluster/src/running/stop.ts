@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { dirFlag, ignoring, orNull, reasonOf, systemCode, userNamed } from "@bft/basics/errors";
 import { replicasNamed } from "@bft/basics/format";
 import { ascending, distinct, truthy } from "@bft/core";
@@ -99,5 +100,5 @@ export function whyOutOfReach(dir: string, processes = processesOf(dir)): string
   const name = first.replica === null ? "the supervisor of the nodes" : `replica ${first.replica}`;
   if (others.length === 1) return `${name} ${otherUserText(dir, first)}`;
   const ids = ascending(others.flatMap(({ replica }) => replica ?? []));
-  return `${replicasNamed(ids)} run as ${userNamed(first.uid)}; to stop them: sudo bft down${dirFlag(dir)}`;
+  return `${replicasNamed(ids)} run as ${userNamed(first.uid)}; to stop them: sudo ${bft`down`}${dirFlag(dir)}`;
 }

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import type { NodePart, RestartOptions } from "@bft/basics/faults";
 import { replaceFile } from "@bft/basics/files";
@@ -62,7 +63,7 @@ export async function requireParts(node: NodeProcess): Promise<void> {
   if (node.view.tracksWrites)
     throw new ClusterError(
       "not-now",
-      `--only doesn't work while writes are tracked; first use: bft restart ${node.node.replica}`,
+      `--only doesn't work while writes are tracked; first use: ${bft`restart ${node.node.replica}`}`,
     );
   if ((await node.reader.commands()).length > 1) return;
   throw new ClusterError("refused", `${node.name} is one program, so engine and application can only end together; omit --only`);

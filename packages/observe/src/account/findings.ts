@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import {
   amountText,
   ascending,
@@ -113,7 +114,7 @@ function planHint({ rules: { protocol, faults }, liars, acts }: Account): Findin
   if (protocol !== "pbft" || ids.length <= faults || [...liars.values()].includes("collude")) return null;
   const leader = acts.at(-1)?.leader ?? null;
   const team = leader === null || ids.includes(leader) ? ids : ascending([leader, ...ids.slice(1)]);
-  return finding("hint", `These liars have no common plan; try: bft byzantine ${team.join()} collude`);
+  return finding("hint", `These liars have no common plan; try: ${bft`byzantine ${team.join()} collude`}`);
 }
 
 function deceptionOf(account: Account): Finding | null {
@@ -143,7 +144,11 @@ function endingOf(account: Account, lies: readonly Lie[], hidden: readonly Hidde
   if (outcome.kind === "open") return finding("open", `No correct replica has executed this ${account.rules.words.seq} yet.`);
   // An account has the replies to only one request, and true and false replies race separately for each request.
   if (couldMislead(account, lies) && correctExecutions(account).some(({ requests }) => requests.length > 1))
-    return finding("open", "A client might have accepted a false answer to another request of this batch", "; see: bft check");
+    return finding(
+      "open",
+      "A client might have accepted a false answer to another request of this batch",
+      `; see: ${bft`check`}`,
+    );
   const why = lies.length > 0 ? whyItFailed(account, lies) : whyHiddenLiesFailed(account, hidden);
   if (outcome.kind === "decided") return finding("open", "So far, the lie has failed", `: ${why}.`);
   return finding("held", "The lie failed", `: ${why}.`);
@@ -165,9 +170,9 @@ function misledText(account: Account): string {
 function whyItWorked({ rules: { toleratesLies, faults, words, stakes }, liars }: Account): string {
   if (!toleratesLies) return `In this protocol, everybody believes the ${words.primary}.`;
   const lying = stakeOf({ stakes }, liars.keys());
-  if (stakes) return `Liars hold stake ${lying}, and the cluster tolerates f = ${faults}; see: bft check`;
+  if (stakes) return `Liars hold stake ${lying}, and the cluster tolerates f = ${faults}; see: ${bft`check`}`;
   if (liars.size > faults) return `There are ${liars.size} liars, but the cluster tolerates only f = ${faults}.`;
-  return `The protocol should tolerate ${faults === 1 ? "one liar" : `${faults} liars`}; see: bft check`;
+  return `The protocol should tolerate ${faults === 1 ? "one liar" : `${faults} liars`}; see: ${bft`check`}`;
 }
 
 /** True if so many liars have sent the same false reply that a client would accept it. */

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { bft } from "@bft/basics/commands";
 import { readAs } from "@bft/basics/decode";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { dialAsOperator, OPERATOR } from "@bft/net";
@@ -150,10 +151,10 @@ function noAnswer(dir: string, id: number, timeoutMs: number): ClusterError {
   const at = dirFlag(dir);
   const state = replicaProcess(dir, id)?.state;
   if (state === undefined)
-    return new ClusterError("not-running", `replica ${id} is not running; start it with: bft restart ${id}${at}`);
+    return new ClusterError("not-running", `replica ${id} is not running; start it with: ${bft`restart ${id}`}${at}`);
   const sentences = {
-    starting: `is still starting; check its progress with: bft status${at}`,
-    paused: `is paused; resume it with: bft resume ${id}${at}`,
+    starting: `is still starting; check its progress with: ${bft`status`}${at}`,
+    paused: `is paused; resume it with: ${bft`resume ${id}`}${at}`,
     running: `is busy and did not answer within ${timeoutMs / 1000} s; try again`,
   };
   return new ClusterError("no-answer", `replica ${id} ${sentences[state]}`);

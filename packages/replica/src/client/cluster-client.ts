@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import {
   Client,
@@ -307,7 +308,7 @@ export class ClusterClient {
     if (this.#fatal !== null) throw this.#stopped(ordered);
     if (ordered === null) throw this.noQuorum(timeoutMs, null);
     const what = `the replicas accepted the change, but too few have confirmed it within ${timeoutMs / 1000} s; it might still take effect`;
-    throw new NoQuorumError(what, "look at them with: bft status", { client: this.id, timestamp: ordered });
+    throw new NoQuorumError(what, `look at them with: ${bft`status`}`, { client: this.id, timestamp: ordered });
   }
 
   /** Says how far the time of each replica is ahead of `performance.now()`. */
@@ -418,7 +419,7 @@ export class ClusterClient {
   /** Throws if no replica would accept the request. */
   check(operations: readonly string[]): void {
     const refuse = (why: string) => new ClusterError("refused", why);
-    if (operations.length === 0) throw refuse(`there is no operation to submit; give one, like: bft submit "set x 1"`);
+    if (operations.length === 0) throw refuse(`there is no operation to submit; give one, like: ${bft`submit`} "set x 1"`);
     if (!operations.every(isWireText))
       throw refuse("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const why = whyTooLarge(operations, this.config.limits);

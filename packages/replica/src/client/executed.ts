@@ -1,5 +1,6 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { getOrCreate, itemAtStake, type Staked, stakeIn, stakeOf } from "@bft/core";
 import { setDeadline, setRealTimer } from "@bft/net";
@@ -34,7 +35,7 @@ export async function followExecuted(
   if (!order.hasBegun) {
     ending.abort();
     const what = `${config.stakes ? "no quorum" : `fewer than ${quorum} replicas`} answered within ${timeoutMs / 1000} s`;
-    throw new ClusterError("no-quorum", `${what}; check them with: bft status${dirFlag(dir)}`);
+    throw new ClusterError("no-quorum", `${what}; check them with: ${bft`status`}${dirFlag(dir)}`);
   }
   return (async function* () {
     try {

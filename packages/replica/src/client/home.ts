@@ -1,4 +1,5 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { bft } from "@bft/basics/commands";
 import { decodeText, natural, readAs, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
 import { namesIn, numbersIn, openFile, textIfThere } from "@bft/basics/files";
@@ -42,12 +43,12 @@ export function homeInFolder(dir: string, config: ClusterConfig, lies: boolean, 
   if (isSpread(config) && !existsSync(paths.operatorKey))
     throw new ClusterError(
       "no-free-client",
-      `${dir} is the folder of a replica's host, and has no client identity; use the operator's folder, or a file made there with: bft client add <name>`,
+      `${dir} is the folder of a replica's host, and has no client identity; use the operator's folder, or a file made there with: ${bft`client add <name>`}`,
     );
   const lease = lies ? leaseLyingClient : leaseClient;
   const { id, release } = lease(paths, config.clients.length, except);
   const keyringIn = (cluster: ClusterConfig) => openKeyring(cluster, clientPrincipal(clientId(id)), paths.clientKey(id));
-  const inUse = `programs on other hosts use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
+  const inUse = `programs on other hosts use the client identities of this folder; give each its own file: ${bft`client add <name>`}${dirFlag(dir)}`;
   return { config, id, keyringIn, dir, inUse, release };
 }
 
@@ -60,9 +61,9 @@ export function leaseClient(paths: ClusterPaths, clients: number, except = new S
 
 function whyNoClient({ dir }: ClusterPaths, clients: number): string {
   const why = `all ${clients} client identities of this cluster are in use; stop a program that uses one`;
-  if (isOfOneMachine(dir)) return `${why}, or end the rights of one that has a file: bft client revoke <name>${dirFlag(dir)}`;
+  if (isOfOneMachine(dir)) return `${why}, or end the rights of one that has a file: ${bft`client revoke <name>`}${dirFlag(dir)}`;
   if (clients >= CLIENTS_MAX) return why;
-  return `${why}, or stop the cluster and restart it with: bft up --clients ${Math.min(2 * clients, CLIENTS_MAX)}${dirFlag(dir)}`;
+  return `${why}, or stop the cluster and restart it with: ${bft`up --clients ${Math.min(2 * clients, CLIENTS_MAX)}`}${dirFlag(dir)}`;
 }
 
 /** Liars use only the upper half of the identities, because honest clients start with the lowest one. */
@@ -167,7 +168,7 @@ function giveAway(paths: ClusterPaths, clients: number, name: string): number {
 export function homeInFile(path: string): ClientHome & { readonly usage: string } {
   const { text, isPublic } = readSecret(path);
   const file = readJson(clientFileSchema, text);
-  if (file === null) throw bad(path, "is not a client file; make one in the operator's folder with: bft client add <name>");
+  if (file === null) throw bad(path, `is not a client file; make one in the operator's folder with: ${bft`client add <name>`}`);
   if (isPublic) throw bad(path, `contains a secret key, but all users can read it; run: chmod 600 ${shellWord(path)}`);
   const { name, id, cluster, key, usage, protocol } = file;
   const named = readAs(v.object({ protocol: v.string() }), cluster);
@@ -176,7 +177,7 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
   if ("problem" in config) throw bad(path, `does not fit this release of bft (${config.problem})`);
   const secret = parseKeyFile(path, JSON.stringify(key));
   const keyringIn = (cluster: ClusterConfig) => keyringOf(cluster, clientPrincipal(clientId(id)), secret, path);
-  const inUse = `another program uses ${path} (client ${name}); each program needs its own file: bft client add <name>`;
+  const inUse = `another program uses ${path} (client ${name}); each program needs its own file: ${bft`client add <name>`}`;
   return { config, id, keyringIn, dir: null, usage, inUse, release: () => undefined };
 }
 

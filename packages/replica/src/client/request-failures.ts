@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { amountText, firstWith, listed, mostMissing, requestText, stakeOf, sum, totalStake, utf8Length } from "@bft/core";
 import { type ClusterConfig, quorumsOf, rulesForClients } from "../cluster/config.js";
@@ -45,12 +46,12 @@ export function noQuorum({ dir, config, unreachable, timeoutMs, request }: Unans
   const without = unreachable.length === 0 ? "" : ` (${statesOf(dir, unreachable)})`;
   if (request === null) {
     const what = `too few replicas answered within ${seconds}${without}, so ${fate}`;
-    return new NoQuorumError(what, next("look at them with: bft status"), null);
+    return new NoQuorumError(what, next(`look at them with: ${bft`status`}`), null);
   }
   const { answers, asks } = rulesForClients(config);
   const missing = asks === "who-answered" ? "no answer from a leader" : `no ${amountText(config, answers, "matching answers")}`;
   const what = `${missing} within ${seconds}${without}; ${fate}`;
-  return new NoQuorumError(what, next(`follow it with: bft explain ${requestText(request)}`), request);
+  return new NoQuorumError(what, next(`follow it with: ${bft`explain ${requestText(request)}`}`), request);
 }
 
 export function whyTooFew(
@@ -75,15 +76,15 @@ export function whyTooFew(
   }
   const at = dirFlag(dir);
   const down = thoseIn("down");
-  if (down.length === length) return { what, next: `start the cluster with: bft up${at}` };
+  if (down.length === length) return { what, next: `start the cluster with: ${bft`up`}${at}` };
   if (down.length > 0) {
     const first = firstWith({ stakes }, down, needed - reached);
     const count = first.length === 1 ? "one" : first.length;
-    return { what, next: `bring ${count} back with: bft restart ${first.join(",")}${at}` };
+    return { what, next: `bring ${count} back with: ${bft`restart ${first.join(",")}`}${at}` };
   }
   if (thoseIn("elsewhere").length > 0) return { what, next: "use this command there" };
   const [paused] = thoseIn("paused");
-  return { what, next: paused === undefined ? "wait and submit again" : `resume one with: bft resume ${paused}${at}` };
+  return { what, next: paused === undefined ? "wait and submit again" : `resume one with: ${bft`resume ${paused}`}${at}` };
 }
 
 function statesOf(dir: string | null, unreachable: readonly number[]): string {

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
 import type { BuiltService } from "@bft/modules";
@@ -20,7 +21,7 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
   if (config.module === null && !existsSync(paths.serviceInUse))
     throw new ClusterError(
       "refused",
-      `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
+      `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then ${bft`restore --service`}`,
     );
   requireOperator(dir, config);
   refuseTaken(dir, [paths.serviceInUse]);

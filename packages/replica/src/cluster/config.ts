@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { natural } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
@@ -333,7 +334,7 @@ export function operatorSigning({ operatorKey }: ClusterPaths, config: ClusterCo
 
 /** Earlier releases created clusters without an operator's key. The next `bft up` adds one. */
 export function requireOperator(dir: string, { operator }: ClusterConfig): void {
-  const next = `first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
+  const next = `first restart it: ${bft`down`}${dirFlag(dir)}, then ${bft`up`}${dirFlag(dir)}`;
   if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
 }
 

@@ -1,6 +1,7 @@
 import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { openFile, replaceFile, textIfThere } from "@bft/basics/files";
 import { takenError } from "@bft/basics/own-files";
@@ -33,7 +34,7 @@ export function readCode(dir: string, file: string): Buffer {
   if (owner === undefined || allowedFolders().includes(realpathSync(resolve(dir)))) return readFileSync(opened.fd);
   throw new ClusterError(
     "refused",
-    `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
+    `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: ${bft`allow`}${dirFlag(dir)}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { bft } from "@bft/basics/commands";
 import { decodeText, jsonProblem, readAs, TextError } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
 import { holdsOnlyLitter, makeFolder, namesIn, numbersIn, replaceFile } from "@bft/basics/files";
@@ -38,12 +39,12 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
     if (error instanceof TextError) throw damaged(error.message);
     if (clusterExists(dir) && systemCode(error) === "ENOENT") {
       const remedy = existsSync(new ClusterPaths(paths.converted).config)
-        ? `its conversion to this release was interrupted; to continue: bft up${dirFlag(dir)}`
+        ? `its conversion to this release was interrupted; to continue: ${bft`up`}${dirFlag(dir)}`
         : remedyOf(dir, paths.config, (copy) => jsonIn(copy.toString()) !== undefined);
       throw new ClusterError("cluster-damaged", `${paths.config} is missing; ${remedy}`);
     }
     if (systemCode(error) === "ENOENT" || systemCode(error) === "ENOTDIR")
-      throw new ClusterError("no-cluster", `there is no cluster in ${dir}; start one with: bft up${dirFlag(dir)}`);
+      throw new ClusterError("no-cluster", `there is no cluster in ${dir}; start one with: ${bft`up`}${dirFlag(dir)}`);
     throw new ClusterError("cluster-damaged", `the cluster cannot be read; ${reasonOf(error)}`, { cause: error });
   }
   const json = jsonIn(text);
@@ -53,7 +54,7 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
   }
   const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
   if (!VERSIONS.includes(version)) {
-    const earlier = `an earlier release of bft; to convert it, start it with: bft up${dirFlag(dir)}`;
+    const earlier = `an earlier release of bft; to convert it, start it with: ${bft`up`}${dirFlag(dir)}`;
     const origin = version < CLUSTER_VERSION ? earlier : "a later release of bft; use that release";
     throw new ClusterError("cluster-version", `the cluster in ${dir} comes from ${origin}`);
   }
@@ -109,7 +110,7 @@ function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another host of the cluster`;
   if (isOfOneMachine(dir)) return `copy ${basename(file)} again from the folder of another host`;
-  return `copy it again from a backup of the folder, or delete all data and start again with: bft up --fresh${dirFlag(dir)}`;
+  return `copy it again from a backup of the folder, or delete all data and start again with: ${bft`up --fresh`}${dirFlag(dir)}`;
 }
 
 /**

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { renameSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { ClusterError, dirFlag, reasonOf, refuseUnderYarn, shellWord } from "@bft/basics/errors";
+import { bft } from "@bft/basics/commands";
+import { ClusterError, dirFlag, reasonOf, refuseUnderYarn } from "@bft/basics/errors";
 import { ensureFolder, makeFolder, syncFolder, unfinishedFor } from "@bft/basics/files";
 import { isPresent } from "@bft/basics/own-files";
 import {
@@ -120,7 +121,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   if (exists && !options.fresh)
     throw new ClusterError(
       "cluster-exists",
-      `${dir} already contains a cluster; to delete it and its data: bft up --fresh${dirFlag(dir)}`,
+      `${dir} already contains a cluster; to delete it and its data: ${bft`up --fresh`}${dirFlag(dir)}`,
     );
   const plan = planOf(options);
   options.check?.();
@@ -196,7 +197,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   if (classicNamed(plan.settings.protocol) !== null)
     throw new ClusterError(
       "no-log",
-      `a single-shot protocol runs only on one host; try: bft up --protocol ${shellWord(plan.settings.protocol)}`,
+      `a single-shot protocol runs only on one host; try: ${bft`up --protocol ${plan.settings.protocol}`}`,
     );
   refuseStakes(plan, options.faults ?? 0, hosts.length, true);
   const faults = faultsFor(plan, hosts.length, options.faults);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { bft } from "@bft/basics/commands";
 import { readJson } from "@bft/basics/decode";
 import { ClusterError, orNull, reasonOf } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
@@ -173,7 +174,7 @@ export function changedSource(dir: string, module: ServiceModule | null): string
 export function initialState(dir: string, { initial }: Pick<ClusterConfig, "initial">): Snapshot {
   if (initial === null) return null;
   const { initialState: path } = new ClusterPaths(dir);
-  const next = "if the other replicas run, save their data with: bft backup, and restore it to a new folder";
+  const next = `if the other replicas run, save their data with: ${bft`backup`}, and restore it to a new folder`;
   const damaged = (what: string) => new ClusterError("cluster-damaged", `${path} ${what}; ${next}`);
   try {
     const state = readState(path);

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, ignoring, orNull, reasonOf, userNamed } from "@bft/basics/errors";
 import { truthy } from "@bft/core";
 import { ClusterClient } from "../client/cluster-client.js";
@@ -138,7 +139,7 @@ export async function watchStart(options: StartOptions, signal: AbortSignal): Pr
     stalledMs = now !== seen || found?.state === "paused" ? 0 : stalledMs + LOOK_EVERY_MS;
     seen = now;
   }
-  throw new Error(`it made no progress for ${stalledMs / 1000} s; try again with: bft restart ${id}${dirFlag(dir)}`);
+  throw new Error(`it made no progress for ${stalledMs / 1000} s; try again with: ${bft`restart ${id}`}${dirFlag(dir)}`);
 }
 
 const SHUTDOWN_TIMEOUT_MS = 6_000;

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from "node:fs";
+import { bft } from "@bft/basics/commands";
 import { natural, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, refuseUnderYarn, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
@@ -72,7 +73,7 @@ function ofOtherUser(dir: string, id: number): RunningReplica | null {
   return { ...VERSIONS, pid, started, state: paused ? "paused" : "running", replay: null, elsewhere: false, otherUser: uid };
 }
 
-/** Returns a clause such as `runs as root (process 123); stop it with: sudo bft down`. */
+/** Returns a clause such as `runs as root (process 123); stop it with: sudo ${bft`down`}`. */
 export function otherUserText(dir: string, { pid, uid }: Pick<ClusterProcess, "pid" | "uid">): string {
   return `runs as ${userNamed(uid)} (process ${pid}); to stop it: sudo bft down${dirFlag(dir)}`;
 }
@@ -179,7 +180,7 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
     const running = other.id === id ? null : replicaProcess(dir, other.id);
     if (running === null) continue;
     const { execution, node = process.version, engine = ENGINE } = running;
-    const next = `restart all replicas: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
+    const next = `restart all replicas: ${bft`down`}${dirFlag(dir)}, then ${bft`up`}${dirFlag(dir)}`;
     const refuse = (what: string) => new ClusterError("refused", `replica ${other.id} still runs ${what}; ${next}`);
     if (execution !== EXECUTION_VERSION) throw refuse("another version of bft, which executes some operations differently");
     if (runsCustomCode(config) && (majorOf(node) !== majorOf(process.version) || engine !== ENGINE))

@@ -1,6 +1,7 @@
 import { copyFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { bft } from "@bft/basics/commands";
 import { readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { syncFolder, textIfThere, unfinishedFor } from "@bft/basics/files";
@@ -110,7 +111,7 @@ async function saveState<T>(dir: string, use: UseState<T>): Promise<T> {
     const used = await useFirst(holders, failures, (id, signal) => useStateOf(id, { dir, config, seq, digest }, use, signal));
     if (used !== null) return used;
   }
-  const busy = `the replicas were too busy to agree on a state; try again later, or first run: bft down${dirFlag(dir)}`;
+  const busy = `the replicas were too busy to agree on a state; try again later, or first run: ${bft`down`}${dirFlag(dir)}`;
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
 }
 
@@ -131,7 +132,7 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   await Promise.race([enough.promise, Promise.allSettled(answers)]);
   if (liars === 0 && holders.size > 1) {
     const why = "the replicas have different states, so nobody knows which one is right";
-    throw new ClusterError("diverged", `${why}; see: bft check${dirFlag(dir)}`);
+    throw new ClusterError("diverged", `${why}; see: ${bft`check`}${dirFlag(dir)}`);
   }
   const [digest = "", ids = []] = [...holders].find(([, each]) => stakeOf(config, each) > liars) ?? [];
   return { digest, holders: ids };

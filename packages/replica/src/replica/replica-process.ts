@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
+import { bft } from "@bft/basics/commands";
 import { isDiskFull, lacksInodes, reasonOf, systemCode } from "@bft/basics/errors";
 import {
   ascending,
@@ -276,7 +277,7 @@ export class ReplicaProcess {
     const { host, port } = this.listensAt;
     await this.#driver.listen(host, port);
     this.#admin = await serveSocket(paths.adminSocket(id), (socket) => serveAdmin(socket, this.#handlers));
-    const remedy = "run bft down, then use free ports with: bft up --metrics auto";
+    const remedy = `run bft down, then use free ports with: ${bft`up --metrics auto`}`;
     const ofCluster = cluster.metrics && { host: LOOPBACK, port: cluster.metrics.basePort + id, token: null, remedy };
     const metrics = local?.metrics ?? ofCluster;
     if (metrics !== null) {

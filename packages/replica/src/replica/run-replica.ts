@@ -1,4 +1,5 @@
 import { writeSync } from "node:fs";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, orNull } from "@bft/basics/errors";
 import {
   type ClusterHere,
@@ -285,7 +286,7 @@ function openLocalKeyring({ id, paths }: ProcessParts, cluster: ClusterConfig): 
     return openKeyring(cluster, replicaPrincipal(replicaId(id)), keyFileOf(paths, cluster, id));
   } catch (error) {
     if (!(error instanceof KeyFileError)) throw error;
-    const why = `it needs its private key, but ${error.message}; if there is none, give the replica a new key: bft replace ${id}`;
+    const why = `it needs its private key, but ${error.message}; if there is none, give the replica a new key: ${bft`replace ${id}`}`;
     throw new ClusterError("start-failed", why, { cause: error });
   }
 }

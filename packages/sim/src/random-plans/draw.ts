@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { Random } from "@bft/basics/random";
 import { mostFaulty, range, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, faultyStakeFor, protocolNamed } from "@bft/core/protocols";
@@ -55,7 +56,7 @@ function planOfMode(seed: number, { like, ...given }: Pins): Plan {
   switch (mode) {
     case "twins":
       if (pins.stakes !== undefined)
-        throw new RangeError("mode=twins has no stakes; for twins with stakes, use: bft sim explore");
+        throw new RangeError(`mode=twins has no stakes; for twins with stakes, use: ${bft`sim explore`}`);
       return { ...twinsPlan(seed - 1, rounds, protocol), seed };
     case "views":
       if (protocolNamed(protocol).usesRuntime !== true)

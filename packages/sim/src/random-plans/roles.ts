@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { Random } from "@bft/basics/random";
 import {
   ascending,
@@ -113,6 +114,6 @@ function withBestSeat(random: Random, protocol: ProtocolName, liars: Plan["liars
 
 function known(catalogue: readonly { readonly name: string }[], name: string): string {
   if (!isCustomModule(name) && !catalogue.some((each) => each.name === name))
-    throw new RangeError(`unknown behaviour "${name.slice(0, 40)}"; list the known ones with: bft byzantine --list`);
+    throw new RangeError(`unknown behaviour "${name.slice(0, 40)}"; list the known ones with: ${bft`byzantine --list`}`);
   return name;
 }

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync } from "node:fs";
 import { misuse, reasonOf } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { isCustomModule } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
@@ -61,7 +62,7 @@ export function chosenIn({ protocol, recipes }: OriginalFile, only: string | und
   const words = only.split(",").map((word) => word.trim().toLowerCase());
   const unused = words.find((word) => !recipes.some((recipe) => isNamedBy(word, recipe)));
   if (unused === undefined) return recipes.filter((recipe) => words.some((word) => isNamedBy(word, recipe)));
-  const list = `bft test ${shellWord(protocol)} --mutants --list`;
+  const list = bft`test ${protocol} --mutants --list`.typed();
   throw misuse(`"${unused}" is not the id, line or kind (${KINDS.join(", ")}) of any mutant; to see them all: ${list}`);
 }
 

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { misuse, reasonOf } from "@bft/basics/cli-error";
+import { bft, shellOperation } from "@bft/basics/commands";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { bytesIn, REPEATABLE } from "@bft/grader";
 
@@ -46,13 +47,13 @@ export function commandFor(file: string): string {
   if (interpreter !== undefined) return directCommand(`${interpreter} ${program}`);
   if (isScript)
     throw misuse(
-      `${file} has the line ends of Windows, so its first line names no program; to fix it: perl -pi -e 's/\\r$//' ${file}`,
+      `${file} has the line ends of Windows, so its first line names no program; to fix it: perl -pi -e 's/\\r$//' ${shellWord(file)}`,
     );
   if (isExecutable) return program;
-  const built = ext === ".java" ? `--run "java -cp out ${name}"` : "replica";
-  if (ext in BUILDS) throw misuse(`build ${file} first: ${BUILDS[ext]} ${shellWord(file)}; then: bft grade ${built}`);
+  const built = ext === ".java" ? `--run ${shellOperation(`java -cp out ${shellWord(name)}`)}` : "replica";
+  if (ext in BUILDS) throw misuse(`build ${file} first: ${BUILDS[ext]} ${shellWord(file)}; then: ${bft`grade`} ${built}`);
   throw misuse(
-    `bft does not know how to run ${file}; say how, for example: bft grade --run "java -cp out Replica"; or, if it is a program: chmod +x ${file}`,
+    `bft does not know how to run ${file}; say how, for example: ${bft`grade --run`} "java -cp out Replica"; or, if it is a program: chmod +x ${shellWord(file)}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { fchmodSync, fstatSync } from "node:fs";
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { dirFlag, ignoring } from "@bft/basics/errors";
 import { clientFile, PROGRAM_NAME } from "@bft/replica";
 import { folderCommand } from "../../command-line/command.js";
@@ -22,6 +23,6 @@ export default folderCommand({
     if (fstatSync(fd).isFile() && ignoring(["EPERM"], () => fchmodSync(fd, 0o600)) === null)
       output.warn("the file belongs to another user, who must protect its secret key with: chmod 600");
     process.stdout.write(flags.json ? `${JSON.stringify(JSON.parse(text))}\n` : text);
-    output.hint(`${name} is client ${id}; list all such clients with: bft client list${dirFlag(flags.dir)}`);
+    output.hint(`${name} is client ${id}; list all such clients with: ${bft`client list`}${dirFlag(flags.dir)}`);
   },
 });

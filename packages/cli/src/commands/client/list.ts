@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { programsElsewhere } from "@bft/replica";
 import { clusterCommand } from "../../command-line/command.js";
 import { span } from "../../terminal/line.js";
@@ -9,6 +10,6 @@ export default clusterCommand({
   async run({ cluster, output }) {
     const clients = [...programsElsewhere(cluster.dir)];
     for (const [name, client] of clients) output.answer({ name, client }, [[span(`client ${client}  `, "dim"), span(name)]]);
-    if (clients.length === 0) output.hint("there is none; add one with: bft client add <name>");
+    if (clients.length === 0) output.hint(`there is none; add one with: ${bft`client add <name>`}`);
   },
 });

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { sizeWarning } from "@bft/cluster/classic/size";
@@ -160,6 +161,6 @@ function findingLines(result: SearchResult, file: string, hasStory: boolean, sho
     foundText(result, found),
     isShortest && "the shortest such run is saved",
     ...nextSteps(found.plan, file),
-    !isShortest && `  shrink it  bft sim shrink ${subjectText(found.plan, file)}`,
+    !isShortest && `  shrink it  ${bft`sim shrink`} ${subjectText(found.plan, file)}`,
   ]);
 }

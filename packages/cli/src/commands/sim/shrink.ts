@@ -1,4 +1,5 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { changeablePlan, hasRandomNetwork, isStallOfProgram, keptTranscript, simulate, writeTranscript } from "@bft/sim";
@@ -59,13 +60,16 @@ export default command({
     const saved = flags.replace && transcript !== null ? new SavedFinding(name, transcript) : null;
     if (whole.inputs !== undefined)
       throw misuse(
-        `${name} is an attack on a single-shot protocol, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`,
+        `${name} is an attack on a single-shot protocol, which the search shrinks itself; try: ${bft`test ${whole.protocol}`}`,
       );
     const { violation, unconfirmed } = explaining(name, () => simulate(whole));
     if (unconfirmed !== undefined)
       throw new CliError("no-violation", `${name} is unconfirmed, so there is nothing to shrink: ${unconfirmed}`);
     if (violation === null)
-      throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
+      throw new CliError(
+        "no-violation",
+        `${name} has no violation, so there is nothing to shrink; find one with: ${bft`sim run`}`,
+      );
     const finding = saved?.identify({ plan: whole, violation });
     // Catch signals before printing anything, so that Ctrl-C after the first line still saves a transcript.
     const caught = signals();
@@ -109,7 +113,7 @@ export default command({
         "the network is still random, so a part of the cause is in the seed; more --runs might move it into the script",
       );
     if (whyKept) output.warn(`${name} stays as it is, because ${whyKept}`);
-    output.hint(`saved to ${file}; replay it with: bft sim replay ${shellWord(file)}${program}`);
+    output.hint(`saved to ${file}; replay it with: ${bft`sim replay ${file}`}${program}`);
     if (interrupted) return 130;
     return whyKept ? 1 : 0;
   },

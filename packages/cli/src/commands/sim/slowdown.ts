@@ -1,4 +1,5 @@
 import { asMisuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
@@ -101,8 +102,8 @@ function saved({ attack, slowdown }: Measured, { protocol, faults, behaviour }: 
     behaviour !== undefined && `--behaviour ${shellWord(behaviour)}`,
     `--from ${seed} --seeds 1`,
   ]);
-  const replay = `bft sim replay ${shellWord(violation?.inControl ? silent : lying)} --events`;
-  return { attack, slowdown, repeat: `bft sim slowdown ${flags.join(" ")}`, replay };
+  const replay = bft`sim replay ${violation?.inControl ? silent : lying} --events`.typed();
+  return { attack, slowdown, repeat: `${bft`sim slowdown`} ${flags.join(" ")}`, replay };
 }
 
 function summaryOf({ attack: { plan: _plan, control: _control, ...attack }, slowdown, ...commands }: Worst) {

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
 import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
@@ -95,7 +96,8 @@ export default command({
       return testAndAnnounce({ name: nameOfSystem(system), folder, budget, jobs: flags.jobs ?? 1, load }, flags, context);
     }
 
-    if (args.protocol === undefined) throw misuse("name what to test, as in: bft test ./mine.ts, or: bft test --node cometbft");
+    if (args.protocol === undefined)
+      throw misuse(`name what to test, as in: ${bft`test ./mine.ts`}, or: ${bft`test --node cometbft`}`);
     refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --node");
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { pathsIn } from "@bft/testing/folder/files";
 import { knownIn } from "@bft/testing/folder/known";
 import { fileBeside, folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
@@ -42,7 +43,7 @@ export default command({
     const [typed, others] = flags.node === undefined ? [argv[0], argv.slice(1)] : [undefined, argv];
     const system = systemIn(flags, typed);
     const subject = system === null ? typed : folderOfSystem(system);
-    if (subject === undefined) throw misuse("name what the shards have tested, as in: bft test merge ./mine.ts");
+    if (subject === undefined) throw misuse(`name what the shards have tested, as in: ${bft`test merge ./mine.ts`}`);
     const protocol = namesFolder(subject) ? undefined : protocolFromHere(subject);
     const folder = protocol === undefined ? nearby(subject) : folderFor(subject);
     const folders = [folder, ...others] as const;

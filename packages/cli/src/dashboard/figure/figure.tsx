@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/basics/format";
 import { isUnheard, lastExecutedBy } from "@bft/cluster/model/model";
 import { truthy, viewName } from "@bft/core";
@@ -155,8 +156,11 @@ export function dataOf({ values, cluster }: DashboardState, account: Account): D
 
 /** Why no request can be replayed, or null if the next one can. */
 export function obstacleText({ cluster: { facts, replicas }, cursor }: DashboardState): string | null {
-  if (!facts.isTraced) return "This cluster records no traces, so its votes cannot be shown. To record them: bft up --trace full";
+  if (!facts.isTraced)
+    return `This cluster records no traces, so its votes cannot be shown. To record them: ${bft`up --trace full`}`;
   if (!replicas.some(isUnheard) && !replicas.some(({ answers }) => answers))
     return "no replica answers, so the sequence numbers are not known";
-  return cursor === null ? null : `The newest traces do not contain sequence number ${cursor}; try: bft trace --seq ${cursor}`;
+  return cursor === null
+    ? null
+    : `The newest traces do not contain sequence number ${cursor}; try: ${bft`trace --seq ${cursor}`}`;
 }

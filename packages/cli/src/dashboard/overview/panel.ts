@@ -1,6 +1,5 @@
 import { glyphs, printable } from "@bft/basics/format";
 import { range } from "@bft/core";
-import { asTyped } from "../../terminal/commands.js";
 import { fitLine, folded, type Line, lineWidth, span } from "../../terminal/line.js";
 
 // Panels are drawn as text, because Ink's bordered boxes need several times as much CPU time.
@@ -29,8 +28,7 @@ function measurable(line: Line): Line {
 
 /** Breaks a text of several colours into rows. `hanging` indents the rows after the first. */
 export function flowed(text: Line, columns: number, hanging = 0): readonly Line[] {
-  const typed = text.map((part) => span(asTyped(part.text), part.tone));
-  return text.length === 0 ? [] : folded(measurable(typed), Math.max(1, columns), hanging);
+  return text.length === 0 ? [] : folded(measurable(text), Math.max(1, columns), hanging);
 }
 
 /** Each sentence begins a row, if that takes at most `rows` rows, or no more than a paragraph does. */

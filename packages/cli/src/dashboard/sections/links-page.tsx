@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { fit, glyphs, idsOf } from "@bft/basics/format";
 import { linkOf } from "@bft/cluster/model/links";
 import type { Observation } from "@bft/cluster/model/model";
@@ -40,7 +41,7 @@ export const LinksPage = section((state) => {
     [],
     ...(isWide && !hasFaults ? [] : [[span(legend, "dim")], []]),
     ...selectedLines(replicas[state.selected]),
-    ...(others.length === 0 ? [] : [[], [span(" other link faults", "strong"), span("  remove them with: bft heal", "dim")]]),
+    ...(others.length === 0 ? [] : [[], [span(" other link faults", "strong"), span(`  remove them with: ${bft`heal`}`, "dim")]]),
     ...others.map((line) => [span("   "), ...line]),
   ];
   return (

@@ -5,7 +5,6 @@ import { Box, type BoxProps, type DOMElement, Text, useBoxMetrics, useInput } fr
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
-import { asTyped } from "../../terminal/commands.js";
 import { type Line, merged, painter, type Span, span, type Tone } from "../../terminal/line.js";
 import { wrapped } from "../../terminal/rows.js";
 import type { DashboardState } from "../state.js";
@@ -34,9 +33,8 @@ export const Paint = createContext(painter("colour"));
 
 /** The painter escapes control characters, because the texts can come from replicas, clients and traces. */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
-  const typed = merged(of).map((part) => ({ ...part, text: part.text.replace(/see: bft \w/g, asTyped) }));
   // Without any text, the row would have no height.
-  return <Text wrap="truncate-end">{use(Paint)(typed) || " "}</Text>;
+  return <Text wrap="truncate-end">{use(Paint)(merged(of)) || " "}</Text>;
 }, isEqual);
 
 export function Rows({ of, ...style }: { readonly of: readonly Line[] } & BoxProps): ReactNode {

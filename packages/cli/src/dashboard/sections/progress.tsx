@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { isCutFrom } from "@bft/cluster/model/links";
@@ -21,7 +22,7 @@ export function progressLines(cluster: ClusterModel): readonly Line[] {
       "proven liar",
       span(`${glyphs.convicted} replica ${accused}`, "lying"),
       span(`, proven by ${replicasNamed(holders)}`),
-      span("; see: bft evidence", "dim"),
+      span(`; see: ${bft`evidence`}`, "dim"),
     ),
   );
   return [...viewChangeLines(cluster), ...transfers, ...convictions].slice(0, ROWS_MAX);

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { refusedBy } from "@bft/cluster/explain/reasons";
 import { timerEffect } from "@bft/cluster/explain/upcoming";
@@ -58,8 +59,8 @@ function whySilent(replica: Observation, { replicas, facts }: ClusterModel): str
   if (process === "unknown") return "nothing is known about it yet";
   const parts = [
     absenceDetail(replica, replicas) ?? `replica ${id} ${whyAbsent(replica)?.one}`,
-    process === "down" && (facts.isSpread ? "start it with: bft run" : `press R, or run: bft restart ${id}`),
-    process === "paused" && `to let it continue, press P, or run: bft resume ${id}`,
+    process === "down" && (facts.isSpread ? `start it with: ${bft`run`}` : `press R, or run: ${bft`restart ${id}`}`),
+    process === "paused" && `to let it continue, press P, or run: ${bft`resume ${id}`}`,
     heardAtMs !== null && "below is its last report",
   ];
   return truthy(parts).join("; ");
@@ -142,7 +143,7 @@ function otherLines({ facts, nowMs }: ClusterModel, replica: Observation, status
   const sent = `${compact(status.messagesOut)} out (${compact(status.bytesOut)}B)`;
   const share = uptimeMs > 0 ? ` (${Math.round((cpuMs / uptimeMs) * 100)}% of a core)` : "";
   const signed = `${compact(signatures.made)} signatures made, ${compact(signatures.checked)} checked`;
-  const proofs = convicted.length === 0 ? "none" : `against ${replicasNamed(convicted)}; see them with: bft evidence`;
+  const proofs = convicted.length === 0 ? "none" : `against ${replicasNamed(convicted)}; see them with: ${bft`evidence`}`;
   const told = behaviour === null ? "honest" : `${behaviour}, ${counted(liesOfBehaviour(status), "lie")} so far`;
   const used = `${compact(memory.residentBytes)}B, including ${compact(memory.heapUsedBytes)}B of objects`;
   const { [POOL_FULL]: _, ...notNeeded } = status.dropped;
@@ -159,7 +160,7 @@ function otherLines({ facts, nowMs }: ClusterModel, replica: Observation, status
     ...field("clients", `${status.clientsConnected} connected`, width),
     ...field("work", `${timeSpan(cpuMs)} of CPU time${share}, ${timeSpan(status.diskMs)} for the disk, ${signed}`, width),
     ...field("memory", `${used}; keeps ${countsText(status.machine.retained) || "nothing"}`, width),
-    ...field("metrics", metrics ?? "off; to serve them: bft up --metrics auto", width, "dim"),
+    ...field("metrics", metrics ?? `off; to serve them: ${bft`up --metrics auto`}`, width, "dim"),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
 import { listed } from "@bft/core";
 import { type NodesReading, refusalText } from "@bft/nodes";
@@ -31,6 +32,6 @@ export function mustBeRefused({ challenges }: NodesReading): CheckLine | null {
 export function hurtLiarText({ view }: NodesReading): string | null {
   const [hurt] = view.appLies?.hurt ?? [];
   if (hurt === undefined) return null;
-  const next = `to see whether an honest replica fails too, replay the chain: bft restart ${hurt.replica} --wipe`;
+  const next = `to see whether an honest replica fails too, replay the chain: ${bft`restart ${hurt.replica} --wipe`}`;
   return `replica ${hurt.replica} has failed, perhaps because of its own lie: ${hurt.why}; ${next}`;
 }

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { type KillOptions, optionWords, type RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
@@ -79,7 +80,10 @@ async function changeLies({ dir }: NodeCluster, fault: FaultOf<"byzantine">): Pr
   if (!isAppLie(behaviour))
     return askNodes(dir, "twins", { replicas, colludes: behaviour === "collude", withinMs: SIGNS_TWICE_WITHIN_MS });
   if ((await askNodes(dir, "look", null)).appLies === undefined)
-    throw new ClusterError("refused", `an earlier release has started these nodes; first: bft down${dirFlag(dir)}, and bft up`);
+    throw new ClusterError(
+      "refused",
+      `an earlier release has started these nodes; first: ${bft`down`}${dirFlag(dir)}, and ${bft`up`}${dirFlag(dir)}`,
+    );
   const file = isCustomModule(behaviour) ? resolve(behaviour) : null;
   const lies: LieOutcome[] = [];
   // A liar begins with a restart, and the others need a quorum meanwhile.

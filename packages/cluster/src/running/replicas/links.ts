@@ -1,4 +1,5 @@
 import { CliError } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { kindsOf } from "@bft/basics/faults";
 import { idsOf, replicasThat } from "@bft/basics/format";
@@ -86,7 +87,7 @@ export function refuseEarlierRelease(dir: string, senders: readonly Sender[], ki
   if (earlier.length === 0) return;
   const lack = isList ? "which takes no list for --kind" : "which has no --kind";
   const why = `${replicasThat(earlier, "runs", "run")} an earlier release of bft, ${lack}`;
-  throw new CliError("refused", `${why}; try: bft restart ${idsOf(earlier).join()}${dirFlag(dir)}`);
+  throw new CliError("refused", `${why}; try: ${bft`restart ${idsOf(earlier).join()}`}${dirFlag(dir)}`);
 }
 
 type Outcome = Readonly<{ replica: number; state: Unreachable | null }>;
