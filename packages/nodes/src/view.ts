@@ -125,8 +125,11 @@ export interface NodesReading {
   /** Null if the node's file has no sample. */
   readonly probe?: ProbeResult | null;
   readonly readsLogs: boolean;
-  /** Only if the system tolerates lies: how many honest proposals the logs show, and the first that was refused. */
-  readonly proposals?: Readonly<{ count: number; refusal: Fact<"refusal"> | null }>;
+  /**
+   * Only if the system tolerates lies: how many honest proposals the logs show, and the first that was refused.
+   * The replicas in `unmatched` have logged a refusal without its proposal.
+   */
+  readonly proposals?: Readonly<{ count: number; unmatched?: readonly number[]; refusal: Fact<"refusal"> | null }>;
   /** Of the users' lies that must be refused: those that were, and the first that was not. */
   readonly challenges?: Readonly<{ lies: readonly string[]; unrefused: Fact<"unrefused"> | null }>;
   /** For each replica, the heights whose hashes were read, and the height up to which they should have been. */
@@ -149,10 +152,11 @@ export interface NodesReading {
 /**
  * - `behind`: the node has not reached that height.
  * - `pruned`: the node had dropped the block, or never had it, when bft first asked.
+ * - `dropped`: the node had the block before a restart, and has either pruned or lost it.
  * - `refused`: the node had the block before a restart, but now refuses it, and its latest block too.
  * - `unlisted`: the node's file doesn't list a block's operations.
  */
-export type Presence = "present" | "absent" | "behind" | "pruned" | "refused" | "unread" | "unlisted";
+export type Presence = "present" | "absent" | "behind" | "dropped" | "pruned" | "refused" | "unread" | "unlisted";
 
 /** The running replicas with the most stake that reach each other, perhaps through others. */
 export function mainGroup({ nodes, links }: Pick<NodesView, "nodes" | "links">, system: Staked): readonly number[] {

@@ -16,7 +16,15 @@ describe("a store that a restart harms", function () {
   afterEach(() => lab.close());
 
   const LOST = "durability violated";
-  for (const [does, wanted] of Object.entries({ "loses-old": LOST, "loses-second": LOST, "loses-old says-so": "", prunes: "" }))
+  const UNKNOWN = "durability unknown";
+  const VERDICTS = {
+    "loses-old": LOST,
+    "loses-second": LOST,
+    "loses-old says-so": UNKNOWN,
+    prunes: UNKNOWN,
+    "prunes names-oldest": "",
+  };
+  for (const [does, wanted] of Object.entries(VERDICTS))
     it(`gets "${wanted || "holds"}" if it ${does}`, async () => {
       await lab.ok("up", "--detach", ...storeThat(lab, does));
       await lab.feed("a\nb\nc\n", "submit", "-");

@@ -79,7 +79,9 @@ export function storeThat(lab: Lab, does: string): string[] {
     title: "Store", tolerates: "crashes", wiring: "per-peer", idles: true, defaultApp: "works",
     commands: ({ clientPort }, { app }) => [{ words: [...${program}, String(clientPort), ...app.split(" ")], opens: clientPort }],
     height: (node) => node.http("/height"),
-    blockAt: async (node, height) => ({ hash: "a", operations: [await node.http("/get/" + height)] }),
+    blockAt: async (node, height) => ({ hash: "a", operations: [await node.http("/get/" + height).catch((error) => {
+      throw Object.assign(error, { prunedBelow: Number(/oldest (\\d+)/.exec(error.message)?.[1]) || undefined });
+    })] }),
     submit: async (node, word) => ({ height: await node.http("/put/" + word) }),
     sample: (word) => word,
   };`;

@@ -17,6 +17,11 @@ function lacks(height: number): boolean {
   return height <= lostUpTo || height > writes.length;
 }
 
+function whyLacking(): string {
+  if (has("names-oldest")) return `oldest ${writes.length - KEPT + 1}`;
+  return has("says-so") ? "pruned" : "not found";
+}
+
 createServer(({ url = "" }, response) => {
   const [, verb, word = ""] = url.split("/");
   if (verb === "put" && isRestart && has("loses-all")) return;
@@ -24,6 +29,6 @@ createServer(({ url = "" }, response) => {
     appendFileSync("writes", `${word}\n`);
     writes.push(word);
   }
-  if (verb === "get" && lacks(Number(word))) response.writeHead(404).end(has("says-so") ? "pruned" : "not found");
+  if (verb === "get" && lacks(Number(word))) response.writeHead(404).end(whyLacking());
   else response.end(JSON.stringify(verb === "get" ? writes[Number(word) - 1] : writes.length));
 }).listen(isRestart && has("hangs") ? 0 : Number(process.argv[2]), "127.0.0.1");

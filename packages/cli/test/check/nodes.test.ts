@@ -92,6 +92,7 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a halt with a slow link", seen(ALL_STUCK, { links: SLOW }), "liveness unknown"],
   ["a halt with one down and one perhaps jailed", seen([DOWN, STUCK, STUCK, STUCK], { liars: [1] }), "liveness unknown"],
   ["an idle system that takes no requests", { progress: null }, "liveness unknown"],
+  ["a block that one replica has pruned or lost", request("dropped", "present", "present", "present"), "durability unknown"],
   ["a request that some have pruned unread", request("pruned", "present", "pruned", "behind"), ""],
   [
     "a request that a dead replica lacked",

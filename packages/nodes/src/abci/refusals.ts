@@ -16,12 +16,15 @@ export type LoggedProposal = Readonly<{ height: number; round: number; proposer:
 
 /** What one line of a validator's log says about the others. */
 export type LoggedEvent = Readonly<
-  ({ kind: "proposal" | "refused proposal" | "invalid block" } & LoggedProposal) | { kind: "refused extension"; height: number }
+  | ({ kind: "proposal" | "refused proposal" | "invalid block" } & LoggedProposal)
+  | { kind: "refused extension"; height: number }
+  | { kind: "unmatched refusal"; height: number }
 >;
 
 /** Follows the log of one validator. A refusal doesn't name the proposer, so the proposal's own line must. */
 export class RefusalReader {
   #height = 0;
+  #round = 0;
   /** Null if the latest proposal repeats the block of an earlier round, which its proposer need not have made. */
   #latest: LoggedProposal | null = null;
 
@@ -30,9 +33,12 @@ export class RefusalReader {
     if (PROPOSAL.test(line)) return this.#readProposal(line);
     if (REFUSED_EXTENSION.test(line)) return { kind: "refused extension", height: this.#height };
     const isRefusal = REFUSED_PROPOSAL.test(line);
-    if (this.#latest === null || !(isRefusal || INVALID_BLOCK.test(line))) return null;
-    const isAboutLatest = numberIn(line, "height") === this.#latest.height && numberIn(line, "round") === this.#latest.round;
-    return isAboutLatest ? { kind: isRefusal ? "refused proposal" : "invalid block", ...this.#latest } : null;
+    if (!(isRefusal || INVALID_BLOCK.test(line))) return null;
+    const height = numberIn(line, "height");
+    // Refusals have the level `error`, but proposals only `info`.
+    if (height !== this.#height || numberIn(line, "round") !== this.#round)
+      return isRefusal ? { kind: "unmatched refusal", height } : null;
+    return this.#latest && { kind: isRefusal ? "refused proposal" : "invalid block", ...this.#latest };
   }
 
   #readProposal(line: string): LoggedEvent | null {
@@ -40,6 +46,7 @@ export class RefusalReader {
     const proposer = PROPOSER.exec(line)?.[1];
     if (height === undefined || proposer === undefined) return null;
     this.#height = Number(height);
+    this.#round = Number(round);
     this.#latest = earlierRound === "-1" ? { height: this.#height, round: Number(round), proposer } : null;
     return this.#latest && { kind: "proposal", ...this.#latest };
   }

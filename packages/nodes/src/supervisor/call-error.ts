@@ -18,7 +18,7 @@ export class CallError extends Error {
   readonly isRefusal: boolean;
   readonly canRetry: boolean;
   readonly prunedBelow: number | null;
-  /** True if the node or its file says that the block was dropped on purpose. */
+  /** True if a word in the message suggests that the block was dropped on purpose. */
   readonly saysPruned: boolean;
 
   constructor(cause: unknown, isLate: boolean, afterMs: number) {

@@ -45,7 +45,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     stranded,
     probe: probe?.result ?? null,
     readsLogs: cluster.system.failure !== undefined,
-    ...(cluster.system.tolerates === "lies" && { proposals: { count: cluster.appLies.witness.proposals, refusal } }),
+    ...(cluster.system.tolerates === "lies" && { proposals: { ...cluster.appLies.witness.coverage(), refusal } }),
     challenges: { lies: [...challenges], unrefused },
     compared: replicas.map(({ reader }, id) => ({ from: reader.first, to: reader.last, wanted: wanted[id] ?? 0 })),
     requests: requests.map((request, index) => ({
@@ -144,7 +144,7 @@ class OldBlocks {
     if (known !== undefined) return known;
     const answer = await this.#node.reader.blockAt(height);
     if (answer instanceof CallError) {
-      if (await this.#isUnexcused(request, answer)) return this.#confirmLoss(height);
+      if (this.#isUnexcused(request, answer)) return (await this.#mightPrune(answer)) ? "dropped" : this.#confirmLoss(height);
       return (await this.#isPruned(height, answer)) ? "pruned" : "unread";
     }
     const digestsOf = ({ operations }: Answers["blockAt"]) => operations?.map(digestOf) ?? "unlisted";
@@ -153,13 +153,17 @@ class OldBlocks {
     return this.digestsOf(request);
   }
 
-  /** Whether the node refuses a block that it had before a restart, although nothing says that it prunes. */
-  async #isUnexcused(request: Fact<"acknowledged">, { isRefusal, saysPruned, prunedBelow }: CallError): Promise<boolean> {
-    const { history } = this.#cluster;
-    if (!isRefusal || saysPruned || request.height < (prunedBelow ?? 0)) return false;
-    if (!history.acknowledged.formerHolders(request).includes(this.#node.node.id)) return false;
+  /** Whether the node refuses a block that it had before a restart, and `prunedBelow` doesn't cover that block. */
+  #isUnexcused(request: Fact<"acknowledged">, { isRefusal, prunedBelow }: CallError): boolean {
+    if (!isRefusal || request.height < (prunedBelow ?? 0)) return false;
+    return this.#cluster.history.acknowledged.formerHolders(request).includes(this.#node.node.id);
+  }
+
+  /** These signs don't say which blocks were pruned, so they only turn a violation into a doubt. */
+  async #mightPrune({ saysPruned }: CallError): Promise<boolean> {
+    if (saysPruned) return true;
     await Promise.all(this.#cluster.replicas.map((node) => this.#cluster.readPruning(node)));
-    return !history.prunes;
+    return this.#cluster.history.prunes;
   }
 
   /** A node that is still starting can refuse all blocks. So it must deliver its latest one between the refusals. */

@@ -1,4 +1,4 @@
-import { ascending, distinct, getOrCreate } from "@bft/core";
+import { ascending, distinct, getOrCreate, sum } from "@bft/core";
 import { type LoggedEvent, RefusalReader } from "../abci/refusals.js";
 import type { Fact, History } from "../history.js";
 import type { ToldLie } from "../lies/told.js";
@@ -15,13 +15,24 @@ interface Court {
 
 /** Reads in the logs of honest replicas which proposals and vote extensions they have refused. */
 export class LogWitness {
-  /** How often an honest replica has logged the proposal of an honest one. Without such lines, nothing is tested. */
-  proposals = 0;
+  /** How often each honest replica has logged an honest proposal since it last started. */
+  readonly #proposals = new Map<number, number>();
+  readonly #unmatched = new Set<number>();
   readonly #court: Court;
   readonly #readers = new Map<number, RefusalReader>();
 
   constructor(court: Court) {
     this.#court = court;
+  }
+
+  /** A restart can change the level of the log, so earlier lines don't show that a refusal would be seen. */
+  restarted(replica: number): void {
+    this.#proposals.delete(replica);
+  }
+
+  /** Without proposals in the logs, or with a refusal whose proposer is unknown, nothing is tested. */
+  coverage(): Readonly<{ count: number; unmatched: readonly number[] }> {
+    return { count: sum(this.#proposals.values(), Number), unmatched: ascending([...this.#unmatched]) };
   }
 
   /** A liar with a damaged state proposes a wrong hash. The line about that block is no failure of its reader. */
@@ -37,6 +48,7 @@ export class LogWitness {
   #note(replica: number, event: LoggedEvent): void {
     const { history, addresses, told, record } = this.#court;
     const { height } = event;
+    if (event.kind === "unmatched refusal") return void this.#unmatched.add(replica);
     const atHeight = told.filter((each) => each.height === height);
     if (event.kind === "refused extension")
       return this.#blame(
@@ -46,7 +58,8 @@ export class LogWitness {
     const proposer = addresses.indexOf(event.proposer);
     if (proposer < 0) return;
     const lie = atHeight.findLast((each) => each.part === "proposal" && each.replica === proposer);
-    if (event.kind === "proposal" && !history.liars.includes(proposer)) this.proposals += 1;
+    if (event.kind === "proposal" && !history.liars.includes(proposer))
+      this.#proposals.set(replica, (this.#proposals.get(replica) ?? 0) + 1);
     if (event.kind === "invalid block" && lie !== undefined) lie.wasInvalid = true;
     if (event.kind !== "refused proposal") return;
     this.#blame(replica, lie);

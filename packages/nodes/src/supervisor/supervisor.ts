@@ -265,7 +265,9 @@ export class Supervisor implements Owner {
   }
 
   onStart({ node, isTwin }: NodeProcess): void {
-    if (!isTwin) this.record({ kind: "started", replica: node.id });
+    if (isTwin) return;
+    this.record({ kind: "started", replica: node.id });
+    this.appLies.witness.restarted(node.id);
   }
 
   onEnd(node: NodeProcess): void {

@@ -64,6 +64,17 @@ describe("a refusal of an honest proposal", () => {
   });
 });
 
+describe("a log that has lost its level", () => {
+  it("has no proposals after the restart, and a refusal that names no proposer", () => {
+    const witness = new LogWitness({ history: historyOf(), addresses: range(4).map(addressOf), told: [], record() {} });
+    for (const line of [FORMATS.CometBFT(6, 2)[0] ?? "", ...FORMATS.CometBFT(7, 2, 0)]) witness.read(0, line);
+    expect(witness.coverage()).to.deep.equal({ count: 1, unmatched: [] });
+    witness.restarted(0);
+    witness.read(0, FORMATS.CometBFT(8, 1)[1] ?? "");
+    expect(witness.coverage()).to.deep.equal({ count: 0, unmatched: [0] });
+  });
+});
+
 describe("a replica that has lied to the application", () => {
   it("cannot make an honest one look failed by proposing a wrong hash", () => {
     const witness = new LogWitness({ history: historyOf(LIES), addresses: range(4).map(addressOf), told: [], record() {} });

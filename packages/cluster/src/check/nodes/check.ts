@@ -91,7 +91,7 @@ function promiseText({ replica, operation, height }: Loss["request"]): string {
 
 function lossText({ request, replicas, hasVanished }: Omit<Loss, "isExcused">): string {
   if (!hasVanished) return `${promiseText(request)}, but that block lacks it at ${replicasNamed(replicas)}`;
-  const advice = `if the node has pruned it, let blockAt() say so (${manualPage("node-files")})`;
+  const advice = `if the node has pruned it, let blockAt() say so with prunedBelow (${manualPage("node-files")})`;
   return `${promiseText(request)}, but after a restart, that block is gone at ${replicasNamed(replicas)}; ${advice}`;
 }
 
@@ -116,6 +116,8 @@ function durability(reading: NodesReading, honest: Honest, system: QuorumSystem)
     const losers = those("behind", "refused").filter((id) => formerHolders.includes(id) && running.includes(id));
     if (!isDelivered && stakeOf(system, losers) >= system.quorum)
       return violated(checked, `${promise}, but after a restart, no running replica has that block`, missing);
+    const dropped = those("dropped");
+    if (dropped.length > 0) doubt ??= lossText({ request, replicas: dropped, hasVanished: true });
     const withheld = those("unread", "refused").filter((id) =>
       honest.some((node) => node.replica === id && node.height !== null),
     );

@@ -1,5 +1,5 @@
 import { bft } from "@bft/basics/commands";
-import { counted } from "@bft/basics/format";
+import { counted, replicasNamed } from "@bft/basics/format";
 import { listed } from "@bft/core";
 import { type NodesReading, refusalText } from "@bft/nodes";
 import { type CheckLine, doubted, line, unlessEmpty, violated } from "../report.js";
@@ -10,8 +10,12 @@ import { type CheckLine, doubted, line, unlessEmpty, violated } from "../report.
 /** ABCI requires that ProcessProposal accepts whatever an honest PrepareProposal has made (its Requirement 3). */
 export function honestProposals({ proposals }: NodesReading): CheckLine | null {
   if (proposals === undefined) return null;
-  const { count, refusal } = proposals;
+  const { count, unmatched = [], refusal } = proposals;
   const looked = "the proposals in the logs of honest replicas";
+  if (refusal === null && unmatched.length > 0) {
+    const why = `a refusal at ${replicasNamed(unmatched)} has no proposal in the log; set the log level to info`;
+    return unlessEmpty(line("honest-proposals", why), 0);
+  }
   if (refusal === null)
     return unlessEmpty(line("honest-proposals", count > 0 ? looked : "bft has read no proposal in the logs"), count);
   const where = { replicas: [refusal.replica], seq: refusal.height };
