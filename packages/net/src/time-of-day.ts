@@ -55,16 +55,28 @@ export function countingSleep(steadyMs: () => number, uptimeMs: () => number): (
   };
 }
 
+/** The steady clocks of some virtual hosts run about a tenth too fast. */
+const DRIFT_SHARE_MAX = 0.15;
+/** NTP then sets the wall clock back by a few seconds at a time. */
+const DRIFT_STEP_MS_MAX = 10_000;
+
 /** A replica's time. It begins with the wall clock, but then only `correct` can make it jump. */
 export class TimeOfDay {
   readonly #clocks: Clocks;
   /** The wall clock's time at which the steady clock showed 0, as it was when this process started. */
   readonly #originMs: number;
   #correctionMs = 0;
+  /** How far the steady clock has gained on the wall clock, without the steps by which somebody has set that. */
+  #driftMs = 0;
+  /** The greatest step back that still counts as drift. It grows with time, and each such step uses some of it. */
+  #allowanceMs = 0;
+  #last: Readonly<{ steadyMs: number; originMs: number }>;
 
   constructor(clocks: Clocks) {
     this.#clocks = clocks;
-    this.#originMs = clocks.wallMs() - clocks.steadyMs();
+    const steadyMs = clocks.steadyMs();
+    this.#originMs = clocks.wallMs() - steadyMs;
+    this.#last = { steadyMs, originMs: this.#originMs };
   }
 
   /** Milliseconds since 1970. */
@@ -78,10 +90,23 @@ export class TimeOfDay {
 
   /**
    * How far the wall clock is ahead of `now`. A clock that was set back counts as if it had gone on: if the time
-   * followed it, then setting it right again would end locks early.
+   * followed it, then setting it right again would end locks early. But a wall clock that loses a little all the time
+   * shows that the steady clock is fast, which would end locks early too. Call this every few seconds.
    */
   clockLeadMs(): number {
-    return Math.max(0, this.#clocks.wallMs() - this.#clocks.steadyMs() - this.#originMs) - this.#correctionMs;
+    const steadyMs = this.#clocks.steadyMs();
+    const originMs = this.#clocks.wallMs() - steadyMs;
+    this.#noteDrift(steadyMs - this.#last.steadyMs, this.#last.originMs - originMs);
+    this.#last = { steadyMs, originMs };
+    return Math.max(-this.#driftMs, originMs - this.#originMs) - this.#correctionMs;
+  }
+
+  /** Small steps forward count too, or the jitter of the readings would add up. */
+  #noteDrift(elapsedMs: number, lostMs: number): void {
+    this.#allowanceMs = Math.min(DRIFT_STEP_MS_MAX, this.#allowanceMs + DRIFT_SHARE_MAX * elapsedMs);
+    if (lostMs > this.#allowanceMs || lostMs < -DRIFT_STEP_MS_MAX) return;
+    this.#allowanceMs -= lostMs;
+    this.#driftMs = Math.max(0, this.#driftMs + lostMs);
   }
 }
 

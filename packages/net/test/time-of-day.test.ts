@@ -25,6 +25,23 @@ describe("the time of the replicas", () => {
       expect(cluster([0, 0, 0], fourth)(8 * HOUR, 8 * HOUR, 8 * HOUR)).to.deep.equal([8, 8, 8]);
   });
 
+  /** How far the wall clock seems to be behind after a minute, in seconds. */
+  function lagAfterMinute(wallAt: (steadyMs: number) => number): number {
+    let steadyMs = 0;
+    const time = new TimeOfDay({ wallMs: () => wallAt(steadyMs), steadyMs: () => steadyMs });
+    for (; steadyMs < 60_000; steadyMs += 1_000) time.clockLeadMs();
+    return Math.abs(Math.round(time.clockLeadMs() / 1_000));
+  }
+
+  it("notices a fast steady clock, whether the wall clock is kept right smoothly or in steps", () => {
+    expect(lagAfterMinute((ms) => 0.9 * ms)).to.equal(6);
+    expect(lagAfterMinute((ms) => ms - 3_000 * Math.floor(ms / 30_000))).to.equal(6);
+  });
+
+  it("doesn't take a clock that is set back for such a drift", () => {
+    expect(lagAfterMinute((ms) => ms - (ms > 30_000 ? 20_000 : 0))).to.equal(0);
+  });
+
   it("follows the median clock, whatever the size of the stakes", () => {
     for (const unit of [1, 1e14])
       expect(timeByClocks(0, [HOUR - 9, HOUR, HOUR + 9, 0], 3 * unit, Array(4).fill(unit))).to.equal(HOUR);
