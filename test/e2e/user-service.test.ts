@@ -96,6 +96,13 @@ describe("a user's own service", () => {
     writeFileSync(join(lab.dir, "votes.js"), `// Votes\n${next('store.put("votes/ann", store.get("ann"))')}`);
     expect(await lab.ok("service", "upgrade", "./votes.js")).to.equal("the cluster already uses this version of votes.js\n");
     expect(await lab.value("ann")).to.equal("4");
+    // Code that changes around an unchanged migration doesn't run it again.
+    const twice = next('store.put("votes/ann", String(2 * store.get("votes/ann")))');
+    for (const usage of ["one", "two", "two", "three"]) {
+      writeFileSync(join(lab.dir, "votes.js"), `export const usage = "${usage}";\n${twice}`);
+      await lab.ok("service", "upgrade", "./votes.js");
+    }
+    expect(await lab.value("ann")).to.equal("8");
     // This replica has missed the new code. Another one begins with an empty disk.
     await lab.ok("restart", "1");
     await lab.kill(2);

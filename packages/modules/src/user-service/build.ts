@@ -23,6 +23,8 @@ import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST }
 import { CALL_DEPTH_MAX } from "./meter.js";
 import { ModuleError, UserService, withPlace } from "./user-service.js";
 
+export { type Migration, migrationOf } from "./migration.js";
+
 /** A user's service as one script, with the files that it was built from. */
 export interface BuiltService {
   readonly name: string;

@@ -93,6 +93,14 @@ export class UserService implements Service {
     });
   }
 
+  /** The code of `migrate`, or null if the module has no such function. */
+  migrationText(): string | null {
+    return this.#run(new StepBudget(), null, (module) => {
+      const migrate = ownerOf("migrate", module)?.["migrate"];
+      return typeof migrate === "function" ? Function.prototype.toString.call(migrate) : null;
+    });
+  }
+
   #describe() {
     try {
       return this.#run(new StepBudget(), null, descriptionOf);

@@ -1,20 +1,22 @@
 import { existsSync } from "node:fs";
 import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
-import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
+import { CODE_VERSION_OPERATION, codeOperations, truthy } from "@bft/core";
 import type { BuiltService } from "@bft/modules";
 import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
+import { asBuilt, isDue, withoutMigration } from "../cluster/migration.js";
 import { refuseTaken } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { buildsLike, codeDigest, noteServiceInUse } from "../cluster/service.js";
+import { buildsLike, codeDigest, notedCode, noteServiceInUse } from "../cluster/service.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**
  * Replaces the code of a running service, and keeps its data. If anything fails, the old code stays.
  * In the result, `version` counts the upgrades, and the new code executes the batches after `seq`.
+ * @param migrates overrules the rule that each migration runs once
  */
-export async function changeServiceCode(dir: string, built: BuiltService) {
+export async function changeServiceCode(dir: string, built: BuiltService, migrates?: boolean) {
   const config = await loadCluster(dir);
   const paths = new ClusterPaths(dir);
   // Earlier releases could give a built-in service the user's code. Such a service can still be upgraded.
@@ -28,20 +30,27 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
   // Open the client first, because `open` explains the problem if the folder lacks the operator's key.
   await using client = await ClusterClient.open(dir);
   const sign = operatorSigning(paths, config);
-  const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
   const [latest = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
   // An earlier attempt might have succeeded although its answer was lost. The data must not be migrated twice.
   const running = buildsLike(dir, built.code).find((code) => codeDigest(code) === inUse);
   const isDone = running !== undefined;
-  const operations = isDone ? [] : codeOperations(Number(latest), built.code, digest, sign);
+  const { migrationOf } = await import("@bft/modules/service-builder");
+  const noted = notedCode(dir);
+  // The first code counts too: the data began in the form that it needs.
+  const done = truthy([...noted.migrations, noted.code !== null && migrationOf(asBuilt(noted.code))]);
+  const isNoted = noted.code !== null && (!inUse || codeDigest(noted.code) === inUse);
+  const next = isDone ? null : migrationOf(built.code);
+  const isSkipped = next !== null && !(migrates ?? isDue(next, isNoted ? done : null));
+  const code = running ?? (isSkipped ? withoutMigration(built.code) : built.code);
+  const operations = isDone ? [] : codeOperations(Number(latest), code, codeDigest(code), sign);
   for (const operation of operations) {
     last = await client.submit([operation]);
     resultOf(last);
   }
-  noteServiceInUse(dir, { ...built, code: running ?? built.code });
+  noteServiceInUse(dir, { ...built, code }, done);
   const upgrades = Number(latest) - Number(refusals);
-  return { version: isDone ? upgrades : upgrades + 1, seq: last.seq, isNew: !isDone };
+  return { version: isDone ? upgrades : upgrades + 1, seq: last.seq, isNew: !isDone, isSkipped };
 }
 
 function resultOf({ results: [result] }: SubmitOutcome): string | null {

@@ -16,12 +16,14 @@ import {
   truthy,
 } from "@bft/core";
 import { type BuiltService, ModuleError, splitOrigin, UserService } from "@bft/modules";
+import type { Migration } from "@bft/modules/service-builder";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { readState } from "../disk/state-file.js";
 import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.js";
 import { readCode } from "./custom-module.js";
 import { remedyOf } from "./directory.js";
+import { asBuilt, withoutMigration } from "./migration.js";
 import { ClusterPaths } from "./paths.js";
 
 type OnEngineError = ((message: string) => void) | undefined;
@@ -116,6 +118,8 @@ const inUseSchema = v.object({
   name: v.string(),
   code: v.string(),
   sources: v.array(v.object({ path: v.string(), digest: v.string() })),
+  /** The migrations of all earlier code. Missing in earlier releases. */
+  migrations: v.optional(v.array(v.object({ own: v.string(), helpers: v.string() })), []),
 });
 
 /** Relative paths let people move the cluster's folder together with the sources. */
@@ -123,8 +127,12 @@ export function relativeTo(dir: string, sources: ServiceModule["sources"]): Serv
   return sources.map(({ path, digest }) => ({ path: relative(resolve(dir), path), digest }));
 }
 
-export function noteServiceInUse(dir: string, { name, code, sources }: BuiltService): void {
-  const text = JSON.stringify({ name, code, sources: relativeTo(dir, sources) });
+export function noteServiceInUse(
+  dir: string,
+  { name, code, sources }: BuiltService,
+  migrations: readonly Migration[] = [],
+): void {
+  const text = JSON.stringify({ name, code, sources: relativeTo(dir, sources), migrations });
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
@@ -142,7 +150,12 @@ function readInUse(dir: string): v.InferOutput<typeof inUseSchema> | null {
 export function buildsLike(dir: string, built: string): readonly string[] {
   const { code } = splitOrigin(built);
   const known = truthy([textIfThere(new ClusterPaths(dir).service), readInUse(dir)?.code]);
-  return [built, code, ...known.filter((each) => splitOrigin(each).code === code)];
+  return [built, code, withoutMigration(built), ...known.filter((each) => splitOrigin(asBuilt(each)).code === code)];
+}
+
+/** The code that this folder takes to be in use, and the migrations of the code before it. */
+export function notedCode(dir: string): Readonly<{ code: string | null; migrations: readonly Migration[] }> {
+  return readInUse(dir) ?? { code: textIfThere(new ClusterPaths(dir).service), migrations: [] };
 }
 
 export function sourcesInUse(dir: string, module: ServiceModule | null): ServiceModule["sources"] {

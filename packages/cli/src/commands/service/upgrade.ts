@@ -5,26 +5,30 @@ import { changeAlone } from "@bft/cluster/lifecycle/lock";
 import { changeServiceCode } from "@bft/replica";
 import { inspectedService } from "@bft/testing/user-code/differences";
 import { clusterCommand } from "../../command-line/command.js";
-import { requiredArg } from "../../command-line/flags.js";
+import { requiredArg, switchFlag } from "../../command-line/flags.js";
 import { presentIn } from "../../members/present.js";
 
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",
   description: [
-    `The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports migrate(store), that first converts the data; if that fails, the old code stays (${manualPage("services")}).`,
+    `The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports a migrate(store) that has not run yet, that first converts the data; if that fails, the old code stays (${manualPage("services")}).`,
     "With --json: {version, seq}. The new code executes everything after the sequence number seq.",
   ],
   examples: ["bft service upgrade ./shop.js"],
   args: { module: requiredArg("the new module, such as ./shop.js") },
-  async run({ args, cluster, output }) {
+  flags: {
+    migrate: switchFlag("run or skip migrate(), instead of running it only if it is new", { allowNo: true }),
+  },
+  async run({ args, flags, cluster, output }) {
     refuseIfStopped(cluster);
     const built = await inspectedService(args.module);
-    const { version, seq, isNew } = await changeAlone(cluster, async (present) => {
+    const { version, seq, isNew, isSkipped } = await changeAlone(cluster, async (present) => {
       await presentIn(present, "refusesForGood");
-      return changeServiceCode(present.dir, built);
+      return changeServiceCode(present.dir, built, flags.migrate);
     });
     const file = fromHere(args.module);
     const text = isNew ? `uses ${file} after sequence number ${seq}` : `already uses this version of ${file}`;
     output.answer({ version, seq }, `the cluster ${text}`);
+    if (isSkipped && flags.migrate === undefined) output.hint("migrate() is unchanged, so it has not run again");
   },
 });
