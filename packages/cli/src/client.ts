@@ -3,7 +3,7 @@
 
 import { resolve } from "node:path";
 import { inspect } from "node:util";
-import { ClusterError as ReplicaError } from "@bft/basics/errors";
+import { ClusterError as ReplicaError, refusalOf } from "@bft/basics/errors";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
 import { CallError, Calls, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
 
@@ -75,7 +75,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   if (file !== undefined && options.dir !== undefined) throw new TypeError("connect needs either dir or file, not both");
   const { dir = process.env["BFT_DIR"] || ".bft" } = options;
   const folder = resolve(dir);
-  const client = await (file === undefined ? FolderClient.open(dir) : ReplicaClient.openFile(file)).catch(rethrow);
+  const client = await (file === undefined ? FolderClient.open(dir) : ReplicaClient.openFile(file)).catch(rethrowFromOpen);
   const calls = new Calls(client);
   const closing = new AbortController();
   const endOf = (signal: AbortSignal | undefined) =>
@@ -199,6 +199,13 @@ function singleValue(result: Result | undefined): string | null {
   if (result === undefined) throw new TypeError("the cluster gave no result");
   if (result.ok) return result.value;
   throw new ClusterError("refused-by-service", result.value ?? "the service refused the operation", false);
+}
+
+/** Explains an error of the system, such as a full disk. */
+function rethrowFromOpen(error: unknown): never {
+  const refusal = refusalOf(error);
+  if (refusal === null) rethrow(error);
+  throw new ClusterError("refused", refusal, false, { cause: error });
 }
 
 function rethrow(error: unknown): never {

@@ -1,4 +1,4 @@
-import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
+import { appendFileSync, closeSync, fstatSync, ftruncateSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { isPresent } from "@bft/basics/own-files";
@@ -48,7 +48,7 @@ const allowances = new Map<string, number>();
 
 /**
  * At the size limit, each history continues in a new file, old files are compressed,
- * and the oldest are deleted. If the disk fails, the client continues without a history.
+ * and the oldest are deleted. If the disk fails, the history ends with a mark, and the client continues without it.
  */
 export class ClientHistory {
   static readonly #due: ClientHistory[] = [];
@@ -60,6 +60,8 @@ export class ClientHistory {
   readonly #waiting: string[] = [];
   #isFlushDue = false;
   #isPacking = false;
+  /** The error that has ended this history, or null. */
+  failure: unknown = null;
 
   constructor({ folder, clusterId, client, behaviour, bytesMax = HISTORY_BYTES_MAX }: ClientHistoryOptions) {
     this.#folder = folder;
@@ -156,9 +158,10 @@ export class ClientHistory {
     if (isPresent(kept) && !isHistory(kept)) throw new Error(`${kept} is taken`);
     renameSync(this.#path, kept);
     this.#header.part += 1;
+    // Keep the full file until the next one has its header, because a mark without a header belongs to no cluster.
+    appendFileSync(this.#path, lineOf(this.#header), { mode: 0o600 });
     this.#fd = openSync(this.#path, "a", 0o600);
     closeSync(full);
-    appendFileSync(this.#fd, lineOf(this.#header));
     dateAsLatest(kept, this.#path);
     this.#isPacking = true;
     void packParts(this.#folder, this.#bytesMax).finally(() => {
@@ -167,7 +170,19 @@ export class ClientHistory {
   }
 
   #trying(work: () => void): void {
-    if (orNull(work) === null) this.#end();
+    try {
+      work();
+    } catch (error) {
+      this.failure = error;
+      orNull(() => this.#markHole());
+      this.#end();
+    }
+  }
+
+  /** Appends a zero byte, which readers take for a hole. A file can grow in this way even if the disk is full. */
+  #markHole(): void {
+    const size = this.#fd === null ? 0 : fstatSync(this.#fd).size;
+    if (this.#fd !== null && size > 0) ftruncateSync(this.#fd, size + 1);
   }
 
   #end(): void {

@@ -23,6 +23,8 @@ interface HistoryFile {
 }
 
 const BEGINNING_BYTES = 4096;
+/** Ends the last line of a client that has gone on without its history. */
+const HOLE = "\0";
 
 function historyFiles(folder: string): readonly HistoryFile[] {
   const names = new Set(namesIn(folder));
@@ -128,7 +130,8 @@ function rank({ kind }: TraceEvent): number {
 
 function sectionsIn(path: string): readonly Section[] {
   // Drop what follows the last newline: nothing, or a line that a killed process did not finish.
-  const lines = (textOf(path) ?? "").split("\n").slice(0, -1);
+  const lines = (textOf(path) ?? "").split("\n");
+  if (!lines.at(-1)?.endsWith(HOLE)) lines.pop();
   const sections: Section[] = [];
   for (const [index, line] of lines.entries()) {
     const header = historyHeaderOf(line);
@@ -138,6 +141,8 @@ function sectionsIn(path: string): readonly Section[] {
     const value = jsonIn(line);
     const event = eventOf(value, { client: section.header.client });
     if (event !== null) section.events.push(event);
+    else if (line.endsWith(HOLE))
+      section.damage = `${basename(path)} lacks requests that its client could not write, as on a full disk`;
     else if (v.is(endedSchema, value)) section.ended = value.ended;
     // An unfinished line before the next process's header is normal after a kill.
     else if (value !== undefined || historyHeaderOf(lines[index + 1] ?? "") === null)

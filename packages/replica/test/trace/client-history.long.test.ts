@@ -36,6 +36,18 @@ describe("a client's history", () => {
     history.close();
   });
 
+  it("has a hole if a write has failed, also after the next process has continued the file", () => {
+    const folder = folders.make();
+    const history = open(folder, 1 << 10);
+    // The history can't begin its next file, because a user's file has that name.
+    writeFileSync(join(folder, "client-3.0.jsonl"), "mine\n");
+    for (let timestamp = 1; timestamp < 30; timestamp++) history.invoked(timestamp, SET);
+    const hole = ["client-3.jsonl lacks requests that its client could not write, as on a full disk"];
+    expect(read(folder).damage).to.deep.equal(hole);
+    open(folder).close();
+    expect(read(folder).damage).to.deep.equal(hole);
+  });
+
   it("writes the answers of all idle clients of a process, again and again", async () => {
     const clients = [folders.make(), folders.make()].map((folder) => ({ folder, history: open(folder) }));
     for (const seq of [1, 2]) {
