@@ -39,6 +39,16 @@ describe("idempotency keys", () => {
     expect(replica.ask(["get"])).to.deep.equal([succeeded("6")]);
   });
 
+  it("a key with a time outlasts 10,000 later keys for ten minutes", () => {
+    const replica = new Replica("counter");
+    const add = (key: string, now: number) => replica.ask([idempotencyOperation(key, "f", now), "add 1"])[0]?.value;
+    for (let count = 0; count <= 10_001; count++) add(`key${count}`, 0);
+    add("young", 599_999);
+    expect(add("key0", 599_999)).to.equal("repeated");
+    add("old", 600_000);
+    expect([add("key2", 600_000), add("key0", 600_000)]).to.deep.equal(["repeated", "executed"]);
+  });
+
   it("a key cannot be reused for other operations", () => {
     const replica = new Replica("counter");
     replica.ask([idempotencyOperation("a", "one"), "add 5"]);

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
-import { type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
+import { OPERATIONS_REVISION, type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
 import {
   type ClusterClient,
   type ClusterConfig,
@@ -83,6 +83,8 @@ interface RequestsOptions {
   readonly isKv: boolean;
   /** The cluster's time, or null while it is unknown. */
   readonly now: () => number | null;
+  /** False while a replica might not know the operations of `OPERATIONS_REVISION`. By default, all do. */
+  readonly areReplicasCurrent?: () => boolean;
 }
 
 /**
@@ -123,6 +125,10 @@ export class Requests {
     this.#expiry = expiryOf(options.isKv, () => this.#send(), this.now);
     this.#looking = setInterval(() => this.#giveUpOld(), LOOK_EVERY_MS).unref();
     this.#send();
+  }
+
+  areReplicasCurrent(): boolean {
+    return this.#options.areReplicasCurrent?.() ?? true;
   }
 
   get oldestMs(): number {
@@ -275,4 +281,13 @@ export function healthOf(client: Pick<FolderClient, "config" | "reachable">, req
   const needed = quorumOf(config);
   const waitingMs = Math.round(Math.max(requests.oldestMs, requests.silentMs));
   return { ok: reachable >= needed && waitingMs < SICK_MS, replicas: config.replicas.length, reachable, needed, waitingMs };
+}
+
+/**
+ * A replica that doesn't know an operation refuses it, and its state would then differ from the others'.
+ * @param revisions what each replica has said last, or 0
+ * @param isStoppedHere true for a replica that isn't running, and that this release would start
+ */
+export function areCurrent(revisions: readonly number[], isStoppedHere: (id: number) => boolean): boolean {
+  return revisions.every((revision, id) => revision >= OPERATIONS_REVISION || isStoppedHere(id));
 }

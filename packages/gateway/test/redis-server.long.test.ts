@@ -179,8 +179,8 @@ describe("the gateway's Redis port", () => {
     expect((await replies({ port }, ["multi", ...reads])).at(-1)).to.match(/^-ERR the transaction is too large/);
   });
 
-  it("rejects a `WATCH` command if the watched values would exceed the size limit", async () => {
-    const port = await start();
+  it("rejects a `WATCH` command if the watched values would exceed the size limit of older replicas", async () => {
+    const port = await start({ areReplicasCurrent: () => false });
     const value = "v".repeat(40_000);
     const found = await replies({ port }, [
       `set x ${value}`,
@@ -195,7 +195,12 @@ describe("the gateway's Redis port", () => {
   });
 
   it("forgets a program that disconnects before `WATCH` is answered", async () => {
-    const gateway = { token: null, commands: {}, watching: new Set() } as unknown as Gateway;
+    const gateway = {
+      token: null,
+      commands: {},
+      requests: { areReplicasCurrent: () => false },
+      watching: new Set(),
+    } as unknown as Gateway;
     const session = new Session(1, gateway, () => ({}));
     const step = session.step([Buffer.from("watch"), Buffer.from("x")]);
     if (step.kind !== "pages") throw new Error("the cluster must be asked");

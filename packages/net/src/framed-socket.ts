@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { OPERATIONS_REVISION } from "@bft/core";
 import { replyTurns, requestTurnsOf } from "./client-turns.js";
 import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
@@ -50,6 +51,8 @@ const PONG_WITH_TIME_BYTES = 9;
  * Earlier releases ignore a pong of this length.
  */
 const PONG_WITH_LEAD_BYTES = 7;
+/** Earlier releases ignore a pong of this length. */
+const PONG_WITH_REVISION_BYTES = 2;
 
 const WRITE_BYTES_MAX = 256 << 10;
 
@@ -73,6 +76,9 @@ export class FramedSocket {
   /** How far the peer's wall clock was ahead of the time that it told last. */
   clockLeadMs = 0;
   #nextLeadMs = 0;
+  /** The `OPERATIONS_REVISION` that the peer has told, or 0. */
+  revision = 0;
+  #hasToldRevision = false;
   #onTime: (timeMs: number) => void = () => undefined;
 
   readonly #context: NetContext;
@@ -348,8 +354,11 @@ export class FramedSocket {
       // The peer doesn't need this pong:
       // it accepts any bytes from us as a sign of life.
       if (this.#socket.writableNeedDrain) return;
+      if (this.tellsTime && !this.#hasToldRevision) this.#tellRevision();
       if (this.tellsTime) this.#tellLead(Math.round(timeOfDay.clockLeadMs()));
       this.writeNow(pong);
+    } else if (body.length === PONG_WITH_REVISION_BYTES) {
+      this.revision = body[1] ?? 0;
     } else if (body.length === PONG_WITH_LEAD_BYTES) {
       this.#nextLeadMs = Buffer.from(body).readIntBE(1, 6);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
@@ -357,6 +366,11 @@ export class FramedSocket {
       this.#nextLeadMs = 0;
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));
     }
+  }
+
+  #tellRevision(): void {
+    this.#hasToldRevision = true;
+    this.writeNow(Buffer.of(PONG, OPERATIONS_REVISION));
   }
 
   #tellLead(leadMs: number): void {

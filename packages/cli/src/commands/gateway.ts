@@ -3,8 +3,8 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
-import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";
+import { areCurrent, clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
+import { addressText, ClusterClient, FolderClient, isSpread, replicaProcess, serviceInUse } from "@bft/replica";
 import { requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
@@ -57,11 +57,14 @@ export default folderCommand({
       throw misuse(`${why}; use --http instead of --redis`);
     }
     const time = await clusterTime(client);
+    const isStoppedHere = (id: number) =>
+      flags.client === undefined && !isSpread(client.config) && replicaProcess(flags.dir, id) === null;
     const requests = new Requests(client, {
       limits: config.limits,
       viewTimeoutMs: config.timeouts.viewChangeMs,
       isKv,
       now: time.now,
+      areReplicasCurrent: () => areCurrent(client.revisions, isStoppedHere),
     });
     const timeoutMs = flags.timeout ?? TIMEOUT_MS;
     const health = () => healthOf(client, requests);

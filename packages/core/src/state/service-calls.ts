@@ -87,8 +87,13 @@ const MARK = "\0once ";
  */
 export const NO_OPERATION = MARK;
 
-/** After this many keys, each new key replaces the oldest one. */
+/** After this many keys, each new key replaces the oldest one, unless that has a time and is too young. */
 const KEYS_MAX = 10_000;
+const KEY_AGE_MS_MIN = 600_000;
+/** Limits the keys with a time. Each counts with its results, and with `ENTRY_CHARACTERS` for its entries. */
+const MEMORY_CHARACTERS_MAX = 64 << 20;
+const ENTRY_CHARACTERS = 128;
+const MEMORY_FULL = "overloaded: too many idempotency keys were used in the last 10 minutes, so try again later";
 const RESULTS_LENGTH_MAX = 4096;
 const TOO_LONG = `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`;
 
@@ -97,11 +102,18 @@ export function isTooLongToRemember(refusal: string): boolean {
   return refusal === TOO_LONG;
 }
 
+export function isMemoryFull(refusal: string): boolean {
+  return refusal === MEMORY_FULL;
+}
+
 export const IDEMPOTENCY_KEY = /^[!-~]{1,128}$/;
 
-/** `fingerprint` identifies the request's other operations. Replicas refuse a known key with another fingerprint. */
-export function idempotencyOperation(key: string, fingerprint: string): string {
-  return `${MARK}${key} ${fingerprint}`;
+/**
+ * `fingerprint` identifies the request's other operations. Replicas refuse a known key with another fingerprint.
+ * @param now milliseconds since 1970; replicas before `OPERATIONS_REVISION` 1 refuse a key with a time
+ */
+export function idempotencyOperation(key: string, fingerprint: string, now: number | null = null): string {
+  return `${MARK}${key} ${fingerprint}${now === null ? "" : ` @${now}`}`;
 }
 
 export function isIdempotencyOperation(operation: string): boolean {
@@ -117,7 +129,8 @@ export const callOrdered: Call = (holder, store, { client, seq, steps = new Step
     return rest.length > 0 ? refuse("new code needs a request of its own") : [changeCode(holder, store, steps, first)];
   if (!isIdempotencyOperation(first)) return callService(holder, store, context, operations);
   const [key = "", fingerprint = "", ...more] = first.slice(MARK.length).split(" ");
-  if (!IDEMPOTENCY_KEY.test(key) || !IDEMPOTENCY_KEY.test(fingerprint) || more.length > 0)
+  const now = /^@(\d{1,15})$/.exec(more.join(" "))?.[1];
+  if (!IDEMPOTENCY_KEY.test(key) || !IDEMPOTENCY_KEY.test(fingerprint) || (more.length > 0 && now === undefined))
     return refuse("an idempotency key has 1 to 128 visible ASCII characters");
   const memory = new PrefixStore(holder.store, "o/");
   const known = memory.get(`k${key}`);
@@ -128,11 +141,13 @@ export const callOrdered: Call = (holder, store, { client, seq, steps = new Step
       return refuse("this idempotency key was used for other operations; use a new key for each request");
     return [succeeded("repeated"), ...results];
   }
+  if (now !== undefined && !makeRoom(memory, Number(now))) return refuse(MEMORY_FULL);
   const execute = () => {
     const fresh = callService(holder, store, context, rest);
     const text = JSON.stringify([fingerprint, fresh]);
     if (text.length > RESULTS_LENGTH_MAX) return null;
-    remember(memory, key, text);
+    if (now === undefined) remember(memory, key, text);
+    else rememberAt(memory, key, text, now);
     return fresh;
   };
   const results = holder.store.attempt(execute, (fresh) => fresh !== null);
@@ -152,4 +167,32 @@ function remember(memory: Store, key: string, results: string): void {
   memory.put(`k${key}`, results);
   memory.put(`n${next % KEYS_MAX}`, key);
   memory.put("next", String(next + 1));
+}
+
+/** The keys with a time form a queue. The entries `q<first>` up to before `q<end>` hold `<time> <size> <key>`. */
+function queueIn(memory: Store) {
+  const [first = 0, end = 0, size = 0] = memory.get("timed")?.split(" ").map(Number) ?? [];
+  return { first, end, size };
+}
+
+function rememberAt(memory: Store, key: string, results: string, now: string): void {
+  const { first, end, size } = queueIn(memory);
+  const own = ENTRY_CHARACTERS + 2 * key.length + results.length;
+  memory.put(`k${key}`, results);
+  memory.put(`q${end}`, `${now} ${own} ${key}`);
+  memory.put("timed", `${first} ${end + 1} ${size + own}`);
+}
+
+/** Returns whether a new key fits. It forgets up to two old keys, so that the queue shrinks again after a burst. */
+function makeRoom(memory: Store, now: number): boolean {
+  for (let forgotten = 0; forgotten < 2; forgotten++) {
+    const { first, end, size } = queueIn(memory);
+    const [time, own, key] = memory.get(`q${first}`)?.split(" ") ?? [];
+    const isOld = now - Number(time) >= KEY_AGE_MS_MIN;
+    if (end - first < KEYS_MAX || !isOld) break;
+    memory.delete(`k${key}`);
+    memory.delete(`q${first}`);
+    memory.put("timed", `${first + 1} ${end} ${size - Number(own)}`);
+  }
+  return queueIn(memory).size < MEMORY_CHARACTERS_MAX;
 }

@@ -8,6 +8,7 @@ import {
   PrefixStore,
   SERVICES,
   type Service,
+  StepBudget,
   seqNum,
 } from "@bft/core";
 import { expect } from "chai";
@@ -91,6 +92,16 @@ describe("the kv service: keys with deadlines", () => {
     expect(sweeps).to.be.within(1, 8);
     expect(kv.whole.size).to.equal(0);
     expect(kv.ask("put x 2000 always 1", "sweep 1999", "get x").map(({ value }) => value)).to.deep.equal(["ok", "0 2000", "1"]);
+  });
+
+  it("`watch-keys` keeps a key's stamp until the key is written, and the write costs no more steps for that", () => {
+    const kv = new Kv();
+    expect(kv.last("watch-keys a never x", "watch-keys b never x y")).to.equal('["a","b"]');
+    const steps = new StepBudget();
+    const context = { client: clientId(0), seq: seqNum(1), steps };
+    SERVICES.get("kv")?.execute(new PrefixStore(kv.whole, "s/"), "set x 1", context);
+    expect(steps.used, "as in 0.13.0: one write, and one look for a deadline").to.equal(200);
+    expect(kv.last("watch-keys c never x y")).to.equal('["c","b"]');
   });
 
   it("`prolong` moves the deadline of a key that has one", () => {

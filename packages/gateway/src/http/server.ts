@@ -5,7 +5,14 @@ import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { requireUtf8, TextError } from "@bft/basics/decode";
 import { reasonOf } from "@bft/basics/errors";
-import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation, isTooLongToRemember } from "@bft/core";
+import {
+  getOrCreate,
+  IDEMPOTENCY_KEY,
+  idempotencyOperation,
+  isIdempotencyOperation,
+  isMemoryFull,
+  isTooLongToRemember,
+} from "@bft/core";
 import { bearerOf, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
@@ -131,10 +138,12 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
     if (typeof key !== "string" || !IDEMPOTENCY_KEY.test(key))
       throw new Refusal(400, "bad-idempotency-key", "an idempotency key has 1 to 128 visible ASCII characters");
     const fingerprint = createHash("sha256").update(JSON.stringify(operations)).digest("base64url");
-    const { results, seq } = await ask(request.socket, [idempotencyOperation(key, fingerprint), ...operations]);
+    const now = requests.areReplicasCurrent() ? requests.now() : null;
+    const { results, seq } = await ask(request.socket, [idempotencyOperation(key, fingerprint, now), ...operations]);
     const [first, ...others] = results;
     if (first?.ok === true) return resultsOf({ results: others, seq });
     const why = first?.value ?? "the idempotency key was refused";
+    if (isMemoryFull(why)) throw new NotAnsweredError("busy", why, false);
     if (isTooLongToRemember(why)) throw new Refusal(422, "results-too-long", why);
     throw new Refusal(409, "idempotency-key-refused", why);
   }

@@ -1,7 +1,9 @@
+import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { type MultiResults, multiText, readMulti, sum } from "@bft/core";
+import { type MultiResults, markOf, multiText, readMulti, sum } from "@bft/core";
 import type { Call, Requests } from "../requests.js";
 import {
+  type Ask,
   acting,
   answering,
   type Commands,
@@ -21,10 +23,16 @@ import { errorReply, OK, ReplyError, wrongNumber } from "./reply.js";
 import type { Statistics } from "./statistics.js";
 import { asciiOf, keyOf, lowerOf } from "./words.js";
 
-/** Watched keys are limited, because the gateway sends their values to the cluster with the transaction. */
+/** Watched keys are limited, because the gateway sends their conditions to the cluster with the transaction. */
 const WATCHED_MAX = 1000;
 /** A larger transaction would not fit into a request. */
 const QUEUED_BYTES_MAX = 65_536;
+
+/** After this time, a watched key counts as written. So the marks of vanished programs don't pile up. */
+const WATCH_MS = 3_600_000;
+
+/** An entry of the store, and the value that it must still have at EXEC. */
+type Condition = readonly [entry: string, value: string | null];
 
 interface Transaction {
   /** The arguments of the commands are checked only at EXEC. */
@@ -77,7 +85,7 @@ export class Session {
   isTrusted: boolean;
   transaction: Transaction | null = null;
   readonly commands: Commands;
-  readonly #watched = new Map<string, string | null>();
+  readonly #watched = new Map<string, Condition>();
   /** True if a watched key was written, even with the same value. */
   #isTouched = false;
 
@@ -206,15 +214,24 @@ export class Session {
       // Join `watching` before the read, so that `forget` finds and removes the session if the connection closes during
       // the read.
       this.gateway.watching.add(this);
-      const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
-      // If a key was already watched, the value from the earlier WATCH wins.
-      const watched = new Map([...keys.map((key, i) => [key, values[i] ?? null] as const), ...this.#watched]);
-      const length = sum(watched.values(), (value) => value?.length ?? 0);
+      const conditions = await (this.gateway.requests.areReplicasCurrent() ? this.#stampsOf(keys, ask) : valuesOf(keys, ask));
+      // If a key was already watched, the condition from the earlier WATCH wins.
+      const watched = new Map([...keys.map((key, i) => [key, conditions[i] as Condition] as const), ...this.#watched]);
+      const length = sum(watched.values(), ([, value]) => value?.length ?? 0);
       if (length > QUEUED_BYTES_MAX)
         throw new ReplyError("ERR the watched values are too large: all of them together can have at most 64 KiB");
-      for (const [key, value] of watched) this.#watched.set(key, value);
+      for (const [key, condition] of watched) this.#watched.set(key, condition);
       return OK;
     });
+  }
+
+  /** Marks the keys in the cluster, where a write by any client deletes the mark. */
+  async #stampsOf(keys: readonly string[], ask: Ask): Promise<readonly Condition[]> {
+    const now = this.gateway.requests.now();
+    const deadline = now === null ? undefined : now + WATCH_MS;
+    const operation = `watch-keys ${randomBytes(9).toString("base64url")} ${deadline ?? "never"} ${keys.join(" ")}`;
+    const stamps = JSON.parse((await ask(operation, deadline)) ?? "[]") as string[];
+    return keys.map((key, i) => [markOf(key), stamps[i] ?? ""]);
   }
 
   #execute(): Step {
@@ -224,7 +241,7 @@ export class Session {
     // A `paging` step runs only after all earlier commands are answered.
     // That matters, as one of them might write a watched key.
     return paging(async (ask) => {
-      const expected = Object.fromEntries(this.#watched);
+      const expected = Object.fromEntries(this.#watched.values());
       const isTouched = this.#isTouched;
       this.#discard();
       const step = this.#stepOf(transaction, expected);
@@ -248,12 +265,18 @@ export class Session {
   }
 }
 
+/** Replicas of 0.13.0 can't mark keys. They only compare values. */
+async function valuesOf(keys: readonly string[], ask: Ask): Promise<readonly Condition[]> {
+  const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
+  return keys.map((key, i) => [key, values[i] ?? null]);
+}
+
 /** The kv operations that write a single key. */
 const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
 
 /**
  * A write must abort a watcher's EXEC even if the value stays the same.
- * The cluster only compares values, so note writes here.
+ * A cluster that only compares values can't tell, so note writes here.
  */
 export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
   // An operation that returns null has written nothing.

@@ -4,6 +4,7 @@ import {
   isCodeOperation,
   isIdempotencyOperation,
   MerkleStore,
+  markedBy,
   type OperationResult,
   PrefixStore,
   readMulti,
@@ -127,10 +128,15 @@ function touches(operation: string): Touched {
   const touched = touchedByGateway(operation);
   if (touched !== null) return touched;
   const multi = readMulti(operation);
-  if (multi !== null) return together([{ keys: Object.keys(multi.if ?? {}) }, ...multi.do.map(touches)]);
+  if (multi !== null) return together([...Object.keys(multi.if ?? {}).map(touchedByCondition), ...multi.do.map(touches)]);
   const read = readKv(operation);
   if (read === null) return {};
   return read.word === "scan" ? { prefixes: [read.prefix] } : { keys: [read.key] };
+}
+
+function touchedByCondition(entry: string): Touched {
+  const marked = markedBy(entry) ?? { key: entry };
+  return "key" in marked ? { keys: [marked.key] } : { prefixes: [marked.prefix] };
 }
 
 function changesNothing(operation: string, result: OperationResult | null): boolean {
@@ -261,6 +267,10 @@ function touchedByGateway(operation: string): Touched | null {
   const [word = "", key = ""] = operation.split(" ", 2);
   if (ON_ONE_KEY.includes(word)) return { keys: [key] };
   if (WITH_DEADLINE.includes(word)) return { keys: [key, LISTED + key] };
+  if (word === "watch-keys") {
+    const keys = operation.split(" ").slice(3);
+    return { keys: keys.flatMap((each) => [each, LISTED + each]) };
+  }
   if (word === "purge" || word === "sweep") return { prefixes: [LISTED] };
   return ON_ALL_KEYS.includes(word) ? { prefixes: [""] } : null;
 }

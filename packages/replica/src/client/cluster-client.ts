@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { bft } from "@bft/basics/commands";
-import { ClusterError } from "@bft/basics/errors";
+import { ClusterError, refusalOf } from "@bft/basics/errors";
 import {
   Client,
   type ClientEffect,
@@ -137,6 +137,9 @@ export class ClusterClient {
     this.#machine = new Client(Object.assign({}, this.#rules, identity, sizes), portsOf(keyring));
     this.#driver = this.#driverOf(config, keyring);
     this.#history = this.#historyOf(config);
+    // Without a history, nothing would tell `bft check` about the writes of this client.
+    const refusal = refusalOf(this.#history?.failure);
+    if (refusal !== null) throw new ClusterError("refused", `the client cannot write its history: ${refusal}`);
     this.#driver.start();
   }
 
@@ -314,6 +317,11 @@ export class ClusterClient {
   /** Says how far the time of each replica is ahead of `performance.now()`. */
   timesAhead(withinMs: number): Promise<readonly TimeAhead[]> {
     return this.#driver.timesAhead(withinMs);
+  }
+
+  /** The `OPERATIONS_REVISION` of each replica at its latest answer to `timesAhead`, or 0. */
+  get revisions(): readonly number[] {
+    return this.#driver.revisions;
   }
 
   get window(): number {

@@ -2,6 +2,7 @@ import { metered, type Service } from "../service.js";
 import { bank } from "./bank.js";
 import { counter } from "./counter.js";
 import { kv } from "./kv/kv.js";
+import { withWatches } from "./kv/watches.js";
 
 /**
  * Increase this if your change makes an operation behave differently than in the latest release.
@@ -9,6 +10,12 @@ import { kv } from "./kv/kv.js";
  */
 export const EXECUTION_VERSION = 3;
 
+/**
+ * Increase this if you add an operation. Replicas with different numbers run together, so a client may send the
+ * operation only if all replicas know it. 1 has added `watch-keys`, and the time of an idempotency key.
+ */
+export const OPERATIONS_REVISION = 1;
+
 export const SERVICES: ReadonlyMap<string, Service> = new Map(
-  [kv, bank, counter].map((service) => [service.name, metered(service)]),
+  [withWatches(metered(kv)), metered(bank), metered(counter)].map((service) => [service.name, service]),
 );

@@ -112,7 +112,7 @@ function isTime(text: string): boolean {
   return /^\d{1,16}$/.test(text) && Number(text) < Number.MAX_SAFE_INTEGER;
 }
 
-function isDeadline(text: string): boolean {
+export function isDeadline(text: string): boolean {
   return text === "never" || isTime(text);
 }
 

@@ -5,6 +5,7 @@ import { type Store, StoreError } from "../../store/store.js";
 import { DEADLINES, expireAt, visibleFrom } from "./deadlines.js";
 import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
+import { WATCH } from "./watches.js";
 
 const PAGE = 16;
 /** `keys` and `clear` stop once only this many steps are left, so that the request's other operations can still run. */
@@ -94,7 +95,7 @@ const BASIC: readonly Operation[] = [
     },
   },
 ];
-const ALL = [...BASIC, ...STRINGS, ...DEADLINES, ...ALL_KEYS, { usage: "multi <operations>", run: multi }];
+const ALL = [...BASIC, ...STRINGS, ...DEADLINES, ...ALL_KEYS, { usage: "multi <operations>", run: multi }, WATCH];
 const BY_NAME: ReadonlyMap<string, Operation> = new Map(ALL.map((each) => [splitOnce(each.usage)[0], each]));
 const usageOf = (operations: readonly Operation[]) => operations.map(({ usage }) => usage).join(" | ");
 
