@@ -71,7 +71,7 @@ describe("the commands that search a classic", () => {
   });
 
   it("say in the first line of a pass that it is only a sample", async () => {
-    const output = await lab.ok("test", "phase-king", "--f", "3", "--work", "1", "--seed", "1");
+    const output = await lab.ok("test", "phase-king", "--f", "3", "--work", "1", "--seed", "1", "--no-fail-if-short");
     expect(output).to.match(/^passed: 0 new findings, 0 known; (not every attack was tried|the search was too short)/m);
   });
 

@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { builtModule } from "@bft/modules";
+import { createCluster } from "@bft/replica";
 import { parseScenario, runScenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
 import { commandWords } from "../support/command-words.js";
@@ -104,18 +106,25 @@ describe("what people wrote for an earlier release", () => {
       }
     });
 
-    for (const file of ["paxos.js", "mine.js", "chained.js"])
-      it(`${file} still runs with fields that bft doesn't know, with a warning`, async () => {
-        const own = `./own-${file}`;
-        const fields = 'export default {\n  paper: "a draft",\n  quorum: (n) => n - 1,';
-        writeFileSync(join(lab.dir, own), readFileSync(join(lab.dir, file), "utf8").replace("export default {", fields));
-        const warning = `warning: ${own} has fields without effect: paper, quorum\n`;
-        expect(await simulate("--protocol", own)).to.deep.include({ code: 0, stderr: warning });
-        const up = await lab.run("up", "--detach", "--fresh", "--protocol", own);
-        expect(up.code, up.stderr).to.equal(0);
-        expect(up.stderr).to.include(warning);
-        expect(await lab.value("set x 1")).to.equal("ok");
-        await lab.down();
+    it("a field without effect is refused in a file, but not in a cluster's copy", async () => {
+      const source = readFileSync(join(lab.dir, "paxos.js"), "utf8");
+      writeFileSync(join(lab.dir, "own.js"), source.replace("export default {", "$& replicas: 3,"));
+      const refused = await lab.run("up", "--detach", "--protocol", "./own.js");
+      expect(refused.code).to.not.equal(0);
+      expect(refused.stderr).to.match(/own\.js:\d+:\d+: "replicas" must be a function/);
+
+      const protocolCode = builtModule(join(lab.dir, "own.js"));
+      await createCluster({
+        dir: lab.cluster,
+        faults: 1,
+        protocol: "./own.js",
+        protocolCode,
+        service: "kv",
+        basePort: null,
       });
+      await lab.ok("up", "--detach");
+      expect(await lab.value("set x 1")).to.equal("ok");
+      await lab.down();
+    });
   });
 });

@@ -65,20 +65,23 @@ describe("the pages about findings", () => {
       plantStall();
       cpSync(example(STALL), join(dir, FINDINGS, STALL));
       const without = ["--without", "liveness"];
-      const runs = [bft("test", "./mine.ts", "--replay-only", ...without), replay(FINDINGS, "--strict", ...without)];
+      const runs = [bft("test", "./mine.ts", "--replay-only", ...without), replay(FINDINGS, ...without)];
       for (const { stdout, stderr } of runs)
         expect(stdout + stderr)
           .to.include("1 not judged")
           .and.not.match(/stale|no longer|a fix/);
-      expect(runs.map(({ status }) => status)).to.deep.equal([2, 1]);
+      expect(runs.map(({ status }) => status)).to.deep.equal([2, 2]);
     });
   });
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("transcripts", "write-a-transcript").replace(/^bft test \.\/mine\.ts$/m, "$& --work 1 --seed 1");
+    const page = exampleOf("transcripts", "write-a-transcript").replace(
+      /^bft test \.\/mine\.ts$/m,
+      "$& --work 1 --seed 1 --no-fail-if-short",
+    );
     const commands = follow(planting + page);
     expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
-    expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts --strict");
+    expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts");
   });
 });

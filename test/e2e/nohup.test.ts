@@ -27,7 +27,21 @@ describe("a hang-up under nohup", () => {
     it(`ends neither the search of ${name} nor its programs`, async () => {
       const job = new Checkout(lab.dir);
       job.write("replica", singleReplica(HANG_UP));
-      const command = [...program, "test", "./replica", "--f", "0", "--jobs", "1", "--seed", "1", "--work", "1", "--json"];
+      const command = [
+        ...program,
+        "test",
+        "./replica",
+        "--f",
+        "0",
+        "--jobs",
+        "1",
+        "--seed",
+        "1",
+        "--work",
+        "1",
+        "--no-fail-if-short",
+        "--json",
+      ];
       const options = { cwd: job.dir, env: plainEnvironment(), detached: true };
       const { code, stdout } = await finished(spawn("sh", ["-c", `export JOB=$$; exec ${script}`, "sh", ...command], options));
       expect(job.read("done")).to.equal("");

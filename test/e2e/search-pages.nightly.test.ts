@@ -51,12 +51,13 @@ describe("the pages about the search", function () {
     const page = exampleOf("test")
       .concat(exampleOf("sharding"))
       .replace(/^bft test \.\/mine\.ts(?= +#)/m, "$& --replay-only")
+      .replaceAll("--work 2 --seed 7", "--work 6 --seed 7")
       .replace("--budget 100ms", "$& --jobs 1");
     expect(followTutorial(page, linkProgram(dir)).at(-1)).to.equal("bft test merge ./mine.ts");
   });
 
   it("quorums of 2f+1 are safe within two views of four replicas, and fork with five", () => {
-    const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --work 1 --seed 1");
+    const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --work 1 --seed 1 --no-fail-if-short");
     // On a busy host, the default budget ends before the exhaustive search does.
     const patient = page.replace("--replicas 4 --views 2", "$& --budget 30m");
     expect(followTutorial(patient, linkProgram(dir)).at(-1)).to.include("--views 3");

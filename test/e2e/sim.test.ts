@@ -99,7 +99,7 @@ describe("bft sim", () => {
     expect(stdout).to.match(/^verdict: holds\n.*\nadd --events to see all \S+ events\n$/);
   });
 
-  it("bft sim replay counts a transcript that no longer applies on its own, and fails with --strict", async () => {
+  it("bft sim replay counts a transcript that no longer applies on its own, and passes only with --no-strict", async () => {
     const text = readFileSync(inProject("packages", "sim", "test", "scenarios", "the-primary-crashes.txt"), "utf8");
     const line = text.split("\n").indexOf("script:") + 2;
     mkdirSync(inLab("kept"));
@@ -107,15 +107,17 @@ describe("bft sim", () => {
     writeFileSync(inLab("kept/b.txt"), text.replace("script:\n", "$&0 ms  fire 0's timer lunch\n"));
     const why = `no longer applies from line ${line} on: this timer is not running`;
     const stdout = `kept/a.txt: holds\nkept/b.txt: ${why}\n1 of 2 transcripts passed, 1 no longer applies\n`;
-    expect(await lab.run("sim", "replay", "kept")).to.include({ code: 0, stdout });
-    const strict = await lab.run("sim", "replay", "kept", "--strict", "--json");
+    expect(await lab.run("sim", "replay", "kept", "--no-strict")).to.include({ code: 0, stdout });
+    const strict = await lab.run("sim", "replay", "kept", "--json");
     const [first, second] = strict.stdout.split("\n", 2).map((each) => JSON.parse(each));
     expect(first).to.include({ outcome: "passed", stale: null });
     expect(second).to.deep.include({ outcome: "stale", violated: null, stale: { line, reason: "this timer is not running" } });
     expect(second.counts).to.deep.equal({ passed: 1, failed: 0, stale: 1 });
     const single = await lab.run("sim", "replay", "kept/b.txt", "--strict");
     expect(single.stdout).to.include(`verdict: ${why}\n`);
-    expect([strict.code, single.code]).to.deep.equal([1, 1]);
+    mkdirSync(inLab("empty"));
+    const empty = await lab.run("sim", "replay", "empty");
+    expect([strict.code, single.code, empty.code]).to.deep.equal([2, 2, 2]);
   });
 
   it("a violation found by bft sim run can be replayed and shrunk", async () => {

@@ -85,7 +85,7 @@ describe("a team's week with bft test", function () {
       const known = transcripts.map((each) => `${each} no lock yet\r\n`).join("");
       for (const clone of [laptop, last]) clone.write(`${folder}/known.txt`, known);
       last.write(kept, last.read(kept).replace(/^purpose:.*/, "purpose: our own words"));
-      await last.test(0, "merge", file);
+      await last.test(0, "merge", file, "--no-fail-if-short");
       expect(last.read(kept)).to.include("our own words");
       expect(last.transcriptsIn(`${folder}/findings`)).to.deep.equal(transcripts);
 
@@ -96,7 +96,7 @@ describe("a team's week with bft test", function () {
       commit(repaired());
       two.git("pull");
       build(two);
-      const { findings, absent, tooShort } = await two.test(0, file, ...flags, "--budget", "1ms");
+      const { findings, absent, tooShort } = await two.test(0, file, ...flags, "--budget", "1ms", "--no-fail-if-short");
       expect(findings).to.deep.equal([]);
       expect(absent.map(({ id }) => `${id}.txt`)).to.deep.equal(transcripts);
       expect(tooShort?.unit).to.equal(name === "replica" ? "runs" : "views");

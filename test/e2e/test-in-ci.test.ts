@@ -87,25 +87,14 @@ describe("bft test in a job of CI", function () {
     job.git("init");
     job.write(".gitignore", "raft\n");
     job.write("bft-test/raft/findings/lock.log", "");
-    const { stdout, stderr } = await job.run(
-      2,
-      "test",
-      "raft",
-      "--seed",
-      "1",
-      "--jobs",
-      "1",
-      "--budget",
-      "1ms",
-      "--fail-if-short",
-    );
+    const { stdout, stderr } = await job.run(2, "test", "raft", "--seed", "1", "--jobs", "1", "--budget", "1ms");
     expect(stderr).to.include("git ignores bft-test/raft/findings").and.include('line 1 of .gitignore to "/raft"');
     expect(stdout)
       .to.match(/^could not test: .*too short/)
       .and.include("lock.log");
     job.write(".gitignore", "/raft\n*.txt\n!bft-test/**\n");
-    expect((await job.run(0, "test", "raft", "--seed", "1", "--jobs", "1", "--budget", "1ms")).stderr).to.not.include(
-      "git ignores",
-    );
+    expect(
+      (await job.run(0, "test", "raft", "--seed", "1", "--jobs", "1", "--budget", "1ms", "--no-fail-if-short")).stderr,
+    ).to.not.include("git ignores");
   });
 });

@@ -17,7 +17,7 @@ describe("bft test --mutants, with longer searches", () => {
   it("lists first the survivor whose replicas act differently, and not the one with a needless check", async () => {
     write("order.ts", SOURCE);
     const args = [...(await choosing("order.ts", "replica.id === -3", 'hasQuorum("prevote")')), "--work", "15"];
-    const { stdout } = await run(0, ...args);
+    const { stdout } = await run(0, ...args, "--no-fail-if-short");
     expect(stdout).to.match(
       /^\S+ +hasQuorum\("prevote"\) → true\n.*; a replica acted differently\n.*=== -3.*\n.* survived .*; no difference seen\n/,
     );
@@ -45,7 +45,7 @@ describe("bft test --mutants, with longer searches", () => {
     for (const { id, file } of baseline.findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
     write("bft-test/flawed.ts/known.txt", baseline.findings.map(({ id }) => `${id} planted\n`).join(""));
     // The bug has forks with other ids too, which more work would reach.
-    const [copy] = (await verdictOf(0, ...args, "--work", "1")).mutants;
+    const [copy] = (await verdictOf(0, ...args, "--work", "1", "--no-fail-if-short")).mutants;
     expect(copy?.state).to.equal("survived");
     expect(copy?.searched.excused).to.be.above(0);
   });

@@ -30,7 +30,8 @@ describe("bft test --mutants", function () {
     await run(0, ...args, "--shard", "1/2");
     expect((await verdictOf(2, "merge", "mine.ts")).missing).to.deep.equal([{ shard: 2, why: "no report" }]);
     await run(0, ...args, "--shard", "2/2");
-    const verdict = await verdictOf(0, "merge", "mine.ts", "--junit", "report.xml");
+    expect((await verdictOf(2, "merge", "mine.ts")).obstacles).to.deep.equal(["the search was too short to mean anything"]);
+    const verdict = await verdictOf(0, "merge", "mine.ts", "--no-fail-if-short", "--junit", "report.xml");
     expect(verdict.mutants.map(({ state }) => state)).to.deep.equal([
       "hangs",
       "throws",
@@ -41,7 +42,7 @@ describe("bft test --mutants", function () {
     ]);
     expect(verdict.mutants[0]?.reason).to.include(`mine.ts:${verdict.mutants[0]?.location.start.line}:`);
     expect(textOf("report.xml")).to.include('tests="7" failures="0" errors="0" skipped="6"');
-    expect((await run(1, "merge", "mine.ts", "--min-caught", "1")).stdout).to.include(
+    expect((await run(1, "merge", "mine.ts", "--no-fail-if-short", "--min-caught", "1")).stdout).to.include(
       "failed: caught 0 of 2 mutants, in a short search",
     );
 
@@ -70,7 +71,19 @@ describe("bft test --mutants", function () {
         true,
       );
     expect((await run(0, "my src/saved.cjs", "--show", "1")).stdout).to.match(/^\/\* é \*\/ if \(true\) String/);
-    const verdict = await verdictOf(0, "my src/saved.cjs", "--only", "1", "--work", "1", "--seed", "1", "--jobs", "1");
+    const verdict = await verdictOf(
+      0,
+      "my src/saved.cjs",
+      "--only",
+      "1",
+      "--work",
+      "1",
+      "--no-fail-if-short",
+      "--seed",
+      "1",
+      "--jobs",
+      "1",
+    );
     expect(verdict.counts.survived).to.equal(1);
     expect(verdict.notChanged).to.deep.equal(["the imported file my src/one.cjs"]);
   });

@@ -65,7 +65,7 @@ describe("bft test", function () {
     );
 
     plant();
-    const repaired = await verdictOf(0, "./mine.ts", "--work", "1", "--seed", "1", "--jobs", "2");
+    const repaired = await verdictOf(0, "./mine.ts", "--work", "1", "--seed", "1", "--jobs", "2", "--no-fail-if-short");
     expect(repaired.absent.map(({ id }) => id)).to.have.members(stalls.map(({ id }) => id));
     expect(repaired.replays).to.have.length(findings.length);
   });
@@ -104,9 +104,15 @@ describe("bft test", function () {
     await until("the shard has begun", () => !existsSync(inFolder("bullshark", "shards", "2-of-2.json")));
     killed.kill("SIGKILL");
     await finished(killed);
-    expect((await verdictOf(2, "merge", "bullshark")).obstacles).to.deep.equal(["shard 2 is missing (no report); run it again"]);
+    expect((await verdictOf(2, "merge", "bullshark", "--no-fail-if-short")).obstacles).to.deep.equal([
+      "shard 2 is missing (no report); run it again",
+    ]);
     await verdictOf(0, ...shard(2, "200ms"));
-    expect((await verdictOf(0, "merge", "bullshark")).shards).to.deep.equal({ of: 2, done: [1, 2], missing: [] });
+    expect((await verdictOf(0, "merge", "bullshark", "--no-fail-if-short")).shards).to.deep.equal({
+      of: 2,
+      done: [1, 2],
+      missing: [],
+    });
   });
 
   it("exits with 2 if it can't load the protocol, and says so in JUnit XML", async () => {

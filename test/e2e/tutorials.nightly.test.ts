@@ -40,6 +40,6 @@ describe("the tutorials, with the installed package", function () {
     if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
     const page = readFileSync(inManual("tutorial-engine"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
-    expect(followTutorial(page, installation).at(-1)).to.match(/^bft test .* --fail-if-short$/);
+    expect(followTutorial(page, installation).at(-1)).to.match(/^bft test .* --work 15 --seed 1$/);
   });
 });

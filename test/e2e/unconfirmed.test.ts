@@ -43,11 +43,11 @@ describe("a run for which waiting longer might help", () => {
   afterEach(() => lab.close());
   const bft = (...words: string[]) => finished(job.spawn(...words));
 
-  it("is unconfirmed in its replay, which gives the reason, and exits with 0", async () => {
+  it("is unconfirmed in its replay, which gives the reason, and exits with 2", async () => {
     job.write("run.txt", runOf("./mine.js", "holds"));
     const { code, stdout } = await bft("sim", "replay", "run.txt");
     expect(stdout).to.match(/verdict: unconfirmed: .*waiting longer might help\. Replica 0 counts ticks/s);
-    expect(code).to.equal(0);
+    expect(code).to.equal(2);
   });
 
   it("exits with 2 if it is a saved stall, and is no passed test in JUnit", async () => {

@@ -48,10 +48,22 @@ describe("A command that runs a user's code", () => {
     );
   });
 
-  it("ends at a promise that fails, as a real replica would", async () => {
-    expect(await endOf(search(RUN, "", "(async () => null.a)();"))).to.match(
-      /^2 warning: .*\nerror: a promise in \.\/mine\.js has failed, .*: TypeError: .* \(mine\.js:7:\d+\)\n$/,
+  it("ends at a package's promise that fails, as a real replica would", async () => {
+    mkdirSync(join(lab.dir, "node_modules"));
+    writeFileSync(join(lab.dir, "node_modules", "late.mjs"), "export const late = async () => null.a;");
+    expect(await endOf(search(RUN, 'import { late } from "./node_modules/late.mjs";', "late();"))).to.match(
+      /^2 error: a promise in \.\/mine\.js has failed, .*: TypeError: .* \(mine\.js:7:\d+\)\n$/,
     );
+  });
+
+  it("ends at a timer, however the code has reached it", async () => {
+    expect(await endOf(search(RUN, 'import timers from "node:timers";', "timers.setTimeout(() => {});"))).to.match(
+      /^2 error: mine\.js:7:\d+: only a real replica would run what setTimeout calls back/,
+    );
+  });
+
+  it("ends at a rule that bft would never call", async () => {
+    expect(await endOf(search(RUN, "", "}, acepts(offer) {"))).to.match(/^2 error: mine\.js:7:\d+: .*did you mean "accepts"/);
   });
 
   it("names an endless loop, even if the code catches errors", async () => {
@@ -89,15 +101,11 @@ describe("A command that runs a user's code", () => {
     expect(await end).to.equal("130 error: interrupted without a result, because the code of ./mine.js blocks or is very slow\n");
   });
 
-  it("warns once of each thing that only a real cluster would do", async () => {
-    const top = 'setInterval(() => { for (;;); }, 1); import("node:fs"); Math.seen = 0; console.error("loaded");';
+  it("warns once of what only simulated replicas share", async () => {
+    const top = 'Math.seen = 0; console.error("loaded");';
     const lines = (await endOf(search([...RUN, "--set", "crashes=0"], top, ""))).slice(2).trimEnd().split("\n");
     const warnings = lines.filter((line) => line.startsWith("warning")).map((line) => line.split(",")[0]);
-    expect(warnings).to.have.members([
-      "warning: mine.js:1:1: setInterval never calls back in the simulator",
-      "warning: mine.js:1:38: the simulator does not wait for promises (async",
-      "warning: mine.js:1:57: all simulated replicas share the changes to Math",
-    ]);
+    expect(warnings).to.have.members(["warning: mine.js:1:1: all simulated replicas share the changes to Math"]);
     expect(
       lines.filter((line) => line === "loaded"),
       "once in each thread",

@@ -29,7 +29,7 @@ export type { Link } from "./runtime/one-file/declared.js";
 export { ADDED, evidenceKind, relayKind } from "./runtime/one-file/duties/declaration.js";
 export { fieldOf as keptField } from "./runtime/one-file/duties/pool.js";
 export type { RuntimeProtocol } from "./runtime/one-file/expanded.js";
-export { adviceAbout, unknownFields, warningAbout } from "./runtime/one-file/fields.js";
+export { adviceAbout, type IgnoredField, ignoredFieldOf, ignoredRuleOf, RULE_NAMES } from "./runtime/one-file/fields.js";
 export type { ReplicaState } from "./runtime/one-file/interface.js";
 export { type AnyBlock, blockOf } from "./runtime/one-file/links/block.js";
 export { Dag } from "./runtime/one-file/links/dag.js";

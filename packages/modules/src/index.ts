@@ -1,6 +1,7 @@
 export { type Bundle, builtModule, bundleOf, bundleWith, comparableCode, portableCode } from "./user-module/build.js";
 export type { Inspector } from "./user-module/differences/inspect.js";
 export type { NamedFunction } from "./user-module/functions.js";
+export { placeOfField, refuseIgnoredFields, whyIgnoredRules } from "./user-module/ignored.js";
 export type { Instrumented } from "./user-module/instrument.js";
 export { defaultExportOf, runnable, UserModule } from "./user-module/load.js";
 export { type Position, splitOrigin } from "./user-module/origin.js";

@@ -8,7 +8,7 @@ import { asBuffer } from "./abci/protobuf.js";
 import { problemOf } from "./answers.js";
 import type { ExtendedCommit, LyingValidator, ValidatorLie } from "./interface.js";
 import type { AppLie, LieVariant } from "./lies/lie.js";
-import { defaultExportIn } from "./system.js";
+import { defaultExportIn, placeOfIssue } from "./system.js";
 
 /** The function runs in the supervisor, so an endless loop would halt all links. */
 const CALL_MS = 10_000;
@@ -48,7 +48,8 @@ export function loadOwnLie(file: string, name = file): AppLie {
   if (issues !== undefined || typeof lie === "function") {
     const problem = issues && typeof lie === "object" ? problemOf(issues) : "its default export is no object";
     const next = `for an example: ${bft`new lie mine --node`} (${manualPage("app-lies")})`;
-    throw new ClusterError("bad-lie", `${name} is no lie for a validator: ${problem}; ${next}`);
+    const place = (issues && placeOfIssue(file, issues)) ?? name;
+    throw new ClusterError("bad-lie", `${place} is no lie for a validator: ${problem}; ${next}`);
   }
   const own = lie as ValidatorLie;
   return {

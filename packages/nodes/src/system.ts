@@ -7,7 +7,7 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError, type ClusterErrorCode, orNull, reasonOf, systemCode } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
-import { builtModule } from "@bft/modules";
+import { builtModule, placeOfField } from "@bft/modules";
 import * as v from "valibot";
 import { oneLine, problemOf } from "./answers.js";
 import type { NodeSystem } from "./interface.js";
@@ -63,7 +63,14 @@ export function loadSystem(name: string): NodeSystem {
   const { issues } = v.safeParse(systemSchema, system);
   if (issues === undefined) return system as NodeSystem;
   const problem = system === undefined ? "it has no default export" : problemOf(issues);
-  throw new ClusterError("bad-node", `${name} does not describe a node: ${problem}; see ${manualPage("node-files")}`);
+  const place = placeOfIssue(name, issues) ?? name;
+  throw new ClusterError("bad-node", `${place} does not describe a node: ${problem}; see ${manualPage("node-files")}`);
+}
+
+/** Where a user's file has the field that its schema doesn't know. Null for any other issue. */
+export function placeOfIssue(file: string, [issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string | null {
+  const path = issue.expected === "never" ? v.getDotPath(issue) : null;
+  return path && placeOfField(builtModule(file), path.split("."));
 }
 
 /** Unlike a protocol, the file needs Node.js itself, for its files, programs and connections. */

@@ -1,4 +1,4 @@
-import { type ReplicaState, unknownFields } from "@bft/core";
+import { ignoredFieldOf, type ReplicaState } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { explainPlan } from "@bft/counterexamples";
 import { type Finding, type Harmful, HarmSearch, viewSearchFor } from "@bft/search";
@@ -65,11 +65,10 @@ describe("a user's invariant", () => {
   });
 
   it("must be a function with a name that fits into a transcript", () => {
-    const check = (invariants: unknown) => () =>
-      unknownFields("mine.js", { ...moduleNamed("tendermint"), invariants } as CustomProtocol);
-    expect(check([() => true])).to.throw("must be named functions");
-    expect(check({ "a, b": () => true })).to.throw("needs a name");
-    expect(check(["a note"])()).to.deep.equal(["invariants"]);
+    const check = (invariants: unknown) => ignoredFieldOf({ ...moduleNamed("tendermint"), invariants } as CustomProtocol)?.why;
+    expect(check([() => true])).to.contain("must be named functions");
+    expect(check({ "a, b": () => true })).to.contain("needs a name");
+    expect(check(["a note"])).to.contain("must be named functions");
   });
 
   it("changes nothing in a search while it holds", () => {

@@ -10,7 +10,7 @@ const STAND_IN = JSON.stringify(inProject("test", "e2e", "nodes", "stand-in.ts")
 const TOY = JSON.stringify(fileURLToPath(new URL("toy-node.js", import.meta.url)));
 const NODE = ["--node", "./mine.js"];
 /** One fault, and its check. */
-const BRIEFLY = ["--budget", "1ms", "--seed", "1"];
+const BRIEFLY = ["--no-fail-if-short", "--budget", "1ms", "--seed", "1"];
 const FOLDER = "bft-test/mine.js";
 
 describe("bft test on real processes", function () {

@@ -29,7 +29,7 @@ describe("a validator that lies to its application", function () {
     const page = readFileSync(inManual("app-lies-tutorial"), "utf8")
       .replace(/^bft submit .*/gm, "$& --timeout 45s")
       .replace(/^bft check --invariant/gm, "bft check --within 45s --invariant")
-      .replace("--budget 5m", "--budget 1s");
+      .replace(/^bft test .*/m, "$& --budget 1s --no-fail-if-short");
     copyFileSync(inProject("docs", "examples", "nodes", "ledger-app.mjs"), join(lab.dir, "app.mjs"));
     expect(followTutorial(page, linkProgram(lab.dir, lab.env)).at(-1)).to.match(/^bft test /);
   });

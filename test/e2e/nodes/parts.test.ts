@@ -68,7 +68,7 @@ describe("the engine and the application of a node", function () {
   });
 
   it("are a fault of bft test", async () => {
-    const flags = ["--faults", "kill-engine", "--budget", "1ms", "--seed", "1", "--json"];
+    const flags = ["--faults", "kill-engine", "--budget", "1ms", "--no-fail-if-short", "--seed", "1", "--json"];
     const { live } = JSON.parse(await lab.ok("test", ...twoPrograms(), ...flags));
     expect(live.faults["kill-engine"]).to.equal(1);
     expect(readFileSync(join(lab.dir, "starts"), "utf8")).to.match(/^app\nengine\nengine\n/);

@@ -80,7 +80,7 @@ steps:
   - restart: 0
 `;
 
-const TEST_FLAGS = ["--f", "0", "--faults", "power-failure", "--budget", "1ms", "--seed", "1", "--json"];
+const TEST_FLAGS = ["--f", "0", "--faults", "power-failure", "--budget", "1ms", "--no-fail-if-short", "--seed", "1", "--json"];
 
 /** From version 22 on, a traced Node.js writes compiled code, which would count as unsynced files outside its folder. */
 const WITHOUT_CACHE = { NODE_DISABLE_COMPILE_CACHE: "1" };

@@ -145,7 +145,7 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
 
     it("passes a short search, and has three mistakes to plant", async () => {
       build();
-      await lab.ok("test", "chained/replica", "--work", "3", "--seed", "1", "--jobs", "1");
+      await lab.ok("test", "chained/replica", "--work", "3", "--no-fail-if-short", "--seed", "1", "--jobs", "1");
       expect(mistakes).to.have.length(3);
     });
 

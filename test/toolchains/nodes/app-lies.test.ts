@@ -91,7 +91,15 @@ describe("lies to an application on the published CometBFT", function () {
     });
 
   it("has no finding for the correct application", async () => {
-    const { code, stdout } = await lab.run("test", ...withPrices(), "--faults", "app-lie", "--budget", "5m");
+    const { code, stdout } = await lab.run(
+      "test",
+      ...withPrices(),
+      "--faults",
+      "app-lie",
+      "--budget",
+      "5m",
+      "--no-fail-if-short",
+    );
     expect(code, stdout).to.equal(0);
     expect(stdout).to.match(/lies +refused: /);
   });

@@ -39,7 +39,7 @@ describe("lies to a chain of the Cosmos SDK", function () {
     copyFileSync(inProject("docs", "examples", "nodes", "cosmos.mjs"), join(lab.dir, "cosmos.mjs"));
     const invariant = `"${process.execPath}" "${join(SOURCES, "invariant.mjs")}"`;
     const chain = ["--node", "./cosmos.mjs", "--app", "chain", "--clients", "2", "--invariant", invariant];
-    return lab.run("test", ...chain, "--faults", "app-lie", "--budget", "3m", ...flags);
+    return lab.run("test", ...chain, "--faults", "app-lie", "--budget", "3m", "--no-fail-if-short", ...flags);
   }
 
   before(function () {

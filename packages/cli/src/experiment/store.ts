@@ -134,7 +134,9 @@ export function storeIn(folder: string, manifest: Manifest, isLive = false): Sto
     const { run: done, figures } = jsonIn(path.join(folder, fileNameOf(run)));
     // Plans with the same faults share their files, so the plan's name can differ.
     const isSame = JSON.stringify({ ...done, faults: run.faults }) === JSON.stringify(run);
-    return isSame && Array.isArray(figures?.timeline) ? figures : null;
+    if (!isSame || !Array.isArray(figures?.timeline)) return null;
+    // Before the figures had a `model`, the simulator's model of loss was wrong. So such a run is left to do.
+    return !isLive && figures.model === undefined && experiment.common.loss > 0 ? null : figures;
   }
 
   /** Replaces a file as a whole, so that nobody ever sees half of it. */

@@ -128,10 +128,9 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;
 }
 
-export function warningsAbout({ load, common }: Experiment, rows: readonly Row[]): readonly string[] {
+export function warningsAbout({ load }: Experiment, rows: readonly Row[]): readonly string[] {
   // The search for the highest load tries loads that are far too high, so runs without answers are normal there.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
-  const isWrong = (model: number | undefined) => model === undefined && common.loss > 0;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers after the warm-up": (figures) => figures.latencyMs === null && needsAnswers(figures),
     "no replica lied in RUNS, although there was a liar": ({ lies }) => lies === 0,
@@ -139,9 +138,7 @@ export function warningsAbout({ load, common }: Experiment, rows: readonly Row[]
     "RUNS ended before the others had recovered from a crash, so its whole cost is unknown": ({ unfelt, latencyMs }) =>
       unfelt === true && latencyMs !== null,
     "an earlier release measured RUNS, which might differ from new ones (--out with a new folder repeats all)": ({ model }) =>
-      model !== MODEL && !isWrong(model),
-    "do not use RUNS of an earlier release, whose model of loss was wrong (--out with a new folder repeats all)": ({ model }) =>
-      isWrong(model),
+      model !== MODEL,
   };
   return Object.entries(warnings).flatMap(([text, applies]) => {
     const such = rows.filter(({ figures }) => applies(figures));

@@ -47,7 +47,10 @@ export const clusterFlags = {
   stakes: pinFlags.stakes,
 };
 
-export const failIfShortFlag = switchFlag("exit with 2 if the search was too short to mean anything");
+export const failIfShortFlag = switchFlag("exit with 2 if the search was too short to mean anything, or a run got no verdict", {
+  default: true,
+  allowNo: true,
+});
 
 /** The values of those flags, and the protocol. */
 export type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "json"> & {

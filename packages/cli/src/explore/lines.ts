@@ -89,6 +89,7 @@ export function closingLines(searched: Exploration, width = outputWidth(120)): r
     ]),
     ...(shortfall === null ? [] : row("too short", shortfallText(shortfall, searched.unit), "warn")),
     ...(tried.length === 0 ? [] : [...row("tried", tried.join("; ")), ...row("depth", depthText(searched))]),
+    ...(statistics.complete.states > 0 && statistics.complete.views > 0 ? row("assumes", ASSUMED) : []),
     ...(invariants.length === 0 || tried.length === 0
       ? []
       : row("invariants", `${listed(invariants)}: checked in samples, but not in each state of the exhaustive search`)),
@@ -134,6 +135,9 @@ function triedTexts({
 function orList(items: readonly number[]): string {
   return items.length < 2 ? items.join() : `${items.slice(0, -1).join(", ")} or ${items.at(-1)}`;
 }
+
+/** The exhaustive search checks its other assumption, that a replica's state is on its disk. */
+const ASSUMED = "no rule waits for two kinds of votes at once, needs a vote to be absent, or asks who has voted";
 
 function depthText({ statistics: { complete, viewByView, whyNotComplete }, options, plan }: Exploration): string {
   const { views, states, decided, liars } = complete;

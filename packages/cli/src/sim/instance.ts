@@ -29,6 +29,6 @@ export function reportInstance(
     ]),
   );
   if (hasLeftScript(stale)) output.hint(STALE_HINT);
-  if (violation !== null || (isStrict && stale !== null)) return 1;
-  return isUnjudged ? 2 : 0;
+  if (violation !== null) return 1;
+  return isUnjudged || (isStrict && stale !== null) ? 2 : 0;
 }

@@ -45,6 +45,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   const files = transcriptsIn(folder).toSorted();
   const outcomes: FilesByOutcome = { passed: [], failed: [], stale: [], unconfirmed: [] };
   let hasUnconfirmedStall = false;
+  let hasUndecided = false;
   const plans: Plan[] = [];
   let outdated = 0;
   for (const file of files) {
@@ -55,6 +56,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
     if (outcomeOf(replay) === "stale" && hasLeftScript(replay.stale)) outdated += 1;
+    hasUndecided ||= undecided;
     hasUnconfirmedStall ||= isUnconfirmedStall(transcript as Transcript, replay.report);
     output.object({
       kind: "verdict",
@@ -91,8 +93,8 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
   if (outdated > 0) output.hint(STALE_HINT);
-  if (first === undefined && flags.strict && stale.length > 0) return 1;
-  if (first === undefined) return hasUnconfirmedStall ? 2 : 0;
+  const hasAllPassed = files.length > 0 && passed.length === files.length && !hasUndecided;
+  if (first === undefined) return hasUnconfirmedStall || (flags.strict && !hasAllPassed) ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the report: ${bft`sim replay ${first}`}${program}`);
   return 1;

@@ -44,8 +44,10 @@ function casesOf(verdict: TestVerdict): readonly JunitCase[] {
 
 function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: TestVerdict): Omit<JunitCase, "name"> {
   if (isInterrupted) return { result: "error", message: "interrupted" };
-  if (obstacles.length > 0) return { result: "error", message: obstacles.join("; ") };
-  if (tooShort !== null) return { result: "skipped", message: `${TOO_SHORT}: ${shortfallText(tooShort, unit)}` };
+  const shortness = tooShort && `${TOO_SHORT}: ${shortfallText(tooShort, unit)}`;
+  const problems = obstacles.map((each) => (each === TOO_SHORT ? shortness : each));
+  if (problems.length > 0) return { result: "error", message: problems.join("; ") };
+  if (shortness !== null) return { result: "skipped", message: shortness };
   return hasTriedAnything(tried) ? {} : { result: "skipped", message: "nothing was searched" };
 }
 

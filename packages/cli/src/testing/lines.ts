@@ -2,7 +2,7 @@ import path from "node:path";
 import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { counted, timeSpan } from "@bft/basics/format";
-import { distinct, groupBy, listed, truthy } from "@bft/core";
+import { distinct, groupBy, listed, truthy, without } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
@@ -78,13 +78,21 @@ function transcriptArguments(file: string, protocol: string): string {
   return BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
 }
 
-/** What the user must still do, although the exit code is 0. */
-function unfinishedText({ outcome, unconfirmedRuns, replays, tried, protocol, live }: TestVerdict): string | false {
-  if (outcome !== "passed" || live !== undefined) return false;
+/** What the user must still do, although nothing has failed. */
+function unfinishedText({
+  outcome,
+  isInconclusive,
+  unconfirmedRuns,
+  replays,
+  tried,
+  protocol,
+  live,
+}: TestVerdict): string | false {
+  if ((outcome !== "passed" && !isInconclusive) || live !== undefined) return false;
   const run = unconfirmedRuns.find(({ unjudged }) => unjudged !== undefined);
   if (run !== undefined) return `play the run without a budget: ${bft`sim replay`} ${transcriptArguments(run.file, protocol)}`;
   // A replay can't tell a fix from a change that only moves the bug, such as another order of leaders.
-  const passed = hasTriedAnything(tried) ? 0 : replays.filter((replay) => replay.outcome === "passed").length;
+  const passed = isInconclusive || hasTriedAnything(tried) ? 0 : replays.filter((replay) => replay.outcome === "passed").length;
   const runs = passed === 1 ? "only this one run passes" : `only these ${passed} runs pass`;
   return passed > 0 && `${runs}, and a similar attack might still work, so a search must follow: omit --replay-only`;
 }
@@ -144,7 +152,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...absent.flatMap((each) =>
       rows(absentWord(each, hasSearched), [`${each.id} (${each.reason}): ${absentText(each, verdict)}`]),
     ),
-    ...rows("problem", obstacles, "warn"),
+    ...rows("problem", without(obstacles, ...caveats), "warn"),
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays, verdict.format)]),
     ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),

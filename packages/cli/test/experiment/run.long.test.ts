@@ -64,7 +64,7 @@ describe("bft experiment", () => {
     expect(await verified.catch(String)).to.include("was made with an earlier release of bft");
   });
 
-  it("says in rounded numbers what it has simulated, and warns of earlier runs with loss", async () => {
+  it("says in rounded numbers what it has simulated, and repeats the runs whose model of loss was wrong", async () => {
     const fields = [
       "name: lossy",
       "replicas: 4",
@@ -79,7 +79,8 @@ describe("bft experiment", () => {
     await run("lossy", { file: inDir("lossy.yaml") });
     expect(read("lossy", "summary.md"))
       .to.include('at least 0.101 s, costs "native", 99.009 Mbit/s for each replica, 7% loss, 2% jitter, 29% reads')
-      .and.to.include("do not use 1 run of an earlier release, whose model of loss was wrong");
+      .and.not.to.include("earlier release");
+    expect(read("lossy", "runs", file)).to.include('"model":');
   });
 
   it("measures the small clusters with real processes, too, which are as far apart, and waits for the turn of a dead leader", async () => {

@@ -30,7 +30,9 @@ describe("the verdict of bft test", () => {
     expect(judged(idle).outcome).to.equal("incomplete");
     expect(judged({ ...idle, findings: [STALL] }, ID).outcome, "a known stall").to.equal("incomplete");
     expect(judged({ ...idle, unused: [thread(false), thread(true)] }).outcome).to.equal("passed");
-    expect(judged({ ...idle, effort: { unit: "views", count: 10 } }).outcome).to.equal("passed");
+    expect(judged({ ...idle, effort: { unit: "views", count: 10 } }).obstacles.join()).to.match(
+      /^the search was too short[^,]*$/,
+    );
     expect(judged({ ...idle, unused: [{ messages: [], stretches: [] }] }).outcome, "release 0.8.0").to.equal("passed");
   });
 
@@ -69,7 +71,7 @@ describe("the verdict of bft test", () => {
     const run = { file: "unconfirmed-10000000.txt", suspicion: "stall", transcript: "" };
     const verdict = judged({ unconfirmedRuns: [{ ...run, unjudged: "stall" }] });
     const lines = summaryLines(verdict, 200).map(lineText);
-    expect(verdictJson(verdict)).to.include({ outcome: "passed", inconclusive: true });
+    expect(verdictJson(verdict)).to.include({ outcome: "incomplete", inconclusive: true });
     expect(lines[0]).to.equal("inconclusive: 0 new findings, 0 known; 1 suspected stall is unconfirmed");
     expect(lines.at(-1)).to.contain(`bft sim replay ${verdict.unconfirmedRuns[0].file}`);
     expect(verdictJson(judged({ unconfirmedRuns: [run] })).inconclusive).to.equal(false);
@@ -82,21 +84,23 @@ describe("the verdict of bft test", () => {
     const unjudged = { ...clean, tried: { ...NOTHING, runs: 2, unconfirmed: 1 }, unconfirmedRuns: [run] };
     const gathered = { reports: [clean, unjudged].map(fromStored), missing: [] };
     const verdict = verdictOf(gathered, new Map(), "folder");
-    expect(verdictJson(verdict)).to.include({ outcome: "passed", inconclusive: true });
+    expect(verdictJson(verdict)).to.include({ outcome: "incomplete", inconclusive: true });
     expect(lineText(summaryLines(verdict, 200)[0])).to.equal("inconclusive: 0 new findings, 0 known; 1 episode got no verdict");
     expect(junitOf(verdict)).to.include(`name="${run.file}"><skipped message="a block is pruned"`);
-    expect(verdictOf(gathered, new Map(), "folder", true).outcome).to.equal("incomplete");
+    expect(verdictOf(gathered, new Map(), "folder", false).outcome).to.equal("passed");
     expect(judged({ ...clean, tried: { ...NOTHING, runs: 2 } })).to.include({ outcome: "passed", isInconclusive: false });
   });
 
-  it("says in its first line that a search was too short, and doesn't pass then if the user asks", () => {
+  it("says in its first line that a search was too short, and passes then only if the user asks", () => {
     const short: StoredReport = { ...CLEAN, effort: { unit: "views", count: 600 } };
     const strictly = (...more: StoredReport[]) =>
-      verdictOf({ reports: [fromStored(short), ...more.map(fromStored)], missing: [] }, new Map(), "folder", true);
-    expect(summaryLines(judged(short), 120).map(lineText)[0]).to.equal(
+      verdictOf({ reports: [fromStored(short), ...more.map(fromStored)], missing: [] }, new Map(), "folder");
+    const lenient = verdictOf({ reports: [fromStored(short)], missing: [] }, new Map(), "folder", false);
+    expect(summaryLines(lenient, 120).map(lineText)[0]).to.equal(
       "passed: 0 new findings, 0 known; the search was too short to mean anything",
     );
-    expect(junitOf(judged(short))).to.include('<skipped message="the search was too short');
+    expect(junitOf(strictly())).to.include('<error message="the search was too short');
+    expect(junitOf(lenient)).to.include('<skipped message="the search was too short');
     expect(strictly()).to.deep.include({ outcome: "incomplete", tooShort: { unit: "views", count: 600, needed: 1000 } });
     expect(strictly(short)).to.deep.include({ outcome: "passed", tooShort: null });
   });

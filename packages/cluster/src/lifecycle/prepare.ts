@@ -4,7 +4,7 @@ import { CliError, misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { fromHere, replicasNamed } from "@bft/basics/format";
-import { adviceAbout, isCustomModule, isLogName, truthy, warningAbout, whyNoStakes } from "@bft/core";
+import { adviceAbout, isCustomModule, isLogName, whyNoStakes } from "@bft/core";
 import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BuiltService, builtModule, defaultExportOf } from "@bft/modules";
 import { nodesIn } from "@bft/nodes";
@@ -100,7 +100,8 @@ export async function prepareCluster(request: UpRequest, { onNote, serviceToRepl
   const checks = { check: () => refuseUnfitFlags(protocol, request), checkSize: requireThreads };
   const config = await createCluster({ ...request, ...checks, faults, protocol, service, basePort, classic });
   const own = isCustomModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as CustomProtocol) : null;
-  for (const note of own === null ? [] : truthy([warningAbout(protocol, own), adviceAbout(protocol, own)])) onNote(note);
+  const advice = own && adviceAbout(protocol, own);
+  if (advice !== null) onNote(advice);
   if (own !== null) warnOfDifferences(protocol);
   return { cluster: { dir, config }, created: true };
 }

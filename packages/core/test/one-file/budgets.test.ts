@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { promisesProgress, votesNeeded } from "../../src/base/quorum.js";
 import tendermint from "../../src/protocols/one-file/tendermint.js";
-import { unknownFields } from "../../src/runtime/one-file/fields.js";
+import { ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
 import type { CertificateRule, Protocol } from "../../src/runtime/one-file/interface.js";
 import { protocolOfModule } from "../../src/runtime/one-file/protocol.js";
 
@@ -80,6 +80,6 @@ describe("a protocol with a budget for crashes", () => {
   it("is not what an older module means by other values in these fields", () => {
     const older = { crashes: 1, stakes: { alice: 3 } };
     expect(protocolWith(older).quorums(4, 1)).not.to.have.property("crashes");
-    expect(unknownFields("./mine.ts", fileWith(older))).to.deep.equal(["crashes (only a function counts, such as () => 1)"]);
+    expect(ignoredFieldOf(fileWith({ crashes: 1 }))?.path).to.deep.equal(["crashes"]);
   });
 });

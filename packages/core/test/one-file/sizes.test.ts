@@ -1,6 +1,6 @@
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { unknownFields, warningAbout } from "../../src/runtime/one-file/fields.js";
+import { ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
 import { certified, OneFileReplica } from "../support/hosted.js";
 
 type Votes = NonNullable<NonNullable<CustomProtocol["certificates"]>[string]["votes"]>;
@@ -74,7 +74,7 @@ describe("A protocol with its own number of replicas and votes", () => {
     expect(protocolNamed(name).replicasFor(2)).to.equal(7);
     expect(protocolNamed(name).quorums(4, 1).quorum).to.equal(3);
     const written = { ...earlier, start: () => ({}) } as unknown as CustomProtocol;
-    expect(warningAbout("mine.js", written)).to.equal("warning: mine.js has fields without effect: replicas, votes");
+    expect(ignoredFieldOf(written)?.path).to.deep.equal(["replicas"]);
   });
 
   it("refuses a certificate from others with too few votes", () => {
@@ -110,16 +110,5 @@ describe("A protocol with its own number of replicas and votes", () => {
       /^\S+\.js: "replicas" gives 3 for f = 1, but to tolerate lies it must give at least 3f\+1 = 4\. .*a bound on delays/,
     );
     expect(() => add(() => 1, { tolerates: "crashes", replicas: (faults) => faults + 1 })).to.throw("at least 2f+1 = 3");
-  });
-
-  it("is refused if a field is misspelt, but can have fields that bft does not know", () => {
-    const start = () => ({});
-    const fields = (own: object) => unknownFields("./mine.js", own as CustomProtocol);
-    expect(() => fields({ start, tolerate: "lies" })).to.throw('./mine.js has a field "tolerate"; did you mean "tolerates"?');
-    const certificates = { qc: { of: "vote", sames: ["view"] } };
-    expect(() => fields({ start, certificates })).to.throw('the certificate "qc" has a field "sames"; did you mean "same"?');
-    expect(fields({ start, tolerates: "lies", author: "me" })).to.deep.equal(["author"]);
-    expect(warningAbout("./mine.js", { start, author: "me" } as CustomProtocol)).to.match(/has fields without effect: author$/);
-    expect(warningAbout("./mine.js", { start })).to.equal(null);
   });
 });

@@ -2,7 +2,7 @@ import { PAYLOAD_BYTES_MAX } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import minimmit from "../../src/protocols/one-file/minimmit.js";
-import { adviceAbout, warningAbout } from "../../src/runtime/one-file/fields.js";
+import { adviceAbout, ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
 import type { Message } from "../../src/runtime/one-file/interface.js";
 import { extentOf } from "../../src/runtime/one-file/replica/state.js";
 import { largestMessages } from "../../src/runtime/one-file/table/sizes.js";
@@ -140,7 +140,7 @@ describe("a protocol's table of messages", () => {
   it("is recommended to a module without one, whose field `messages` can mean something else", () => {
     const earlier = { tolerates: "lies", certificates: {}, messages: ["vote"], start: () => ({}) } as unknown as CustomProtocol;
     expect(adviceAbout("mine.js", earlier)).to.match(/^note: mine\.js does not declare its messages, so one liar might pad/);
-    expect(warningAbout("mine.js", earlier)).to.equal("warning: mine.js has fields without effect: messages");
+    expect(ignoredFieldOf(earlier)?.path).to.deep.equal(["messages"]);
     expect(adviceAbout("mine.js", { ...earlier, ...TABLE })).to.equal(null);
   });
 });

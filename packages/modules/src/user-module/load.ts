@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { inspect, types } from "node:util";
 import { Script } from "node:vm";
 import { orNull } from "@bft/basics/errors";
-import { isObject, mapFields } from "@bft/core";
+import { distinct, isObject, mapFields, RULE_NAMES } from "@bft/core";
 import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { Places, type Position, splitOrigin } from "./origin.js";
@@ -21,6 +21,8 @@ export interface Harness {
     /** Collects the variables of a classic while it starts. */
     readonly roots?: Roots | null;
   };
+  /** Gets what each call of `start` returns. */
+  readonly onRules?: (rules: unknown) => void;
   /** Creates the global variables of one copy. Null if the module uses none that copies must not share. */
   readonly globals: ((require: NodeJS.Require) => object) | null;
 }
@@ -29,8 +31,7 @@ type Call = (...args: unknown[]) => unknown;
 type CertificateRule = NonNullable<CustomProtocol["certificates"]>[string];
 type Exports = { readonly __esModule?: boolean; readonly default?: unknown };
 
-const RULES = ["accepts", "justifies", "onMessage", "advance", "leaderOf", "restore", "onRequests", "onTick"];
-const CLASSIC_RULES = ["send", "receive", "advance"];
+const RULES = distinct([...RULE_NAMES.withCertificates, ...RULE_NAMES.withoutCertificates]);
 
 /** A user's protocol or lie. Each copy has its own variables, and its errors name the user's file and line. */
 export class UserModule {
@@ -74,9 +75,10 @@ export class UserModule {
   /** `next` returns the copy for each call of `start`. If `first` is no protocol, the caller must refuse the result. */
   asProtocol(first: unknown, next: () => unknown): CustomProtocol {
     if (!isProtocol(first)) return first as CustomProtocol;
-    const names = isClassic(first) ? CLASSIC_RULES : RULES;
+    const names = isClassic(first) ? RULE_NAMES.singleShot : RULES;
     const start: CustomProtocol["start"] = (replica) => {
       const rules = this.#atOnce("start", this.#method(next() as object, "start")(replica)) as Record<string, unknown>;
+      this.#harness?.onRules?.(rules);
       this.#harness?.watch.roots?.add("a field of the rules", () => rules);
       const located: Record<string, Call> = {};
       for (const name of names) if (typeof rules?.[name] === "function") located[name] = this.#method(rules, name);

@@ -4,6 +4,7 @@ import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Script } from "node:vm";
 import { TextError } from "@bft/basics/decode";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
+import { nearest } from "@bft/core";
 import { sha256 } from "@bft/net";
 import {
   type AnyNode,
@@ -18,6 +19,7 @@ import { simple } from "acorn-walk";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
+import { mightUse, refusalOf } from "../user-module/ignored.js";
 import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
 import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
 import { CALL_DEPTH_MAX } from "./meter.js";
@@ -53,13 +55,27 @@ export async function build(path: string): Promise<BuiltService> {
     const made = await bundle(file);
     made.files.forEach(requireText);
     const code = scriptOf(made, shown);
-    const { name, usage } = new UserService({ code, defaultName: basename(file, extname(file)), onEngineError });
+    const { name, usage, fields } = new UserService({ code, defaultName: basename(file, extname(file)), onEngineError });
+    refuseMisspelt(shown, withOrigin(made.code, { maps: [made.map] }), fields);
     return { name, usage, code, sources: made.files.map((source) => ({ path: source, digest: sha256(readFileSync(source)) })) };
   } catch (error) {
     if (error instanceof TextError) throw bad(error.message);
     if (error instanceof ModuleError && engineError !== null) throw bad(`${shown} cannot be loaded: ${engineError}`);
     throw error instanceof ModuleError ? bad(withPlace(`${shown} ${error.message}`, error.place)) : error;
   }
+}
+
+const KNOWN_FIELDS = { exports: ["examples", "migrate"], own: ["examples", "migrate", "execute", "name", "usage"] };
+
+/** A service can have helpers beside its fields, so only an unused name that resembles a missing field is refused. */
+function refuseMisspelt(shown: string, built: string, fields: UserService["fields"]): void {
+  const given = [...fields.exports, ...fields.own];
+  for (const owner of ["exports", "own"] as const)
+    for (const field of fields[owner]) {
+      const meant = nearest(field, KNOWN_FIELDS[owner]);
+      if (meant === null || given.includes(meant) || mightUse(built, field)) continue;
+      throw bad(refusalOf(shown, built, { path: [field], why: `"${field}" is no field of a service; did you mean "${meant}"?` }));
+    }
 }
 
 /** The source map's paths are relative to the module's folder. */

@@ -56,6 +56,8 @@ export class UserService implements Service {
   readonly name: string;
   readonly usage: string;
   readonly examples: readonly string[];
+  /** The names of its exports, and of the fields of its default export. */
+  readonly fields: Readonly<Record<"exports" | "own", readonly string[]>>;
   readonly #meter = new Meter();
   readonly #realm = new Realm(this.#meter);
   readonly #evaluate: (meter: Meter) => unknown;
@@ -70,9 +72,10 @@ export class UserService implements Service {
     this.#onEngineError = onEngineError;
     this.#code = code;
     this.#evaluate = this.#realm.run(code);
-    const { name = defaultName, usage = "", examples } = this.#describe();
+    const { name = defaultName, usage = "", fields, examples } = this.#describe();
     this.name = name;
     this.usage = usage;
+    this.fields = fields;
     this.examples = examples;
   }
 
@@ -198,12 +201,13 @@ function descriptionOf(module: Module) {
     throw new ModuleError("has an invalid name; use up to 40 letters, digits, spaces, dots, underscores and dashes");
   if (usage !== undefined && (typeof usage !== "string" || usage.length > USAGE_LENGTH_MAX))
     throw new ModuleError(`has an invalid usage; it must be a string of at most ${USAGE_LENGTH_MAX} characters`);
+  const fields = { exports: Object.keys(module.exports ?? {}), own: Object.keys(module.self ?? {}) };
   const given = ownerOf("examples", module)?.["examples"];
-  if (given === undefined) return { name, usage, examples: [] };
+  if (given === undefined) return { name, usage, fields, examples: [] };
   const examples = Array.isArray(given) ? range(Math.min(given.length, EXAMPLES_MAX)).map((i): unknown => given[i]) : [];
   if (examples.length === 0 || !examples.every((each) => typeof each === "string"))
     throw new ModuleError('has invalid examples; write a list of operations: export const examples = ["vote ann"]');
-  return { name, usage, examples };
+  return { name, usage, fields, examples };
 }
 
 /** `field` can be an export of the module, or a field of its default export. */

@@ -146,6 +146,7 @@ const VOTES: Descriptions = {
     rule: "no replica delivers a block that it already has",
     protocols: "programs that declare `deliversOnce`",
   },
+  chain: { rule: "each decided block extends the one before it", protocols: "programs that report the parents of their blocks" },
   "too-early": { rule: "no replica executes a request before a quorum can have heard of it", protocols: "programs" },
 };
 

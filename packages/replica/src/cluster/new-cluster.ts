@@ -17,7 +17,6 @@ import {
   stakesField,
   toHex,
   truthy,
-  unknownFields,
   windowOf,
 } from "@bft/core";
 import { DEFAULT_ROUND_MS } from "@bft/core/classics";
@@ -29,7 +28,7 @@ import {
   faultyStakeFor,
   protocolNamed,
 } from "@bft/core/protocols";
-import { type BuiltService, builtModule, defaultExportOf } from "@bft/modules";
+import { type BuiltService, builtModule, defaultExportOf, refuseIgnoredFields } from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
@@ -338,7 +337,7 @@ function customProtocolCode(name: string, kept?: string): string {
   try {
     const code = kept ?? builtModule(name);
     const protocol = defaultExportOf(code, name) as CustomProtocol;
-    unknownFields(name, protocol);
+    if (kept === undefined) refuseIgnoredFields(name, code, protocol);
     addProtocol(name, protocol);
     return code;
   } catch (error) {

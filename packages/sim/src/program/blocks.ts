@@ -34,6 +34,11 @@ export class Blocks {
     this.#liars = lyingReplicas(plan);
   }
 
+  /** By height: the first decision of a correct replica, and when each has decided. */
+  get decided(): ReadonlyMap<number, Pick<Known, "decision" | "times">> {
+    return this.#known;
+  }
+
   /** The number of heights that correct replicas have decided. */
   get count(): number {
     return this.#known.size;

@@ -3,6 +3,7 @@ import { getOrCreate, isObject, type Protocol, type Signed } from "@bft/core";
 import { EVERY_TYPE, type Place } from "../plan/holds.js";
 import { lyingReplicas, type Plan, type UntimedAction } from "../plan/plan.js";
 import { Blocks } from "./blocks.js";
+import { ReportedChain } from "./chain.js";
 import type { Declaration } from "./declaration.js";
 import { type FieldAdapter, type InventedMessage, LiarMemory, type LieDraft } from "./invention.js";
 import { found, isEvidence } from "./json.js";
@@ -36,6 +37,7 @@ interface Origin {
 export class Journal {
   readonly run: JournaledRun;
   readonly blocks: Blocks;
+  readonly chain = new ReportedChain();
   readonly effects: LieEffects;
   /** What each message of the programs was about, in the order in which they were written. */
   readonly places: Place[] = [];
@@ -121,6 +123,7 @@ export class Journal {
   wrote(signed: Signed<Said>, author: object, origin: Origin): void {
     const id = idIn(signed);
     this.#origins.set(id, origin);
+    this.chain.note(signed.message.body);
     getOrCreate(this.#latest, author, () => new Map()).set(origin.topic.type, id);
     this.places.push(origin.place);
     this.effects.say(signed.message.from, author, id, origin.place);

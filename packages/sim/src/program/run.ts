@@ -1,4 +1,5 @@
 import type { Protocol, Signed } from "@bft/core";
+import type { Violation } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 import { Conversation, type Shortcuts } from "./conversation.js";
 import { differenceBetween } from "./difference.js";
@@ -107,6 +108,10 @@ export class ProgramRun {
   /** For an invented message: its lie, and the topic of the true message. */
   inventionIn(signed: Signed): InventedMessage<Place> | undefined {
     return this.journal.inventionIn(signed);
+  }
+
+  get brokenChain(): Violation | null {
+    return this.journal.chain.breach(this.journal.blocks.decided);
   }
 
   get tested(): Tested {

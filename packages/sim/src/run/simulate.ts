@@ -75,7 +75,7 @@ export interface Watcher {
 /** The rules that need more than a trace. */
 const BEYOND_TRACES = [
   ...["frame-limit", "signature-checks", "log-bytes", "power-failure", "agreed-time", "backup"],
-  ...["message-budget", "client-order", "not-executed", "linearizability"],
+  ...["message-budget", "client-order", "not-executed", "linearizability", "chain"],
 ];
 
 /** Stops at the first violation. Faster without `onEvent`. @throws RangeError if the plan names anything unknown */
@@ -149,7 +149,8 @@ export function* simulating(
     counted(clientOrder(history.order.after(0), clients, simulatedMs)) ??
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??
     counted(brokenCall(clients, simulatedMs)) ??
-    counted(history.finish(simulatedMs));
+    counted(history.finish(simulatedMs)) ??
+    counted(world.programRun?.brokenChain ?? null);
   const { programRun } = world;
   const spoiled = programRun?.whySpoiled ?? null;
   if (spoiled !== null) {

@@ -66,7 +66,7 @@ export function ignoredFieldIn({ report, watcher }: Observed): Misfit | null {
   const world = watcher.world as World;
   const { ignored } = world.scripted;
   return firstLineWith(report, world, (action) =>
-    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}, so the replay ignores it` : null,
+    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}` : null,
   );
 }
 

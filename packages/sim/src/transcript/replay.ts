@@ -8,7 +8,7 @@ import { NEEDS_DROP } from "../world/script/messages.js";
 import { CourseWatcher } from "./course.js";
 import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.js";
 import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
-import type { Transcript } from "./transcript.js";
+import { mightBeHandwritten, type Transcript } from "./transcript.js";
 
 /** What a transcript shows about today's code. It has passed if it has a verdict, no violation and no misfit. */
 export interface Replay {
@@ -19,7 +19,7 @@ export interface Replay {
   readonly adapted: string | null;
   /** A line that is carried out without one of its fields. */
   readonly ignored: Misfit | null;
-  /** A line that no version of the protocol could carry out. Null if there is a violation. */
+  /** A line that the user must correct. Its reason has the remedy. */
   readonly mistake: Misfit | null;
 }
 
@@ -41,8 +41,16 @@ export function replayOf(written: Transcript): Replay {
   const report = hasMissedOnlyItsScript(transcript, observed) ? simulate(withTimeToRecover(transcript.plan)) : observed.report;
   const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
-  const mistake = outcome.misfit && (missedLines(observed).find(({ reason }) => reason === NEEDS_DROP) ?? null);
-  return { ...outcome, ignored: ignoredFieldIn(observed), mistake };
+  const ignored = ignoredFieldIn(observed);
+  const misspelt = mightBeHandwritten(written) ? ignored : null;
+  const undeliverable = outcome.misfit && (missedLines(observed).find(({ reason }) => reason === NEEDS_DROP) ?? null);
+  const mistake =
+    adding(undeliverable, "; add that line above the script") ?? adding(misspelt, "; correct its name, or remove it");
+  return { ...outcome, ignored: adding(ignored, ", so the replay ignores it"), mistake };
+}
+
+function adding(misfit: Misfit | null, words: string): Misfit | null {
+  return misfit && { ...misfit, reason: misfit.reason + words };
 }
 
 /** A livelock can also have switched off the repetition of lost messages, because its script needs none. */

@@ -117,13 +117,15 @@ const ofNetwork = settingsIn((head) => head.network);
 
 const leaderOrders = choice({ "by head": "by-head", "by stake": undefined });
 
-/** Transcripts of release 0.6.0 lack this line. It matters only with uneven stakes. */
+export const LEADERS = "replica.leaderAt";
+
+/** This line matters only with uneven stakes. `usual` is for saved files of earlier releases that lack it. */
 const leaders: TranscriptSetting = {
-  name: "replica.leaderAt",
+  name: LEADERS,
   usual: "by head",
   write: (head) => leaderOrders.write(areUneven(head.stakes) ? head.settings.leaders : "by-head"),
   read(head, text) {
-    const order = leaderOrders.read(text, "replica.leaderAt");
+    const order = leaderOrders.read(text, LEADERS);
     if (order !== undefined) Object.assign(head.settings, { leaders: order });
   },
 };

@@ -16,6 +16,7 @@ import {
   defaultOf,
   faultsWithStakes,
   type Head,
+  LEADERS,
   SETTINGS,
   whyUnloadable,
   wordForViewIn,
@@ -39,7 +40,8 @@ export interface Transcript {
 export function writeTranscript({ purpose, plan, violated, course, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
   const head = { ...plan, purpose: purpose.replace(/\s+/g, " ").trim() };
-  const unusual = SETTINGS.filter((each) => ALWAYS_WRITTEN.includes(each.name) || each.write(head) !== defaultOf(each, head));
+  const always = areUneven(plan.stakes) ? [...ALWAYS_WRITTEN, LEADERS] : ALWAYS_WRITTEN;
+  const unusual = SETTINGS.filter((each) => always.includes(each.name) || each.write(head) !== defaultOf(each, head));
   const [first, ...settings] = unusual.map(({ name, write }) => `${name}: ${write(head)}`);
   return [
     first,
@@ -123,6 +125,13 @@ export type ParsedTranscript =
   | { readonly ok: true; readonly transcript: Transcript; readonly scriptLines: readonly number[] }
   | { readonly ok: false; readonly line: number; readonly error: string };
 
+/** Whether the file might come from a person. `bft` gives a finding a course or a trace. */
+export function mightBeHandwritten({ course, trace, purpose }: Transcript): boolean {
+  return course === undefined && trace === null && !purpose.startsWith(UNCONFIRMED);
+}
+
+const UNCONFIRMED = "unconfirmed: ";
+
 /** Never throws. Above the trace, lines that begin with # are comments. */
 export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
@@ -142,11 +151,10 @@ export function parseTranscript(text: string): ParsedTranscript {
       lines.number = scriptLines[script.actions.length] ?? 0;
       throw new Unreadable("the faults cannot end before 0 ms");
     }
-    return {
-      ok: true,
-      transcript: { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) },
-      scriptLines,
-    };
+    const transcript = { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) };
+    // People expect the leaders of `bft up`. A saved file without that line had leaders by head.
+    if (mightBeHandwritten(transcript) && !isTheirs && !given.has(LEADERS)) Reflect.deleteProperty(plan.settings, "leaders");
+    return { ok: true, transcript, scriptLines };
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     return { ok: false, line: lines.number, error: `line ${lines.number}: ${error.message}` };

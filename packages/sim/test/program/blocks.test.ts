@@ -63,6 +63,24 @@ describe("a program that asks for blocks", () => {
   });
 });
 
+describe("a decided block whose parent the program reports", () => {
+  function violationWith(parent) {
+    const proposal = (vote, parent) => ({ do: "send", to: [1], body: { type: "proposal", vote, parent } });
+    const blocks = [
+      proposal("a", "genesis"),
+      proposal("b", parent),
+      { ...DECIDE, value: "a" },
+      { ...DECIDE, height: 2, value: "b" },
+    ];
+    return run({}, ({ type, now }, id) => (id === 0 && type === "timer" && now === 100 ? blocks : []), { core: [] }).violation;
+  }
+
+  it("must extend the block before it", () => {
+    expect(violationWith("a")).to.equal(null);
+    expect(violationWith("genesis")).to.include({ checker: "chain", height: 2, at: 100 });
+  });
+});
+
 describe("a block that is delivered twice", () => {
   const twice = ({ type, now }, id) => (id === 1 && type === "timer" && now <= 200 ? [DECIDE] : []);
 

@@ -67,7 +67,10 @@ describe("a transcript that is written by hand", () => {
 
   it("has a mistake if it delivers a message on a working network", () => {
     const { mistake } = replayOf(transcriptOf(REQUEST, "deliver request from client 0 to 1"));
-    expect(mistake).to.eql({ action: 1, reason: 'a script can deliver messages only with "drop: 1"' });
+    expect(mistake).to.eql({
+      action: 1,
+      reason: 'a script can deliver messages only with "drop: 1"; add that line above the script',
+    });
   });
 });
 

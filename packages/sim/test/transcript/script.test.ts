@@ -86,6 +86,16 @@ describe("a script that is written by hand", () => {
     });
   });
 
+  it("must not have such a field if a person has written it", async () => {
+    const plan = await idiomPlan(SIGNED, afterProposal("deliver propose {tip: {slot: 2}} from 0 to 1"));
+    const written = { purpose: "a test", plan, violated: null, trace: null };
+    expect(replayOf(written).mistake).to.deep.equal({
+      action: 2,
+      reason: "there is no field propose.tip.slot; correct its name, or remove it",
+    });
+    expect(replayOf({ ...written, trace: [] }).mistake).to.equal(null);
+  });
+
   it("computes the hash that the protocol computes, also to find a message", async () => {
     const id = (height: number) => `{$hash: {parent: null, height: ${height}}}`;
     const lines = [

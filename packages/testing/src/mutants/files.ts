@@ -5,7 +5,9 @@ import { ensureFolder } from "@bft/basics/files";
 import { refuseUnlessOwn } from "@bft/basics/own-files";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
+import { knownIn, lapsedMarks, marksInForce } from "../folder/known.js";
 import { readSaved, savedFilesIn } from "../folder/saved.js";
+import { outcomeOf, reasonOfReplay, replayed } from "../simulated/replay.js";
 import { parseSaved } from "../simulated/transcripts.js";
 import type { MutationReport } from "./report.js";
 import type { BaselineFinding } from "./trial.js";
@@ -31,16 +33,34 @@ export function prepareResults(folder: string): void {
   ignoreIfOwn(resultsIn(folder), /^(?:shards|(?:mutation|selection)\.\w+|.*-[\da-f]{8}\.txt)$/);
 }
 
-/** The saved findings are part of the test, so they can catch a mutant. @throws CliError if one is damaged */
-export function savedRunsIn(folder: string, protocol: string, without: readonly string[]): readonly Plan[] {
-  const { findings } = pathsIn(folder);
-  return savedFilesIn(folder, "transcript").own.map((file) => {
+/**
+ * The saved findings are part of the test, so they can catch a mutant. `known` has the marks that are in force.
+ * @throws CliError if a file is damaged
+ */
+export function savedFindingsIn(
+  folder: string,
+  protocol: string,
+  without: readonly string[],
+): Readonly<{ saved: readonly Plan[]; known: ReadonlySet<string> }> {
+  const marks = knownIn(folder);
+  const files = savedFilesIn(folder, "transcript").own.map((file) => {
     try {
-      return parseSaved(readSaved(folder, file), protocol, without).transcript.plan;
+      const { transcript, scriptLines } = parseSaved(readSaved(folder, file), protocol, without);
+      const replay = marks.size === 0 ? null : replayed("its run", transcript, scriptLines);
+      return {
+        plan: transcript.plan,
+        replays: replay === null ? [] : [{ file, outcome: outcomeOf(replay), reason: reasonOfReplay(replay) }],
+      };
     } catch (error) {
-      throw new CliError("bad-transcript", `${path.join(findings, file)} cannot be replayed: ${whyUnreadable(error)}`, 2);
+      const name = path.join(pathsIn(folder).findings, file);
+      throw new CliError("bad-transcript", `${name} cannot be replayed: ${whyUnreadable(error)}`, 2);
     }
   });
+  const lapsed = lapsedMarks(
+    marks,
+    files.flatMap(({ replays }) => replays),
+  );
+  return { saved: files.map(({ plan }) => plan), known: new Set(marksInForce(marks, lapsed).keys()) };
 }
 
 export function saveBaselineFinding(

@@ -5,8 +5,8 @@ import type { Plan } from "@bft/sim";
 import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import { USUAL_BOUND } from "../simulated/searches.js";
 import { TrialProcess } from "./process.js";
-import { combined, isOpen, type MutantFate, UNTESTED } from "./report.js";
-import { fillingJobs, laterPassMs, type MutationSchedule } from "./schedule.js";
+import { combined, isBrief, isOpen, type MutantFate, UNTESTED } from "./report.js";
+import { extraPassMs, fillingJobs, laterPassMs, type MutationSchedule } from "./schedule.js";
 import type { BaselineFinding, TrialOrder } from "./trial.js";
 
 /** A mutant or the unchanged file, with what its searches have shown so far. */
@@ -80,6 +80,10 @@ export class MutationPasses {
       const leastFirst = survivors().sort((a, b) => a.fate.searched.views - b.fate.searched.views);
       await this.#pass(fillingJobs(leastFirst, jobs), timeFor);
     }
+    const extraFor = (waiting: number) => extraPassMs(schedule.atMostMs - this.usedMs, waiting, jobs);
+    const tooBrief = () => survivors().filter((each) => isBrief(each.fate));
+    while (tooBrief().length > 0 && extraFor(1) !== null && !this.#stopped())
+      await this.#pass(fillingJobs(tooBrief(), jobs), extraFor);
   }
 
   async #pass(candidates: readonly MutantCandidate[], timeFor: (waiting: number) => number | null): Promise<void> {

@@ -2,6 +2,7 @@ import { natural } from "@bft/basics/decode";
 import { distinct, objectOf, sum } from "@bft/core";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
+import { shortfallOf } from "../report/effort.js";
 import { MUTANT } from "./mutant.js";
 
 /** Only the first three count for the score. `faultless` is a mutant that fails without any fault. */
@@ -95,4 +96,12 @@ export function combined(earlier: MutantFate, later: MutantFate): MutantFate {
 export function totalOf(all: readonly Pick<MutantFate, "searched">[]): MutantEffort {
   const names = distinct([NOTHING, ...all.map(({ searched }) => searched)].flatMap(Object.keys));
   return objectOf(names, (name) => sum(all, ({ searched }) => searched[name as keyof MutantEffort] ?? 0)) as MutantEffort;
+}
+
+/** A shorter search has hardly begun its whole runs, with disks and many requests. */
+const BRIEF_MS = 15_000;
+
+/** Whether the search of a mutant was too short for its survival to mean anything. */
+export function isBrief({ searched: { views, processorMs, workMs = processorMs } }: MutantFate): boolean {
+  return workMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
 }

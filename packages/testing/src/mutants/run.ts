@@ -4,11 +4,10 @@ import { wallNow } from "@bft/replica";
 import { seedFor } from "@bft/search";
 import { type Shard, shardOf } from "../base/shard.js";
 import { codeOf } from "../folder/code-hash.js";
-import { knownIn } from "../folder/known.js";
 import { budgetFields, drawSeed } from "../report/matching.js";
 import type { SearchBudget } from "../runner/clock.js";
 import type { SearchedCluster } from "../simulated/searches.js";
-import { prepareResults, saveBaselineFinding, savedRunsIn } from "./files.js";
+import { prepareResults, saveBaselineFinding, savedFindingsIn } from "./files.js";
 import { edited, type Recipe, withProbe } from "./mutant.js";
 import type { OriginalFile } from "./original.js";
 import { type MutantCandidate, MutationPasses } from "./passes.js";
@@ -47,8 +46,7 @@ export async function runMutants(order: MutantsOrder): Promise<MutationReport> {
   const { fixed, typed, faults } = order.cluster;
   const unit = budget?.unit ?? "clock";
   const { protocol, source, recipes, notChanged } = order.original;
-  const known = new Set(knownIn(folder).keys());
-  const saved = savedRunsIn(folder, protocol, fixed.without ?? []);
+  const { saved, known } = savedFindingsIn(folder, protocol, fixed.without ?? []);
   const options = JSON.stringify([{ ...typed, protocol: null }, faults, chosen.map(({ mutant }) => mutant.id)]);
   const test = {
     code: codeOf(protocol) ?? "",

@@ -1,4 +1,5 @@
 import { clamp } from "@bft/core";
+import { defaultBudget } from "../runner/clock.js";
 
 /** Without `--budget`, each mutant adds this much time of one job. Caught mutants leave most of it to the survivors. */
 const USUAL_SHARE_MS = 20_000;
@@ -12,9 +13,12 @@ const SECOND_PASS = 0.2;
 /** The unchanged file needs little, because each finding of a mutant is also tried on it. */
 const BASELINE = { part: 0.01, msMax: 30_000 };
 
-/** How the budget is shared. `expectedMs` exceeds a budget that is too short for a first pass. */
+/**
+ * How the budget is shared. `expectedMs` exceeds a budget that is too short for a first pass. Survivors
+ * whose search is too short go on until `atMostMs`.
+ */
 export type MutationSchedule = Readonly<
-  Record<"budgetMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }
+  Record<"budgetMs" | "atMostMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }
 >;
 
 export function scheduleFor(mutants: number, jobs: number, givenMs: number | null): MutationSchedule {
@@ -25,6 +29,7 @@ export function scheduleFor(mutants: number, jobs: number, givenMs: number | nul
   const secondMs = SECOND_PASS * shareMs;
   return {
     budgetMs,
+    atMostMs: givenMs ?? defaultBudget(budgetMs).atMostMs,
     expectedMs: Math.max(budgetMs, (turns + 1) * TRIAL_MS_MIN),
     baselineMs: clamp(BASELINE.part * budgetMs, leastMs, BASELINE.msMax),
     briefPassesMs: secondMs < LATER_MS_MIN ? [TRIAL_MS_MIN] : [TRIAL_MS_MIN, secondMs],
@@ -34,6 +39,12 @@ export function scheduleFor(mutants: number, jobs: number, givenMs: number | nul
 /** The time for the next of so many searches. Null if too little is left. */
 export function laterPassMs(leftMs: number, waiting: number, jobs: number): number | null {
   return leftMs < LATER_MS_MIN ? null : Math.max(LATER_MS_MIN, leftMs / Math.ceil(waiting / jobs));
+}
+
+/** The same after the budget, for a survivor whose search is too short. It might need only a little more. */
+export function extraPassMs(leftMs: number, waiting: number, jobs: number): number | null {
+  const ms = laterPassMs(leftMs, waiting, jobs);
+  return ms && Math.min(ms, USUAL_SHARE_MS / 2);
 }
 
 /** Repeats some mutants, so that no job is idle in the last turn. Each search has its own seed. */

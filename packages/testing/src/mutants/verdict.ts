@@ -1,8 +1,8 @@
 import { counted } from "@bft/basics/format";
 import { objectOf, truthy } from "@bft/core";
 import { shardOf } from "../base/shard.js";
-import { shortfallOf } from "../report/effort.js";
-import { isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.js";
+import { TOO_SHORT } from "../report/effort.js";
+import { isBrief, isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.js";
 
 /** The report of one command, or those of all shards as one. */
 export interface GatheredMutants {
@@ -30,18 +30,11 @@ export interface MutationVerdict
   readonly obstacles: readonly string[];
 }
 
-/** A shorter search has hardly begun its whole runs, with disks and many requests. */
-const BRIEF_MS = 15_000;
-
-function isBrief({ searched: { views, processorMs, workMs = processorMs } }: MutantResult): boolean {
-  return workMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
-}
-
 /** @param minCaught in percent */
 export function mutationVerdictOf(
   { report, seeds, missing }: GatheredMutants,
   minCaught: number | null,
-  failsIfShort = false,
+  failsIfShort = true,
 ): MutationVerdict {
   const { protocol, shard, baseline, notChanged } = report;
   const wanted = report.mutants.filter(({ state }) => state !== "skipped");
@@ -54,7 +47,8 @@ export function mutationVerdictOf(
   const obstacles = truthy([
     ...missing.map((each) => `shard ${each.shard} is missing (${each.why}); run it again`),
     untested > 0 && `${counted(untested, "mutant was", "mutants were")} not searched`,
-    failsIfShort && brief > 0 && "the search was too short, and you have given --fail-if-short",
+    // A shard leaves this to the merge.
+    failsIfShort && shard === null && brief > 0 && TOO_SHORT,
     minCaught !== null && of + untested === 0 && "no mutant counts, so there is no share for --min-caught",
   ]);
   const isTooFew = obstacles.length === 0 && !report.isInterrupted && 100 * caught < (minCaught ?? 0) * of;

@@ -4,8 +4,8 @@ import { isPresent } from "@bft/basics/own-files";
 import { distinct } from "@bft/core";
 import { harmOf, riskOf } from "@bft/observe";
 import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.js";
-import { whyKnown } from "../folder/known.js";
-import { fileNameFor, readSaved } from "../folder/saved.js";
+import { ANY_FAULTS, lapsedMarks, marksInForce, whyKnown } from "../folder/known.js";
+import { ENDINGS, fileNameFor, readSaved } from "../folder/saved.js";
 import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
 import { firstOfEachKind, inListedOrder } from "../report/verdict.js";
 import { hasRoomFor } from "../runner/unconfirmed.js";
@@ -47,6 +47,7 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   readonly #saving: SavingContext;
   readonly #folder: string;
   readonly #known: ReadonlyMap<string, string>;
+  #lapsed: readonly string[] = [];
   readonly #onChange: () => void;
 
   /** @param onChange is called before a file is written. So a shard that has left a finding has left a report, too */
@@ -61,6 +62,8 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   /** Takes the result of a saved file, which has this `text`. Of several files with one id, the first counts. */
   addReplay(file: string, { finding, text, ...result }: SubjectReplay<F> & { readonly text: string }): void {
     this.replays.push({ file, ...result });
+    if (this.#subject.format === "transcript") this.#lapsed = lapsedMarks(this.#known, this.replays);
+    for (const group of this.#groups.values()) this.#judge(group);
     if (finding === undefined) return;
     const present = this.#groups.get(finding.id);
     this.#learnFrom(finding, present ?? this.#newGroup(finding, { file, text, isReplayed: true }));
@@ -79,7 +82,9 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
 
   #addFirst(finding: F): void {
     // A file with this id can be there already, if its replay has not failed. The new run then gets `<id>-2`.
-    const isFree = (name: string) => this.replays.every(({ file }) => file.toLowerCase() !== name);
+    // Under the name of a lapsed mark, the file would revive that mark in the next test.
+    const ofMarks = this.#lapsed.map((mark) => mark.replace(ANY_FAULTS, "") + ENDINGS.transcript);
+    const isFree = (name: string) => !ofMarks.includes(name) && this.replays.every(({ file }) => file.toLowerCase() !== name);
     const file = fileNameFor(finding.id, this.#subject.format, isFree);
     const text = this.#subject.serialize(finding, this.#saving);
     const group = this.#newGroup(finding, { file, text, isReplayed: false });
@@ -133,7 +138,12 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   #learnFrom({ leads = [], formerIds = [] }: F, group: Group<F>): void {
     group.leads = distinct([...group.leads, ...leads]);
     group.formerIds = distinct([...group.formerIds, ...formerIds]);
-    group.isKnown = whyKnown({ ...group.finding, formerIds: group.formerIds }, this.#known) !== null;
+    this.#judge(group);
+  }
+
+  #judge(group: Group<F>): void {
+    const marks = marksInForce(this.#known, this.#lapsed);
+    group.isKnown = whyKnown({ ...group.finding, formerIds: group.formerIds }, marks) !== null;
   }
 
   addUnconfirmed(run: UnconfirmedFile): boolean {
@@ -169,6 +179,11 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
     const listed = this.#listed;
     const known = listed.filter(({ isKnown }) => isKnown);
     return `${listed.length - known.length} new, ${known.length} known`;
+  }
+
+  /** Whether the test fails, whatever it finds later. */
+  get hasNew(): boolean {
+    return this.#listed.some(({ isKnown, finding }) => !isKnown && finding.isPreliminary !== true);
   }
 
   get searched(): readonly FindingGroup<F>[] {

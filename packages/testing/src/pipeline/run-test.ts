@@ -11,6 +11,7 @@ import { prepareFolder, whyGitIgnores } from "../folder/files.js";
 import { knownIn } from "../folder/known.js";
 import { readSaved, savedFilesIn } from "../folder/saved.js";
 import { NO_COVERAGE } from "../report/coverage.js";
+import { shortfallOf } from "../report/effort.js";
 import { budgetFields, drawSeed } from "../report/matching.js";
 import type { TestReport } from "../report/report.js";
 import { forgetReport, saveReport } from "../report/shard-files.js";
@@ -20,7 +21,7 @@ import type { SearchBudget } from "../runner/clock.js";
 import { GRACE_MS } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
 import { FindingStore } from "./findings.js";
-import type { FindingSink, SavingContext, TestContext, TestFinding, TestSubject, TimeToDescribe } from "./subject.js";
+import type { SavingContext, TestContext, TestFinding, TestSubject, TimeToDescribe } from "./subject.js";
 
 /** The folder of a subject, and the reason for each mark in its known.txt. */
 export type TestFolder = Readonly<{ path: string; known: ReadonlyMap<string, string> }>;
@@ -34,6 +35,7 @@ export interface TestOptions {
   /** Null for a new one. */
   readonly seed: number | null;
   readonly shard: Shard | null;
+  /** Whether a short search, or a run without a verdict, prevents a pass. A shard leaves both to the merge. */
   readonly failsIfShort: boolean;
   /** The version of `bft`. */
   readonly release: string;
@@ -82,6 +84,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
       if (isForUser(error) && findings.reported.length === 0) throw error;
       failedParts.note("the search", error);
     });
+  timetable.needNoMore();
   const isInterrupted = signal.aborted;
 
   // 3. Shrink what the search has found. A file that was there before never changes.
@@ -106,7 +109,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   // 5. Report. One test gets its verdict in the same way as the merged reports of many shards.
   const report = reportOf(head, subject, findings, failedParts, isInterrupted);
   if (shard !== null) saveReport(folder.path, shard, toStored(report));
-  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort);
+  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort && shard === null);
 }
 
 async function replaySaved<F extends TestFinding>(
@@ -135,7 +138,12 @@ function unreadable(error: unknown) {
   return { outcome: "unreadable", reason: whyUnreadable(error), text: "" } as const;
 }
 
-function contextOf<F>(options: TestOptions, seed: number, findings: FindingSink<F>, saving: SavingContext): TestContext<F> {
+function contextOf<F extends TestFinding>(
+  options: TestOptions,
+  seed: number,
+  findings: FindingStore<F>,
+  saving: SavingContext,
+): TestContext<F> {
   const { budget, jobs, shard, signal, onProgress } = options;
   const shardIndex = shard?.index ?? 1;
   return {
@@ -145,6 +153,13 @@ function contextOf<F>(options: TestOptions, seed: number, findings: FindingSink<
     shardIndex,
     signal,
     findings,
+    needsMore(effort) {
+      // Each shard does its part of the minimum. After a new finding, the test fails however short it is.
+      const ofAll = effort && { ...effort, count: effort.count * (shard?.of ?? 1) };
+      const needsMore = ofAll !== undefined && shortfallOf(ofAll) !== null && !findings.hasNew;
+      if (!needsMore) saving.timetable.needNoMore();
+      return needsMore;
+    },
     seedFor: (...part) => seedFor(seed, [shardIndex, ...part].join(" ")),
     onProgress,
   };

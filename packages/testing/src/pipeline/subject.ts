@@ -3,6 +3,7 @@ import type { UnconfirmedFile } from "../folder/files.js";
 import type { FindingSignature } from "../folder/ids.js";
 import type { SavedFormat } from "../folder/saved.js";
 import type { TestCoverage } from "../report/coverage.js";
+import type { SearchEffort } from "../report/effort.js";
 import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
 import type { SearchBudget } from "../runner/clock.js";
 import type { Timetable } from "../runner/timetable.js";
@@ -125,6 +126,8 @@ export interface TestContext<F> extends SavingContext {
   /** Aborted when the user wants the test to end. Each method must then return soon, and not throw. */
   readonly signal: AbortSignal;
   readonly findings: FindingSink<F>;
+  /** Whether a search that has tried only so much shall go on beyond `budget.ms`, at most until `timetable.endMs`. */
+  needsMore(effort: SearchEffort | undefined): boolean;
   /** A seed for one part of the search, such as a thread. It follows from `--seed`, and differs between shards. */
   seedFor(...part: readonly number[]): number;
   /** Says what the subject is doing. The screen calls `text` whenever it wants a new line. */

@@ -4,7 +4,7 @@ import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
-import { ANY_FAULTS, marksOf, whyKnown } from "../folder/known.js";
+import { ANY_FAULTS, lapsedMarks, marksInForce, marksOf, plainMark, whyKnown } from "../folder/known.js";
 import { ENDINGS } from "../folder/saved.js";
 import { firstDoubts, unjudgedText } from "../runner/unconfirmed.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
@@ -31,7 +31,7 @@ export interface TestVerdict
   extends Pick<TestReport, "format" | "cpuMs" | "isInterrupted">,
     Omit<TestCoverage, "effort" | "unusedCode" | "hasFailed"> {
   readonly outcome: "passed" | "failed" | "incomplete" | "interrupted";
-  /** True if the outcome is `passed`, although a run that might hold a violation has got no verdict. */
+  /** True if the test has no other flaw than a run without a verdict, which might hold a violation. */
   readonly isInconclusive: boolean;
   readonly protocol: string;
   readonly folder: string;
@@ -55,19 +55,22 @@ const NOTHING_EXECUTED = "no run has put agreement to the test, because no repli
 /**
  * Judges one report, or those of all shards. A finding that is not known fails the test, whatever else has gone wrong.
  * Without one, the test passes only if it has no obstacle: no finding is no evidence where nobody has looked.
+ * @param failsIfShort false if a search that is too short, and a run without a verdict, are no obstacles
  */
 export function verdictOf(
   gathered: GatheredReports,
   known: ReadonlyMap<string, string>,
   folder: string,
-  failsIfShort = false,
+  failsIfShort = true,
 ): TestVerdict {
   const { reports, missing, strays = [] } = gathered;
   const [{ test, format }] = reports;
   const paths = pathsIn(folder);
   const located = <T extends { file: string }>(each: T): T => ({ ...each, file: path.join(paths.findings, each.file) });
-  const findings = findingsOf([...reports, ...strays]).map((each) => ({ ...located(each), known: whyKnown(each, known) }));
   const replays = replaysOf(reports).map(located);
+  const lapsed = format === "transcript" ? lapsedMarks(known, replays) : [];
+  const marks = marksInForce(known, lapsed);
+  const findings = findingsOf([...reports, ...strays]).map((each) => ({ ...located(each), known: whyKnown(each, marks) }));
   const { effort, unusedCode, hasFailed, ...coverage } = combinedCoverage(reports.map((report) => report.coverage));
 
   const hasNewFinding = findings.some((finding) => finding.known === null);
@@ -79,7 +82,7 @@ export function verdictOf(
   }));
   const unjudged = unjudgedIn({ ...coverage, unconfirmedRuns, replays });
   const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
-  const obstacles = truthy([
+  const gaps = truthy([
     ...coverage.obstacles,
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
@@ -88,16 +91,16 @@ export function verdictOf(
     ),
     hasOnlyReplayed && whyReplaysAreTooFew(replays),
     tooShort === null && !hasNewFinding && hasNeverExecuted(unusedCode) && NOTHING_EXECUTED,
-    failsIfShort && tooShort !== null && `${TOO_SHORT}, and you have set --fail-if-short`,
-    failsIfShort && unjudged !== null && `${unjudged}, and you have set --fail-if-short`,
+    failsIfShort && tooShort !== null && !hasNewFinding && TOO_SHORT,
   ]);
+  const obstacles = truthy([...gaps, failsIfShort && !hasNewFinding && unjudged]);
 
   const seen = new Set(findings.flatMap(marksOf));
   const outcome = outcomeFrom(hasNewFinding, isInterrupted, obstacles);
   return {
     ...coverage,
     outcome,
-    isInconclusive: outcome === "passed" && unjudged !== null,
+    isInconclusive: outcomeFrom(hasNewFinding, isInterrupted, gaps) === "passed" && unjudged !== null,
     isInterrupted,
     protocol: test.protocol,
     format,
@@ -106,7 +109,7 @@ export function verdictOf(
     unit: test.workMs === undefined ? undefined : "work",
     shards: shardsOf(gathered),
     findings,
-    absent: [...known].flatMap(([id, reason]) => (seen.has(id) ? [] : absentOf(id, reason, replays))),
+    absent: [...known].flatMap(([id, reason]) => (seen.has(plainMark(id)) ? [] : absentOf(id, reason, replays))),
     replays,
     neverRan: neverRanOfAll(unusedCode, test),
     tooShort,
@@ -115,7 +118,8 @@ export function verdictOf(
       ...(gathered.notes ?? []),
       ...(coverage.notes ?? []),
       ...notReplayedNotes(reports),
-      ...findings.flatMap((finding) => formerIdNotes(finding, known)),
+      ...findings.flatMap((finding) => formerIdNotes(finding, marks)),
+      ...findings.flatMap((finding) => (finding.known === null ? lapsedNotes(finding, lapsed) : [])),
     ],
     obstacles,
     cpuMs: sum(reports, ({ cpuMs }) => cpuMs),
@@ -175,6 +179,17 @@ function formerIdNotes({ id, formerIds }: ReportedFinding, known: ReadonlyMap<st
   return marks.map(
     (former) => `${former} is an id of an earlier release; in known.txt, replace it with ${id}, which is more exact`,
   );
+}
+
+function lapsedNotes(finding: ReportedFinding, lapsed: readonly string[]): readonly string[] {
+  const { name } = path.parse(finding.file);
+  const remedy = name.startsWith(finding.id) ? `change the mark to ${name}` : "delete the mark's transcript";
+  return lapsed
+    .filter((mark) => marksOf(finding).includes(plainMark(mark)))
+    .map(
+      (mark) =>
+        `the mark ${mark} covers nothing, because its own transcript no longer fails; if ${finding.file} shows the same bug, ${remedy}`,
+    );
 }
 
 export function inListedOrder(a: Pick<ReportedFinding, "id">, b: Pick<ReportedFinding, "id">): number {

@@ -14,6 +14,8 @@ export function budgetText({ unit, ms }: SearchBudget): string {
 }
 
 export function usedText(usedMs: number, budget: SearchBudget): string {
+  if (usedMs > budget.ms && budget.atMostMs !== undefined)
+    return `${timeSpan(usedMs)}; finishing the last runs, or the minimum within ${timeSpan(budget.atMostMs)}`;
   if (usedMs > budget.ms) return `finishing the last runs after ${budgetText(budget)}`;
   return `${budget.unit === "work" ? Math.floor(usedMs / MS_PER_UNIT) : timeSpan(usedMs)} of ${budgetText(budget)}`;
 }

@@ -3,11 +3,19 @@ import { workSoFar } from "@bft/sim/work";
 
 /**
  * How long each thread searches. `work` is an estimate of the CPU time from counted steps, so it is the same on
- * every machine. `cpu` is the time of the whole process, and suits only one thread.
+ * every machine. `cpu` is the time of the whole process, and suits only one thread. With `atMostMs`, a search that is
+ * too short after `ms` goes on until it has done its minimum.
  */
-export type SearchBudget = Readonly<{ unit: "clock" | "cpu" | "work"; ms: number }>;
+export type SearchBudget = Readonly<{ unit: "clock" | "cpu" | "work"; ms: number; atMostMs?: number }>;
 
 export const clockBudget = (ms: number): SearchBudget => ({ unit: "clock", ms });
+
+const SLOW_HOST_FACTOR = 5;
+
+/** The budget of a test for which the user has given none. It lets a slow host get a verdict too. */
+export function defaultBudget(ms: number): Required<SearchBudget> {
+  return { unit: "clock", ms, atMostMs: SLOW_HOST_FACTOR * ms };
+}
 
 /** Returns a function that tells the milliseconds since this call. */
 export function stopwatch(unit: SearchBudget["unit"]): () => number {

@@ -65,7 +65,6 @@ const NOTABLE_AFTER_MS = { stall: 1_000, other: 5_000 };
  */
 export class SearchLoop<Found> implements SearchThread<Found> {
   readonly timetable: Timetable;
-  readonly #budget: SearchBudget;
   readonly #found: Found[] = [];
   /** Of the whole search. A slice passes on those after `#passedOn`. */
   readonly #unconfirmed: UnconfirmedRun[] = [];
@@ -76,7 +75,6 @@ export class SearchLoop<Found> implements SearchThread<Found> {
   #lateMs = 0;
 
   constructor(budget: SearchBudget, watcher: BudgetWatcher = { stopped: () => false }) {
-    this.#budget = budget;
     this.timetable = new Timetable(budget, watcher);
   }
 
@@ -118,11 +116,10 @@ export class SearchLoop<Found> implements SearchThread<Found> {
 
   *#steps(search: SteppedSearch<unknown>): Generator<void> {
     const { timetable } = this;
-    const { ms } = this.#budget;
     const hasTime = (untilMs: number) => timetable.elapsedMs < untilMs && search.isOver?.() !== true;
     const stalling = () => (search.hasFoundStall?.() === true ? [] : (search.stalling?.() ?? []));
     do yield this.#step(search, false, timetable.elapsedMs);
-    while (hasTime(ms));
+    while (hasTime(timetable.endMs));
 
     const suspectedSinceMs = timetable.elapsedMs;
     while (stalling().length > 0 && hasTime(timetable.deadlineOf("search"))) yield this.#step(search, true, suspectedSinceMs);

@@ -19,6 +19,8 @@ export interface RunnerOptions<Found, Progress> {
   readonly budget: SearchBudget;
   readonly until: "first-finding" | "budget";
   stopped?(): boolean;
+  /** For a budget with `atMostMs`: whether all threads together have done too little. The first "no" is final. */
+  needsMore?(progress: readonly Progress[]): boolean;
   /** Called a few times in a second, also in the middle of a step of this thread. */
   onPulse?(): void;
   onFound?(found: Found): unknown;
@@ -41,7 +43,8 @@ export interface RunnerOutcome<Found, Progress> {
   readonly failures: readonly unknown[];
 }
 
-type Assignment<Order> = Readonly<{ order: Order; budget: SearchBudget; beganMs: number }>;
+/** `hasEnough` is shared, because a worker that searches reads no messages. Its one number becomes 1. */
+type Assignment<Order> = Readonly<{ order: Order; budget: SearchBudget; beganMs: number; hasEnough: Int32Array }>;
 
 const PROGRESS_EVERY_MS = 250;
 const POLL_MS = 20;
@@ -63,6 +66,7 @@ export async function runThreads<Order, Found, Progress>(
   const { budget, until, silenceMs = SILENCE_MS } = options;
   const beganMs = wakingMs();
   const loop = new SearchLoop<Found>(budget, { stopped: () => options.stopped?.() === true, onPulse });
+  const hasEnough = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const latest = new Map<number, Progress>();
   const ofWorkers = orders.slice(1).map((): SearchActivity | null => null);
   const search = await start(orders[0] as Order, loop);
@@ -87,6 +91,10 @@ export async function runThreads<Order, Found, Progress>(
     for (const { found, unconfirmed } of unread.splice(0)) {
       for (const each of found) await options.onFound?.(each);
       for (const each of unconfirmed) await options.onUnconfirmed?.(each);
+    }
+    if (hasEnough[0] === 0 && options.needsMore?.([...latest.values()]) !== true) {
+      Atomics.store(hasEnough, 0, 1);
+      loop.timetable.needNoMore();
     }
     tellProgress();
   }
@@ -123,7 +131,7 @@ export async function runThreads<Order, Found, Progress>(
   }
 
   const workers = orders.slice(1).map((order, index) =>
-    new Worker(workerFile, { workerData: { order, budget, beganMs } satisfies Assignment<Order> })
+    new Worker(workerFile, { workerData: { order, budget, beganMs, hasEnough } satisfies Assignment<Order> })
       .on("message", (slice: SearchSlice<Found, Progress> | Pulse) => {
         heardMs = wakingMs();
         const isPulse = "activity" in slice;
@@ -159,12 +167,13 @@ export async function runThreads<Order, Found, Progress>(
 
 /** The whole program of a worker. */
 export async function serveThread<Order>(start: SearchFactory<Order, unknown, unknown>): Promise<void> {
-  const { order, budget, beganMs } = workerData as Assignment<Order>;
+  const { order, budget, beganMs, hasEnough } = workerData as Assignment<Order>;
   const onPulse = () => parentPort?.postMessage({ activity: currentActivity() } satisfies Pulse);
   const loop = new SearchLoop(budget, { stopped: () => false, onPulse });
   const search = await start(order, loop);
   for (const slice of loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0)) {
     parentPort?.postMessage(slice);
+    if (Atomics.load(hasEnough, 0) === 1) loop.timetable.needNoMore();
     await setImmediate();
   }
 }

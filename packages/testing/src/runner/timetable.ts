@@ -38,11 +38,17 @@ export interface BudgetWatcher {
   onPulse?(): void;
 }
 
+/** When a stage ends, if the search has a budget of `ms`. */
+export function deadlineAfter(ms: number, stage: keyof typeof DEADLINES): number {
+  return ms + DEADLINES[stage] * clamp(EXTRA.share * ms, EXTRA.msMin, EXTRA.msMax);
+}
+
 /** The limits of one command, or of one of its threads. */
 export class Timetable {
   readonly #budget: SearchBudget;
   readonly #watcher: BudgetWatcher;
   #elapsedMs: () => number;
+  #endMs: number;
   #read = { atMs: Number.NEGATIVE_INFINITY, elapsedMs: 0 };
   #pulsedAtMs = 0;
   #stoppedAtMs: number | null = null;
@@ -51,6 +57,17 @@ export class Timetable {
     this.#budget = budget;
     this.#watcher = watcher;
     this.#elapsedMs = stopwatch(budget.unit);
+    this.#endMs = budget.atMostMs ?? budget.ms;
+  }
+
+  /** When the search ends. All deadlines count from there. */
+  get endMs(): number {
+    return this.#endMs;
+  }
+
+  /** The search has done its minimum, so it ends with its budget, or now if that is over. */
+  needNoMore(): void {
+    this.#endMs = clamp(this.elapsedMs, this.#budget.ms, this.#endMs);
   }
 
   /** Lets the budget begin anew at this moment, or `lateMs` before it. */
@@ -72,10 +89,10 @@ export class Timetable {
 
   /** A budget of work promises no time, so only its search has a deadline. */
   deadlineOf(stage: BudgetStage): number {
-    const { unit, ms } = this.#budget;
+    const { unit } = this.#budget;
     if (stage === "replaying" || stage === "overtime") return Number.POSITIVE_INFINITY;
     if (unit === "work" && stage !== "search") return Number.POSITIVE_INFINITY;
-    return ms + DEADLINES[stage] * clamp(EXTRA.share * ms, EXTRA.msMin, EXTRA.msMax);
+    return deadlineAfter(this.#endMs, stage);
   }
 
   /** Shares what is left of a stage equally among so many findings, and returns the deadline of the first. */

@@ -17,10 +17,8 @@ export interface TranscriptReplay {
 /** @param scriptLines the line in the file of each action, and of the end of faults */
 export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): TranscriptReplay {
   const { report, misfit, adapted, ignored, mistake } = asMisuse(() => replayOf(transcript), `${file}: `);
-  if (mistake !== null) {
-    const why = `${mistake.reason}; add that line above the script`;
-    throw new CliError("bad-transcript", `${file}, line ${scriptLines[mistake.action]}: ${why}`, 2);
-  }
+  if (mistake !== null)
+    throw new CliError("bad-transcript", `${file}, line ${scriptLines[mistake.action]}: ${mistake.reason}`, 2);
   return {
     report,
     stale: misfit && { line: scriptLines[misfit.action] ?? 0, reason: misfit.reason },
@@ -30,10 +28,18 @@ export function replayed(file: string, transcript: Transcript, scriptLines: read
 }
 
 /** An `unconfirmed` replay has no verdict, so it doesn't show that a saved finding is fixed. */
-export function outcomeOf({ report, stale }: TranscriptReplay): "failed" | "passed" | "stale" | "unconfirmed" {
+export function outcomeOf({
+  report,
+  stale,
+}: Pick<TranscriptReplay, "report" | "stale">): "failed" | "passed" | "stale" | "unconfirmed" {
   if (report.violation !== null) return "failed";
   if (report.unconfirmed !== undefined) return "unconfirmed";
   return stale === null ? "passed" : "stale";
+}
+
+/** Why a replay has no verdict. Null if it has one. */
+export function reasonOfReplay({ report, stale }: TranscriptReplay): string | null {
+  return report.unconfirmed ?? (stale && `from line ${stale.line} on: ${stale.reason}`);
 }
 
 /** True if a saved stall has no verdict. It might still be there, so the command must not succeed. */

@@ -8,7 +8,7 @@ import type { FindingDescription, ReportedFinding } from "../report/report.js";
 import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import { allowService } from "../user-code/custom-code.js";
 import type { SimulatedFinding } from "./finding.js";
-import { isUnconfirmedStall, outcomeOf, replayed } from "./replay.js";
+import { isUnconfirmedStall, outcomeOf, reasonOfReplay, replayed } from "./replay.js";
 import type { StaleFinding } from "./searches.js";
 import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.js";
 
@@ -58,15 +58,14 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
     const replay = context.timetable.within("replaying", () => replayed("its run", transcript, scriptLines));
     if (replay === null) return null;
     const { stale } = replay;
-    const { plan, violation, unconfirmed } = replay.report;
+    const { plan, violation } = replay.report;
     const finding = violation === null ? undefined : await this.identify({ plan, violation }, context);
     if (finding === null) return null;
 
     if (stale !== null) this.stale.push({ plan: transcript.plan, route: routeIn(text) });
-    const reason = unconfirmed ?? (stale && `from line ${stale.line} on: ${stale.reason}`);
     const result = {
       outcome: outcomeOf(replay),
-      reason,
+      reason: reasonOfReplay(replay),
       ...(isUnconfirmedStall(transcript, replay.report) && { wasStall: true }),
     };
     if (finding === undefined) return result;

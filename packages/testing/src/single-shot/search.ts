@@ -17,6 +17,8 @@ import type { SingleShotOptions } from "./options.js";
 export interface SearchControl extends BudgetWatcher {
   readonly budget: SearchBudget;
   readonly seed: number;
+  /** Whether to go on beyond the budget, if that has `atMostMs`. */
+  needsMore?(effort: SearchEffort | undefined): boolean;
   /** Gets each finding as soon as the simulator has confirmed it. */
   onFinding(finding: Finding): void;
   onProgress(text: () => string): void;
@@ -75,7 +77,8 @@ export async function searchSingleShot(order: SingleShotOptions, control: Search
 
   try {
     const onProgress = () => control.onProgress(() => progressText(search.result));
-    const options = { ...control, until: "budget", onProgress } as const;
+    const needsMore = () => control.needsMore?.(singleShotEffort(search.result.coverage)) === true;
+    const options = { ...control, until: "budget", needsMore, onProgress } as const;
     await withinBudget(deadlineFor(control.budget), () => runSearch(() => stepped, [order], options));
     confirmSuspects();
     return { coverage: search.result.coverage, unconfirmed };

@@ -15,6 +15,7 @@ import { inListedOrder } from "../report/verdict.js";
 import { activityTexts } from "../runner/activity-text.js";
 import { usedText } from "../runner/budget-text.js";
 import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
+import { deadlineAfter } from "../runner/timetable.js";
 import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
 import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.js";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
@@ -90,6 +91,7 @@ export class ProtocolSubject extends SimulatedSubject {
       budget,
       until: "budget",
       stopped,
+      needsMore: (threads) => context.needsMore(effortOf(statisticsOf(threads))),
       onPulse: () => timetable.pulse(),
       onFound: async (found) => {
         // A provisional id would turn a repetition of a known finding into a new one.
@@ -120,7 +122,7 @@ export class ProtocolSubject extends SimulatedSubject {
         });
       },
     };
-    const outcome = await withinBudget(budget.unit === "work" ? deadlineFor(budget) : timetable.deadlineOf("search"), () =>
+    const outcome = await withinBudget(budget.unit === "work" ? deadlineFor(budget) : deadlineAfter(budget.ms, "search"), () =>
       runSearch(startCampaign, orders, options),
     );
     this.threads = outcome.progress;

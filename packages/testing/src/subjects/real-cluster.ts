@@ -97,13 +97,15 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
 
   async search(context: Context): Promise<void> {
     if (this.#obstacles.length > 0) return;
-    const { budget, jobs, shardIndex, signal, findings } = context;
+    const { budget, jobs, shardIndex, signal, findings, timetable } = context;
     const unjudgedReplays = this.#unjudged;
     const usedMs = stopwatch("clock");
-    const isOver = () => usedMs() >= budget.ms || this.#obstacles.length > 0;
+    const needsMore = () => context.needsMore({ unit: "episodes", count: this.#tally.counts.episodes });
+    const hasTime = () => usedMs() < budget.ms || (usedMs() < timetable.endMs && needsMore());
+    const isOver = () => !hasTime() || this.#obstacles.length > 0;
     context.onProgress(() => {
       const { episodes, requests } = this.#tally.counts;
-      const time = `${timeSpan(usedMs())} of ${timeSpan(budget.ms)}`;
+      const time = `${timeSpan(usedMs())} of ${timeSpan(usedMs() < budget.ms ? budget.ms : timetable.endMs)}`;
       const done = `${counted(episodes, "episode")}, ${counted(requests, "request")}`;
       return truthy([time, findings.countsText(), done, isOver() && "finishing the last episode"]).join(" · ");
     });

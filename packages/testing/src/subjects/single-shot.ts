@@ -49,6 +49,7 @@ export class SingleShotSubject extends SimulatedSubject {
       budget,
       seed: context.seedFor(),
       stopped: timetable.stopped,
+      needsMore: context.needsMore,
       onFinding: (found) => findings.add(identifiedAttack(found)),
       onPulse: () => timetable.pulse(),
       onProgress,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { asMisuse, misuse } from "@bft/basics/cli-error";
-import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/core";
+import { adviceAbout, getOrCreate, isCustomModule } from "@bft/core";
 import { BUILT_IN_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import type { Crash, Tracer } from "@bft/counterexamples";
 import { Programs } from "@bft/grader";
@@ -14,7 +14,7 @@ import { bundled } from "../base/bundled.js";
 import { inspectedService } from "./differences.js";
 import { commandFor, directCommand } from "./program-command.js";
 import { SimulatedModule, type UnusedCode } from "./simulated-module.js";
-import { noteOnce, openReports, warn } from "./warnings.js";
+import { openReports, warn } from "./warnings.js";
 
 const modules = new Map<string, SimulatedModule>();
 
@@ -29,13 +29,7 @@ export function allowBundle(name: string, bundle: Bundle): void {
 
 export function allowCustomModules(): void {
   openReports();
-  readProtocolsWith((name) => {
-    const module = read(name);
-    const declared = module.declared as CustomProtocol;
-    const warning = warningAbout(name, declared);
-    if (warning !== null) noteOnce(warning);
-    return module.protocol();
-  });
+  readProtocolsWith((name) => read(name).protocol());
   readLiesWith((name) => lieOf(read(name).lie(), name));
 }
 

@@ -23,10 +23,8 @@ export function warnOfDifferences(name: string, { isService = false, report = wa
     const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what) =>
       report(`${place}: ${what}`),
     );
-    const globals = new SimulatedGlobals(
-      () => name,
-      () => undefined,
-    );
+    const ignore = () => undefined;
+    const globals = new SimulatedGlobals(() => name, ignore, ignore);
     globals.isMuted = true;
     const watch = { probes, enter: () => undefined, traceOf: () => null };
     const module = new UserModule(name, built, { watch, globals: globals.create.bind(globals) });

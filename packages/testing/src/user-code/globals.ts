@@ -10,18 +10,28 @@ export const REPLACED = ["globalThis", "global", "process", "require", "console"
 type Require = (id: string) => unknown;
 type Globals = Record<string, unknown>;
 
+/** Why a module with this timer is refused. */
+export function timerText(name: string): string {
+  return `only a real replica would run what ${name} calls back, so the simulator can't test it; remove it, and use replica.waited for a timeout`;
+}
+
 /** Gives each simulated replica its own global variables, as in a real process, but without the event loop. */
 export class SimulatedGlobals {
   /** While this is true, `console` prints nothing. */
   isMuted = false;
   readonly #here: () => string;
   readonly #report: OnWarning;
+  readonly #refuse: (failure: string) => void;
   readonly #warned = new Set<string>();
   readonly #timers = objectOf(TIMERS, (name) => this.#neverCalling(name));
   readonly #common: Globals = Object.create(globalThis);
 
-  /** @param here returns the place in the user's files that is running */
-  constructor(here: () => string, report: OnWarning) {
+  /**
+   * @param here returns the place in the user's files that is running
+   * @param refuse is called if the module sets a timer
+   */
+  constructor(here: () => string, report: OnWarning, refuse: (failure: string) => void = abandon) {
+    this.#refuse = refuse;
     this.#report = report;
     this.#here = here;
     // Some getters, such as that of `crypto`, work only on the real global object.
@@ -83,7 +93,7 @@ export class SimulatedGlobals {
   #neverCalling(name: string): () => object {
     const timer = { ref: () => timer, unref: () => timer, refresh: () => timer, hasRef: () => false };
     return () => {
-      this.#warn(`${name} never calls back in the simulator, unlike in a real cluster; a protocol can use replica.waited`);
+      this.#refuse(`${this.#here()}: ${timerText(name)}`);
       return timer;
     };
   }

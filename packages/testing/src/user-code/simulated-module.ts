@@ -1,5 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
-import { mapFields } from "@bft/core";
+import { isObject, mapFields } from "@bft/core";
 import { type Classic, isClassic, type Snapshot } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import type { Crash } from "@bft/counterexamples";
@@ -11,12 +11,14 @@ import {
   type NamedFunction,
   type Position,
   Roots,
+  refuseIgnoredFields,
   UserModule,
+  whyIgnoredRules,
 } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
 import type { HasVariables, Interruptible } from "@bft/search";
 import { warnOfDifferences } from "./differences.js";
-import { REPLACED, SimulatedGlobals } from "./globals.js";
+import { REPLACED, SimulatedGlobals, timerText } from "./globals.js";
 import { inspectable, type OutsideState, startWithRoots } from "./inspectable.js";
 import { parser } from "./parser.js";
 import { Slicer } from "./slicer.js";
@@ -65,9 +67,12 @@ export class SimulatedModule {
   /** @throws RangeError if the module can't be loaded */
   constructor(name: string, report: OnWarning = warn, bundle: Bundle = bundleOf(name)) {
     this.#built = bundle.built;
-    const { built: counting, stretches, globals: used, promise, change } = instrumented(name, this.#built);
+    const { built: counting, stretches, globals: used, promise, timer, change } = instrumented(name, this.#built);
     if (promise !== null)
-      report(`${promise}: the simulator does not wait for promises (async, await, import()), unlike a real cluster`);
+      throw new RangeError(
+        `${promise}: only a real replica would wait for a promise, so the simulator can't test it; remove async, await, Promise and import()`,
+      );
+    if (timer !== null) throw new RangeError(`${timer.place}: ${timerText(timer.name)}`);
     if (change !== null)
       report(`${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`);
     const placesOf = (error: Error) => {
@@ -86,13 +91,21 @@ export class SimulatedModule {
     });
     this.#watch = Object.assign(new CallWatch(placesOf, stretches.length), { probes });
     this.#watched = built;
-    const harness = { watch: this.#watch, globals: globals?.create.bind(globals) ?? null };
+    let hasStarted = false;
+    const onRules = (rules: unknown) => {
+      if (hasStarted || !isObject(rules)) return;
+      hasStarted = true;
+      const why = whyIgnoredRules(name, this.#built, this.declared, rules);
+      if (why !== null) abandon(why);
+    };
+    const harness = { watch: this.#watch, onRules, globals: globals?.create.bind(globals) ?? null };
     this.#module = new UserModule(name, built, harness);
     if (loaded.length === 0) process.on("unhandledRejection", onRejection);
     loaded.push(this.#module);
     tellSupervisor({ kind: "runs", name });
     const builtIns = new BuiltIns();
     this.declared = this.#module.copy();
+    refuseIgnoredFields(name, this.#built, this.declared);
     let exposed: ExposedModule | undefined;
     this.#exposed = () => {
       if (exposed !== undefined) return exposed;

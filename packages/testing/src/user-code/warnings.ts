@@ -23,11 +23,6 @@ export function listenToUserCode(onLine: LineListener): void {
   listener = onLine;
 }
 
-/** Passes on a whole line, unless this is a worker. Each thread loads the same modules, and would say the same. */
-export function noteOnce(line: string): void {
-  if (isMainThread) listener(line);
-}
-
 /** The main thread must call this before it starts threads that run users' code. */
 export function openReports(): BroadcastChannel {
   if (channel !== null) return channel;

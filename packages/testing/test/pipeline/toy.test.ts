@@ -140,6 +140,50 @@ describe("the pipeline of bft test, with a toy as its subject", () => {
     expect([outcome, findings[0]?.known, findings[0]?.counterexample]).to.deep.equal(["passed", "later", []]);
   });
 
+  it("lets a mark lapse once its transcript passes, and doesn't let a second bug's transcript revive it", async () => {
+    const mark = (name: string) => writeFileSync(path.join(folder, "known.txt"), `${name} later\n`);
+    const outcome = async () => (await testIn(folder, new Toy(50))).outcome;
+    await testIn(folder, new Toy(10));
+    mark(ID);
+    const second = await testIn(folder, new Toy(50));
+    expect([second.outcome, second.findings[0]?.counterexample.length]).to.deep.equal(["failed", 1]);
+    expect(second.notes.join()).to.include(`change the mark to ${ID}-2`);
+    expect(await outcome(), "the next test").to.equal("failed");
+    rmSync(file);
+    expect(await outcome(), "without the first transcript").to.equal("failed");
+    mark(`${ID}-2`);
+    expect(await testIn(folder, new Toy(50))).to.deep.include({ outcome: "passed", absent: [] });
+  });
+
+  it("leaves the length of a shard's search to the merge", async () => {
+    const toy = Object.assign(new Toy(100), {
+      coverage: () => ({ tried: { runs: 4 }, effort: { unit: "runs", count: 4 } }) as const,
+    });
+    const outcome = async (shard: { index: number; of: number } | null) =>
+      (await testIn(folder, toy as TestSubject, { failsIfShort: true, shard })).outcome;
+    expect([await outcome(null), await outcome({ index: 1, of: 1 }), merged().outcome]).to.deep.equal([
+      "incomplete",
+      "passed",
+      "incomplete",
+    ]);
+  });
+
+  it("asks for more than the budget until its share of the minimum is done, or it has a new finding", async () => {
+    async function answers(toy: Toy, of: number): Promise<readonly boolean[]> {
+      const all: boolean[] = [];
+      const search = toy.search.bind(toy);
+      toy.search = async (context) => {
+        await search(context);
+        all.push(...[24, 25, 50].map((count) => context.needsMore({ unit: "runs", count })));
+      };
+      await testIn(folder, toy, { shard: { index: 1, of } });
+      return all;
+    }
+    expect(await answers(new Toy(100), 1)).to.deep.equal([true, true, false]);
+    expect(await answers(new Toy(100), 2)).to.deep.equal([true, false, false]);
+    expect(await answers(new Toy(10), 1)).to.deep.equal([false, false, false]);
+  });
+
   it("doesn't pass if a saved file is damaged", async () => {
     await testIn(folder, new Toy(10));
     writeFileSync(file, "eleven");

@@ -51,15 +51,15 @@ describe("the folder of bft test", () => {
     ]);
   });
 
-  it("keeps a shard's run without a verdict, however many refuted ones there are, and fails --fail-if-short for it", () => {
+  it("keeps a shard's run without a verdict, however many refuted ones there are, and doesn't pass", () => {
     const run = (number: number) => ({ file: `unconfirmed-${10_000_000 + number}.txt`, suspicion: "stall", transcript: "" });
     saveShard(1, { unconfirmedRuns: range(10).map(run) });
     saveShard(2, { unconfirmedRuns: [{ ...run(10), unjudged: "stall" }] });
     saveShard(3);
-    expect(merge().outcome).to.equal("passed");
+    expect(merge().outcome).to.equal("incomplete");
     expect(unjudgedIn(merge())).to.equal("1 suspected stall is unconfirmed");
-    expect(verdictOf(gather([folder], expect.fail), new Map(), folder, true).obstacles).to.deep.equal([
-      "1 suspected stall is unconfirmed, and you have set --fail-if-short",
+    expect(verdictOf(gather([folder], expect.fail), new Map(), folder).obstacles).to.deep.equal([
+      "1 suspected stall is unconfirmed",
     ]);
   });
 

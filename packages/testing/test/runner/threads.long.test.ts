@@ -33,6 +33,13 @@ describe("the runner", () => {
         expect(await toy({ findsAt: 3 })).to.deep.include({ steps: 60, found: [3], isStuck: false, failures: [] });
       });
 
+      it("goes on beyond a default budget while it needs more, but at most until its limit", async () => {
+        const budget = { unit: "work", ms: 10_000, atMostMs: 50_000 } as const;
+        expect(await toy({}, { budget, needsMore: () => true })).to.include({ steps: 50 });
+        const needsMore = (steps: readonly number[]) => Math.max(...steps) < 20;
+        expect((await toy({}, { budget: { ...ENDLESS, ms: 0, atMostMs: ENDLESS.ms }, needsMore })).steps).to.be.at.least(20);
+      });
+
       it("can end at the first finding, and ends when the search is over", async () => {
         expect(await toy({ findsAt: 3 }, { budget: ENDLESS, until: "first-finding" })).to.include({ first: 3, isStuck: false });
         expect(await toy({ endsAt: 5 }, { budget: ENDLESS })).to.include({ steps: 5 });

@@ -8,7 +8,7 @@ import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import type { ExchangeListener } from "@bft/sim/program";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
-import { isUnconfirmedStall, replayed } from "@bft/testing/simulated/replay";
+import { isUnconfirmedStall, outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { isProgram, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
@@ -36,7 +36,7 @@ export default command({
     "For a program, the report also quotes what the decisive replica has logged. --save-inputs writes that replica's inputs and answers to a file, for a debugger, go test or cargo test. It replaces only a file that it has written.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested, and with --save-inputs, savedInputs: {file, replica, start, starts, inputs, decisive}. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
-    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the replay of a saved stall is unconfirmed, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
+    "Exit codes: 0 if each run has passed; 1 for a violation; 2 for a usage error, if a transcript is stale, if a run is unconfirmed, if a folder has no transcripts, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -53,7 +53,10 @@ export default command({
     seed: seedFlag,
     all: allFlag,
     events: switchFlag("print every event before the full report"),
-    strict: switchFlag("also fail if a transcript no longer applies"),
+    strict: switchFlag("exit with 2 if a run was not judged, for example because its transcript no longer applies", {
+      default: true,
+      allowNo: true,
+    }),
     out: fileFlag("write the events to this file"),
     trace: fileFlag("write the events to this file in the format of bft trace --file"),
     page: fileFlag("write a page that plays the counterexample, or else the end of the run; no trace here then"),
@@ -143,7 +146,8 @@ export default command({
     output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
     output.warn(first?.ignored ?? null);
     if (hasLeftScript(stale)) output.hint(STALE_HINT);
-    if (violation !== null || (flags.strict && stale !== null)) return 1;
+    if (violation !== null) return 1;
+    if (flags.strict && (undecided || outcomeOf({ report, stale }) !== "passed")) return 2;
     if (transcript !== null && isUnconfirmedStall(transcript, report)) return 2;
     return missing === null ? 0 : 2;
   },

@@ -3,7 +3,7 @@ import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
 import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
-import { clockBudget } from "@bft/testing/runner/clock";
+import { clockBudget, defaultBudget } from "@bft/testing/runner/clock";
 import { command } from "../../command-line/command.js";
 import { durationFlag, flagsFor, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
@@ -29,18 +29,18 @@ export default command({
   description: [
     `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}). Replays don't count against the budget. Nor do shrinking and explaining, which in the simulator take at most 30s, or half as long as a longer search, up to 3m.`,
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so (${manualPage("classics-search")}).`,
-    "A finding fails the test until you fix it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
+    "A finding fails the test until you fix it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults. In the simulator, a mark covers nothing once its own transcript no longer fails.",
     "With --json: {outcome, inconclusive, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story, suspects: [{file, line, why, lines}]}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion, unjudged}], notes, notTried, fields: [{kind, field, changed, received}], notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null. unjudged is stall or run if the run has no verdict.",
     `With --json, a single-shot protocol adds the key classic (${manualPage("classics-search")}).`,
     "With --json, real processes add live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, spared, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
-    "Exit codes: 0 if nothing new was found, even if the test is inconclusive (a run got no verdict); 1 for a finding that is not marked as known; 2 if it could not test, if the replay of a saved stall is unconfirmed, or with --fail-if-short if it has searched too little or is inconclusive; 130 if you interrupted it before any such finding.",
+    "Exit codes: 0 if the test has passed; 1 for a finding that is not marked as known; 2 if it could not test, has searched too little, or is inconclusive (a run got no verdict); 130 if you interrupted it before any such finding.",
     `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}).`,
     `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants-reference")} has its JSON and exit codes.`,
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
     "bft test ./mine.ts --work 60 --seed 7 # the same findings on every host, however busy it is",
-    "bft test ./replica --budget 10m --fail-if-short --junit report.xml # test an engine in CI",
+    "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
     "bft test --node cometbft --app ./my-app --budget 10m # random faults on real nodes, under load",
     "bft test raft --live # the same on bft's own replicas",
     "bft test ./mine.ts --replay-only # only replay the saved findings",
@@ -55,7 +55,9 @@ export default command({
     ),
   },
   flags: {
-    budget: durationFlag("search for this wall-clock time (default: 1m; on real processes, 5m; with --mutants, see below)"),
+    budget: durationFlag(
+      "search for this wall-clock time (default: 1m; on real processes, 5m; with --mutants, see below; up to five times as long if the search would be too short)",
+    ),
     work: withNote(workFlag, "not for real processes"),
     "replay-only": switchFlag("replay the saved findings, and search for no new ones"),
     jobs: numberFlag(
@@ -75,7 +77,7 @@ export default command({
       stakes: withNote(stakes, "not for single-shot protocols, or nodes without voting power"),
     }),
     ...flagsFor("CI", {
-      "fail-if-short": { ...failIfShortFlag, exclusive: ["replay-only"] },
+      "fail-if-short": failIfShortFlag,
       junit: junitFlag,
       shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
     }),
@@ -86,12 +88,12 @@ export default command({
   },
   run(context) {
     const { args, flags, output } = context;
-    const isReplayOnly = flags["replay-only"];
+    const budgetOr = (usualMs: number) => (flags["replay-only"] ? clockBudget(0) : (budgetIn(flags) ?? defaultBudget(usualMs)));
     const system = systemIn(flags, args.protocol);
     if (system !== null) {
       refuseFlags(flags, ["work"], "is for the simulator, because real processes never repeat a run; use --budget");
       const folder = nearby(flags.folder ?? folderOfSystem(system));
-      const budget = clockBudget(isReplayOnly ? 0 : (flags.budget ?? LIVE_BUDGET_MS));
+      const budget = budgetOr(LIVE_BUDGET_MS);
       const load = () => realSubject(system, flags);
       return testAndAnnounce({ name: nameOfSystem(system), folder, budget, jobs: flags.jobs ?? 1, load }, flags, context);
     }
@@ -102,7 +104,7 @@ export default command({
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));
     if (flags.mutants) return testMutants(protocol, folder, flags, context);
-    const budget = isReplayOnly ? clockBudget(0) : (budgetIn(flags) ?? clockBudget(BUDGET_MS));
+    const budget = budgetOr(BUDGET_MS);
     const load = () => simulatedSubject({ ...flags, protocol }, budget.ms > 0, output);
     return testAndAnnounce({ name: protocol, folder, budget, jobs: jobsIn(flags), load }, flags, context);
   },

@@ -49,11 +49,17 @@ export function checkedClassic(exported: unknown): Classic {
   return exported as Classic;
 }
 
+export function unknownPartIn(classic: object): Readonly<{ path: readonly string[]; why: string }> | null {
+  for (const name in classic)
+    if (!PARTS.some((part) => part === name))
+      return { path: [name], why: `a single-shot protocol has no ${shown(name)}; ${choicesFor(name, PARTS)}` };
+  return null;
+}
+
 function mistakeIn(classic: Readonly<Record<string, unknown>>): string | null {
   const { title = "", problem, values, messages, rounds, waitsFor, waitsForKind, start } = classic;
-  for (const name in classic) {
-    if (!PARTS.some((part) => part === name)) return `a single-shot protocol has no ${shown(name)}; ${choicesFor(name, PARTS)}`;
-  }
+  const unknown = unknownPartIn(classic);
+  if (unknown !== null) return unknown.why;
   if (!PROBLEMS.some((each) => each === problem)) return `problem can't be ${shown(problem)}; ${choicesFor(problem, PROBLEMS)}`;
   if (typeof title !== "string") return `title must be a string, not ${shown(title)}`;
   if (!areValues(values))

@@ -1,65 +1,116 @@
-import { isObject, without } from "../../base/collections.js";
+import { isObject } from "../../base/collections.js";
 import { nearest } from "../../base/nearest.js";
-import { isClassic } from "../classic/check.js";
-import type { CertificateRule, Protocol } from "./interface.js";
+import { isClassic, unknownPartIn } from "../classic/check.js";
+import { hasShares } from "./budgets.js";
+import type { CertificateRule, ChainRule, Protocol, Rules } from "./interface.js";
 
-const FIELDS: Readonly<Record<keyof Protocol, true>> = {
-  title: true,
-  tolerates: true,
-  stakes: true,
-  replicas: true,
-  crashes: true,
-  clientsAsk: true,
-  messages: true,
-  records: true,
-  certificates: true,
-  decides: true,
-  chain: true,
-  window: true,
-  skipsLateVotes: true,
-  phases: true,
-  words: true,
-  invariants: true,
-  start: true,
-};
-const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = {
-  of: true,
-  same: true,
-  votes: true,
-  fewer: true,
-  keep: true,
-  forward: true,
-};
-/** Modules that were written before these fields can have others with similar names. */
-const LATER_FIELDS = ["messages", "records", "decides", "chain", "keep", "forward", "crashes"];
+// The runtime skips a field that it can't use, because a stored cluster must start with its copy of a module, whatever
+// that copy declares. A file that a user names must not have such a field: `bft` would run and test another protocol
+// than the user has written.
 
-/**
- * A module that was written for another version of bft can have fields without effect.
- * @throws RangeError if a field is probably misspelt, because bft would then run another protocol than the user expects
- */
-export function unknownFields(name: string, own: Protocol): readonly string[] {
-  // A classic has a check of its own.
-  if (isClassic(own)) return [];
-  const rules = Object.entries(own?.certificates ?? {});
-  if (own?.certificates === undefined && looksLikeTable(own?.messages))
-    throw new RangeError(`${name} has messages, but no certificates; if it needs none, add: certificates: {}`);
-  const ignored = unknownIn(name, own, FIELDS);
-  if (isEarlierValue(own?.replicas)) ignored.push("replicas");
-  if (isEarlierValue(own?.crashes)) ignored.push("crashes (only a function counts, such as () => 1)");
-  if (own?.messages !== undefined && !declaresMessages(own)) ignored.push("messages");
-  if (own?.records !== undefined && !declaresMessages(own)) ignored.push("records");
-  if (own?.decides !== undefined && !(declaresMessages(own) && Array.isArray(own.decides))) ignored.push("decides");
-  if (own?.chain !== undefined && !(declaresMessages(own) && isObject(own.chain) && "of" in own.chain)) ignored.push("chain");
-  if (own?.invariants !== undefined && !declaresInvariants(name, own)) ignored.push("invariants");
-  if (rules.some(([, rule]) => isEarlierValue(rule?.votes))) ignored.push("votes");
-  for (const [rule, value] of rules) ignored.push(...unknownIn(`${name}: the certificate "${rule}"`, value, CERTIFICATE_FIELDS));
-  return ignored;
+/** A field that `bft` would ignore. `path` leads to it from the default export, and `why` has the remedy. */
+export type IgnoredField = Readonly<{ path: readonly string[]; why: string }>;
+
+/** Says what is wrong with the value of a field, in words that follow the field's name. */
+type FieldCheck = (value: unknown, own: Protocol) => string | null;
+
+/** `protocolOfModule` refuses a wrong value. */
+const CHECKED_LATER: FieldCheck = () => null;
+
+function must(be: string, suits: (value: unknown) => boolean): FieldCheck {
+  return (value) => (suits(value) ? null : `must be ${be}`);
 }
 
-/** @throws RangeError as `unknownFields` does */
-export function warningAbout(name: string, own: Protocol): string | null {
-  const ignored = unknownFields(name, own);
-  return ignored.length === 0 ? null : `warning: ${name} has fields without effect: ${ignored.join(", ")}`;
+const isFunction = (value: unknown) => typeof value === "function";
+const aFunction = (example: string) => must(`a function, such as ${example}`, isFunction);
+const aSwitch = must("true or false", (value) => typeof value === "boolean");
+const aWord = must("a string", (value) => typeof value === "string");
+
+function withCertificates(check: FieldCheck): FieldCheck {
+  const why = 'has no effect without "certificates"; remove it, or add: certificates: {}';
+  return (value, own) => check(value, own) ?? (value !== false && own.certificates === undefined ? why : null);
+}
+
+function withTable(check: FieldCheck): FieldCheck {
+  const why = 'has no effect without a table of "messages"; remove it, or declare the messages';
+  return (value, own) => check(value, own) ?? (value !== false && !declaresMessages(own) ? why : null);
+}
+
+const FIELDS: Readonly<Record<keyof Protocol, FieldCheck>> = {
+  title: aWord,
+  tolerates: CHECKED_LATER,
+  stakes: must(
+    "true, or percentages such as { liars: 20, crashes: 20 }",
+    (value) => typeof value === "boolean" || hasShares(value),
+  ),
+  replicas: aFunction("(f) => 3 * f + 1"),
+  crashes: aFunction("() => 1"),
+  clientsAsk: CHECKED_LATER,
+  messages: withCertificates(must('a table, such as { vote: { view: "number" } }', looksLikeTable)),
+  records: withTable(CHECKED_LATER),
+  certificates: must('an object, such as { qc: { of: "vote", same: ["view"] } }', isObject),
+  decides: withTable(must('a list, such as ["commit"]', Array.isArray)),
+  chain: withTable(must('an object, such as { of: "block", header: […] }', (value) => isObject(value) && "of" in value)),
+  window: withCertificates(aSwitch),
+  skipsLateVotes: withCertificates(aSwitch),
+  phases: withCertificates(must('a list, such as ["propose", "vote"]', Array.isArray)),
+  words: withCertificates(must('an object, such as { view: "round" }', isObject)),
+  invariants: withCertificates(whyNoInvariants),
+  start: CHECKED_LATER,
+};
+const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, FieldCheck>> = {
+  of: CHECKED_LATER,
+  same: CHECKED_LATER,
+  votes: aFunction("({ faults }) => 2 * faults + 1"),
+  fewer: must("a whole number", Number.isInteger),
+  keep: withTable(aSwitch),
+  forward: withTable(aSwitch),
+};
+const CHAIN_FIELDS: Readonly<Record<keyof ChainRule, FieldCheck>> = { of: CHECKED_LATER, header: CHECKED_LATER };
+const WORDS: Readonly<Record<keyof NonNullable<Protocol["words"]>, FieldCheck>> = { view: aWord, seq: aWord, leader: aWord };
+
+/** The first field of a module's default export that would have no effect. Null also if that export is no protocol. */
+export function ignoredFieldOf(own: Protocol): IgnoredField | null {
+  if (!isObject(own)) return null;
+  if (isClassic(own)) return unknownPartIn(own);
+  const within = (path: readonly string[], object: unknown, checks: Readonly<Record<string, FieldCheck>>) =>
+    Object.entries(isObject(object) ? object : {}).flatMap(([field, value]) => {
+      const check = Object.hasOwn(checks, field) ? checks[field] : undefined;
+      const why = check === undefined ? unknownText(field, Object.keys(checks)) : value === undefined ? null : check(value, own);
+      return why === null ? [] : { path: [...path, field], why: `"${[...path, field].join(".")}" ${why}` };
+    });
+  const all = [
+    ...within([], own, FIELDS),
+    ...Object.entries(own.certificates ?? {}).flatMap(([name, rule]) => within(["certificates", name], rule, CERTIFICATE_FIELDS)),
+    ...within(["chain"], own.chain, CHAIN_FIELDS),
+    ...within(["words"], own.words, WORDS),
+  ];
+  // A misspelt field can make others look needless.
+  return all.find(({ path }) => !Object.hasOwn(FIELDS, path[0] ?? "")) ?? all[0] ?? null;
+}
+
+function unknownText(field: string, known: readonly string[]): string {
+  const meant = nearest(field, known);
+  return `is no field of a protocol; ${meant === null ? "remove it, or make it a constant" : `did you mean "${meant}"?`}`;
+}
+
+/** The rules that the runtime calls, for each kind of module. */
+export const RULE_NAMES = {
+  withCertificates: ["accepts", "justifies", "onMessage", "advance", "leaderOf"] satisfies (keyof Rules)[],
+  withoutCertificates: ["onMessage", "restore", "onRequests", "onTick"] satisfies (keyof Rules)[],
+  singleShot: ["send", "receive", "advance"],
+};
+
+/** Of the functions that `start` returns and that the module never calls itself, the first that is meant as a rule. */
+export function ignoredRuleOf(own: Protocol, uncalled: readonly string[]): IgnoredField | null {
+  const ofLog = own.certificates === undefined ? RULE_NAMES.withoutCertificates : RULE_NAMES.withCertificates;
+  const called: readonly string[] = isClassic(own) ? RULE_NAMES.singleShot : ofLog;
+  const all = Object.values(RULE_NAMES).flat();
+  const name = uncalled.find((each) => !called.includes(each) && (all.includes(each) || nearest(each, all) !== null));
+  if (name === undefined) return null;
+  const meant = nearest(name, called);
+  const remedy = meant === null ? `the rules of this protocol are ${called.join(", ")}` : `did you mean "${meant}"?`;
+  return { path: [name], why: `bft never calls the rule "${name}"; ${remedy}` };
 }
 
 /** What a protocol that tolerates lies would gain from a table of its messages. Null if it has one, or needs none. */
@@ -71,52 +122,20 @@ export function adviceAbout(name: string, own: Protocol): string | null {
   return `note: ${name} does not declare its messages, so one liar might ${risk}. ${gain}; see one with: bft new protocol example --tolerates lies`;
 }
 
-/**
- * Earlier versions of bft ignored a field `messages`, so a module might use it for something else.
- */
+/** A cluster's copy of a module can use the field `messages` for something else. */
 export function declaresMessages({ messages, certificates }: Protocol): boolean {
   return certificates !== undefined && looksLikeTable(messages);
-}
-
-/**
- * Earlier versions of bft ignored a field `invariants`, so it counts only if it has a function.
- * @throws RangeError if some of these functions would never be checked
- */
-function declaresInvariants(name: string, { invariants, certificates }: Protocol): boolean {
-  const entries = Object.entries(invariants ?? {});
-  if (typeof invariants !== "function" && entries.every(([, each]) => typeof each !== "function")) return false;
-  if (!isObject(invariants) || entries.some(([, each]) => typeof each !== "function"))
-    throw new RangeError(`${name}: invariants must be named functions, such as: invariants: { oneLock(replicas) { … } }`);
-  const odd = Object.keys(invariants).find((each) => !/^[\w-]{1,60}$/.test(each));
-  if (odd !== undefined)
-    throw new RangeError(
-      `${name}: the invariant ${JSON.stringify(odd.slice(0, 60))} needs a name of up to 60 letters, digits, - and _`,
-    );
-  if (certificates === undefined)
-    throw new RangeError(`${name}: invariants see what is in remember(), so they need a protocol with a table of messages`);
-  return true;
 }
 
 function looksLikeTable(messages: unknown): boolean {
   return isObject(messages) && Object.values(messages).some(isObject);
 }
 
-/**
- * `replicas`, `crashes` and `votes` count only if they are functions.
- * Earlier versions of bft allowed other values, such as `replicas: 4`.
- */
-function isEarlierValue(value: unknown): boolean {
-  return value !== undefined && typeof value !== "function";
-}
-
-function unknownIn(what: string, value: object, fields: object): string[] {
-  const known = Object.keys(fields);
-  const given = Object.keys(value ?? {});
-  const unknown = given.filter((field) => !known.includes(field));
-  for (const field of unknown) {
-    const meant = nearest(field, without(known, ...LATER_FIELDS));
-    if (meant !== null && !given.includes(meant))
-      throw new RangeError(`${what} has a field "${field}"; did you mean "${meant}"?`);
-  }
-  return unknown;
+function whyNoInvariants(invariants: unknown): string | null {
+  if (!isObject(invariants) || !Object.values(invariants).every(isFunction))
+    return "must be named functions, such as { oneLock(replicas) { … } }";
+  const odd = Object.keys(invariants).find((each) => !/^[\w-]{1,60}$/.test(each));
+  return odd === undefined
+    ? null
+    : `has ${JSON.stringify(odd.slice(0, 60))}, which needs a name of up to 60 letters, digits, - and _`;
 }

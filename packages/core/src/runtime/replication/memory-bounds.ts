@@ -120,8 +120,11 @@ export const MEMORY_BOUNDS = {
   /** Votes whose signatures need no second check (known-signatures.ts). Votes are far below this size. */
   knownVotes: { keptIn: "pbft", count: (config) => slots(config) * config.replicas, bytes: () => KIB },
 
-  /** Each sender's latest messages (one-file/replica/heard.ts). A liar can displace only its own. */
-  heard: { keptIn: "one-file", count: perLiar, bytes: heardBytes, also: { messages: 256, ofKind: 32 } },
+  /**
+   * Each sender's latest messages (one-file/replica/heard.ts). A liar can displace only its own.
+   * Of a kind with `counts: "first"`, the hashes of so many `displaced` ones stay (first-votes.ts).
+   */
+  heard: { keptIn: "one-file", count: perLiar, bytes: heardBytes, also: { messages: 256, ofKind: 32, displaced: 256 } },
   /** The decided batches after the stable checkpoint. */
   decisions: { keptIn: "one-file", count: (config) => slots(config) + SPARE_BATCHES, bytes: largestBatch },
   /** What each replica says that it has executed (one-file/replica/witnesses.ts). */

@@ -2,7 +2,7 @@ import { enoughForProgress, thresholdsOf } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import twoPaths from "../../../src/protocols/one-file/two-paths.js";
-import { warningAbout } from "../../../src/runtime/one-file/fields.js";
+import { ignoredFieldOf } from "../../../src/runtime/one-file/fields.js";
 import { load } from "../../support/duties.js";
 
 const ballot = { seq: "number", view: "number", digest: "digest" };
@@ -57,10 +57,10 @@ describe("A table that leaves duties to bft is refused with one sentence", () =>
   for (const [sentence, change] of Object.entries(cases))
     it(sentence, () => expect(() => load({ ...table, ...change })).to.throw(RangeError, sentence));
 
-  it("but an earlier module can use the new names for something else", () => {
+  it("but a cluster's copy of a module can use the new names for something else", () => {
     const earlier = { ...table, decides: "at once", chain: [1], chains: 2, start: () => ({ advance() {} }) };
     expect(protocolNamed(load(earlier)).plain?.table?.size).to.equal(1);
-    expect(warningAbout("old.js", earlier as never)).to.contain("without effect: chains, decides, chain");
+    expect(ignoredFieldOf(earlier as never)?.path).to.deep.equal(["chains"]);
   });
 });
 

@@ -95,6 +95,19 @@ describe("The options of a message", () => {
     expect(resentBy(restarted()).map(({ isFor }) => isFor)).to.deep.equal([true, false]);
   });
 
+  for (const later of [100, 400])
+    it(`counts: "first" ignores the second vote also after ${later} later ones, but takes a resent first vote`, () => {
+      const { hosted, seen } = start({ counts: "first" });
+      const heardIn = (view: number) => seen.replica.heard({ kind: "vote", view }).get(0)?.["isFor"];
+      for (let view = 0; view <= later; view++) hosted.hear([0, vote(view, false)]);
+      const displaced = later - 100;
+      expect([heardIn(0), heardIn(displaced)]).to.deep.equal([undefined, undefined]);
+      hosted.hear([0, vote(0, true)], [0, vote(displaced, true)]);
+      expect([heardIn(0), heardIn(displaced)]).to.deep.equal([undefined, undefined]);
+      hosted.hear([0, vote(displaced, false)]);
+      expect(heardIn(displaced)).to.equal(false);
+    });
+
   it('counts: "first" ignores the second vote of a sender in a view, but not that of the next view', () => {
     const { hosted, seen } = start({ counts: "first" });
     hosted.hear([0, vote(0, false)], ...fromThree(vote(0, true)), ...fromThree(vote(1, true)));

@@ -139,11 +139,17 @@ export abstract class Interpreter<Vote extends Proof> {
   }
 
   /** Whether only a sender's first message of this kind counts, and that has come. */
-  #followsFirst({ from, message }: Vote): boolean {
+  #followsFirst(vote: Vote): boolean {
+    const { from, message } = vote;
     const { firstCounts, placeFields } = this.kinds;
     if (!firstCounts.includes(message.kind)) return false;
     const place = placeFields.filter((field) => field in message);
-    return this.heard(objectOf(place, (field) => message[field])).has(this.seatOf(from));
+    return this.heard(objectOf(place, (field) => message[field])).has(this.seatOf(from)) || this.followsDisplaced(vote);
+  }
+
+  /** The same for a first message that `heard` has given up. */
+  protected followsDisplaced(_vote: Vote): boolean {
+    return false;
   }
 
   /** The number by which the rules know a replica. */
