@@ -82,6 +82,8 @@ export function verdictOf(
   }));
   const unjudged = unjudgedIn({ ...coverage, unconfirmedRuns, replays });
   const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
+  // A test that has failed, or was interrupted, is no pass anyway.
+  const isStrict = failsIfShort && !hasNewFinding && !isInterrupted;
   const gaps = truthy([
     ...coverage.obstacles,
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
@@ -91,9 +93,9 @@ export function verdictOf(
     ),
     hasOnlyReplayed && whyReplaysAreTooFew(replays),
     tooShort === null && !hasNewFinding && hasNeverExecuted(unusedCode) && NOTHING_EXECUTED,
-    failsIfShort && tooShort !== null && !hasNewFinding && TOO_SHORT,
+    isStrict && tooShort !== null && TOO_SHORT,
   ]);
-  const obstacles = truthy([...gaps, failsIfShort && !hasNewFinding && unjudged]);
+  const obstacles = truthy([...gaps, isStrict && unjudged]);
 
   const seen = new Set(findings.flatMap(marksOf));
   const outcome = outcomeFrom(hasNewFinding, isInterrupted, obstacles);
