@@ -19,9 +19,6 @@ const MODULES = {
   simplex: ["protocols/one-file/simplex.ts"],
 };
 
-/** How the release's clients pace themselves, if they do. */
-const PACED_QUEUE = "runtime/replication/paced-queue.ts";
-
 /** @param {string} src */
 function entryIn(src) {
   /** @param {readonly string[]} places */
@@ -29,7 +26,6 @@ function entryIn(src) {
   const modules = Object.entries(MODULES).filter(([, places]) => find(places) !== undefined);
   return [
     `export { addProtocol, protocolNamed } from "./${find(PROTOCOLS)}";`,
-    ...(existsSync(path.join(src, PACED_QUEUE)) ? [`export { PacedQueue } from "./${PACED_QUEUE}";`] : []),
     ...modules.map(([name, places]) => `import ${name} from "./${find(places)}";`),
     `export const modules = { ${modules.map(([name]) => name).join(", ")} };`,
   ].join("\n");

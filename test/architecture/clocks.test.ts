@@ -9,7 +9,6 @@ const SUBTRACTS_WALL_CLOCK = /\bwallNow\(\) [-+<>]|[-+<>]=? wallNow\(\)/;
 /** The files that may do either, and why (docs/adr/0210-two-clocks.md). */
 const ALLOWED: Readonly<Record<string, string>> = {
   "cluster/src/model/clock.ts": "turns the steady clock into labels",
-  "gateway/src/time.ts": "stands in for the agreed time of earlier releases",
   "net/src/clock.ts": "defines wallNow, and the agreed time",
   "nodes/src/systems/cometbft.ts": "dates the genesis, which CometBFT compares with its own wall clock",
   "replica/src/collection/cluster-trace.ts": "labels the beginning of a trace",

@@ -29,13 +29,13 @@ function queueOf(calls: readonly Call[], limits: Partial<typeof LIMITS> = {}): C
   return queue;
 }
 
-function due(queue: CallQueue<Call>, canShare = true) {
+function due(queue: CallQueue<Call>) {
   const requests = [];
-  while (queue.isDue(canShare)) requests.push(queue.take({ canShare }));
+  while (queue.isDue()) requests.push(queue.take());
   return requests;
 }
 
-const sizes = (queue: CallQueue<Call>, canShare = true) => due(queue, canShare).map(({ calls }) => calls.length);
+const sizes = (queue: CallQueue<Call>) => due(queue).map(({ calls }) => calls.length);
 
 /** The operation `<name> <steps> <length of the result>` counts its executions. It throws if the length is 0. */
 const costly: Service = {
@@ -87,7 +87,7 @@ describe("the queue of a client's calls", () => {
   });
 
   it("sends a whole window of single calls if they can't share", () => {
-    expect(sizes(queueOf(many(100)), false)).to.deep.equal(new Array(64).fill(1));
+    expect(sizes(queueOf(Array.from({ length: 100 }, () => call("x", "y"))))).to.deep.equal(new Array(64).fill(1));
   });
 
   it("never sends a call that was given up, and says whether it might execute", () => {

@@ -6,7 +6,6 @@ import { accepted, clientWith, replyOf, submit, targets } from "./support/client
 import { batchOf, requestOf, slotOf } from "./support/forge.js";
 import { Lone, messagesIn } from "./support/lone.js";
 
-const RULES = { handlesLoad: true, resistsDelays: true };
 const loadOf = (clients: number, othersBytes = 0) => loadAsAttachment({ clients, othersBytes });
 
 describe("the load that replicas report (docs/adr/0201)", () => {
@@ -22,7 +21,7 @@ describe("the load that replicas report (docs/adr/0201)", () => {
   });
 
   it("doesn't count a client whose old request a leader repeats", () => {
-    const backup = new Lone(1, RULES);
+    const backup = new Lone(1);
     const old = requestOf("set y 1", 1, 1);
     const countAfter = (seq: number, ...requests) => {
       const replies = backup.deliver(...slotOf(0, seq, batchOf(...requests), 1)).filter(({ kind }) => kind === "reply");
@@ -44,7 +43,7 @@ describe("the load that replicas report (docs/adr/0201)", () => {
     malformed: Uint8Array.of(7),
   }))
     it(`a client believes it only from f+1 replicas, and reads a late reply after a liar's ${name} one`, () => {
-      const client = clientWith(RULES);
+      const client = clientWith();
       submit(client, "a");
       client.step(withCount(0, 1, lie));
       expect(accepted(client.step(withCount(1, 1, loadOf(5))))[0].load).to.equal(null);
@@ -56,7 +55,7 @@ describe("the load that replicas report (docs/adr/0201)", () => {
     });
 
   it("a client counts the others' bytes once for each batch", () => {
-    const client = clientWith(RULES);
+    const client = clientWith();
     for (const operation of ["a", "b"]) submit(client, operation);
     for (const timestamp of [1, 2])
       for (const from of range(4)) {
@@ -80,15 +79,12 @@ describe("a client's rules against delays (docs/adr/0201)", () => {
   }
 
   it("it names f more repliers than it needs", () => {
-    expect(namedAfterLearning(clientWith(RULES))).to.deep.equal([1, 2, 3]);
-    expect(namedAfterLearning(clientWith({ ...RULES, answers: 3 }))).to.deep.equal([0, 1, 2, 3]);
+    expect(namedAfterLearning(clientWith())).to.deep.equal([1, 2, 3]);
+    expect(namedAfterLearning(clientWith({ answers: 3 }))).to.deep.equal([0, 1, 2, 3]);
   });
 
   it("it sends its waiting requests to a new leader as soon as a reply names one, but each only once", () => {
-    const client = clientWith(
-      { ...RULES, replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered", window: 8 },
-      [0, 1, 2],
-    );
+    const client = clientWith({ replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered", window: 8 }, [0, 1, 2]);
     submit(client, "a");
     client.step(replyOf(0, 1, { view: 1 }));
     for (const operation of ["b", "c", "d"]) expect(targets(submit(client, operation))).to.deep.equal([0]);
@@ -99,7 +95,6 @@ describe("a client's rules against delays (docs/adr/0201)", () => {
 
 describe("fairness in PBFT (after Aardvark)", () => {
   const SETTINGS = {
-    ...RULES,
     checkpointInterval: 64,
     viewChangeTimeoutMs: 1_500,
     statusIntervalMs: 250,
@@ -169,13 +164,13 @@ describe("fairness in PBFT (after Aardvark)", () => {
 
 describe("a new leader of Raft (unlike §8)", () => {
   it("announces itself once to a waiting client, which resends only what has no answer", () => {
-    const follower = lone(1, RULES);
+    const follower = lone(1);
     follower.deliver(appendOf(0, 1, [0, 0]), raftRequestOf("set x 1"));
     const news = elect(follower).filter(({ kind }) => kind === "reply");
     expect(news.map(({ to }) => to)).to.deep.equal([0]);
     expect(follower.fire("heartbeat").filter(({ kind }) => kind === "reply")).to.deep.equal([]);
 
-    const client = clientWith({ ...RULES, replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered" }, [0, 1, 2]);
+    const client = clientWith({ replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered" }, [0, 1, 2]);
     for (const operation of ["a", "b", "c"]) submit(client, operation);
     client.step(replyOf(0, 1, { view: 1 }));
     const hear = () => targets(client.step({ kind: "message", signed: news[0].signed }));
@@ -183,10 +178,10 @@ describe("a new leader of Raft (unlike §8)", () => {
   });
 
   it("is not believed by a client of a protocol that tolerates lies", () => {
-    const follower = lone(1, RULES);
+    const follower = lone(1);
     follower.deliver(raftRequestOf("set x 1"));
     const { signed } = elect(follower).find(({ kind }) => kind === "reply");
-    const client = clientWith(RULES);
+    const client = clientWith();
     submit(client, "a");
     expect(targets(client.step({ kind: "message", signed }))).to.deep.equal([]);
   });

@@ -10,6 +10,7 @@ import {
 } from "@bft/core";
 import { expect } from "chai";
 import { missingMarks } from "../src/runtime/earlier-releases/upgrade.js";
+import { ActiveClients } from "../src/runtime/replication/active-clients.js";
 import { continuedAfter, ReplicatedState } from "../src/runtime/replication/replicated-state.js";
 import { RequestPool } from "../src/runtime/replication/request-pool.js";
 import { executeRequests } from "../src/runtime/replication/requests.js";
@@ -22,7 +23,15 @@ function cluster(hasLaterRules: boolean) {
   const state = new ReplicatedState(16, hasLaterRules);
   const config = { ...SETTINGS, self: 0 as never, replicas: 4, faults: 1, clients: 2 };
   const pool = new RequestPool(config);
-  const r = { config, state, pool, system: byzantineQuorums(4, 1), service: SERVICES.get("kv") as Service, canEnd: true };
+  const r = {
+    config,
+    state,
+    pool,
+    system: byzantineQuorums(4, 1),
+    service: SERVICES.get("kv") as Service,
+    canEnd: true,
+    activeClients: new ActiveClients(),
+  };
   let seq = 0;
   const execute = (...requests: readonly Request[]) => executeRequests(r, ++seq as SeqNum, requests).requests.length;
   const skip = (batches: number) => {

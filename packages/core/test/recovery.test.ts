@@ -26,14 +26,14 @@ for (const name of ["pbft", PAGE, "hotstuff", "tendermint"])
       expect(statesFetched(1)).to.equal(1);
     });
 
-    it("replicas report only in every fourth interval while the cluster is idle", () => {
+    it("replicas report only as a rare reminder while the cluster is idle", () => {
       const cluster = new CrashCluster(protocolNamed(name));
       cluster.ask("set x 1");
       cluster.run(10 * SETTINGS.statusIntervalMs);
       const reports = () => messagesIn(cluster.effects[0] ?? [], "status").length;
       const before = reports();
       cluster.run(40 * SETTINGS.statusIntervalMs);
-      expect(reports() - before).to.equal(10);
+      expect(reports() - before).to.equal(1);
     });
 
     it("a client gets only a limited amount of old answers in a status interval", () => {

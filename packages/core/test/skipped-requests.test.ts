@@ -1,5 +1,6 @@
 import { byzantineQuorums, SERVICES } from "@bft/core";
 import { expect } from "chai";
+import { ActiveClients } from "../src/runtime/replication/active-clients.js";
 import { ReplicatedState } from "../src/runtime/replication/replicated-state.js";
 import { RequestPool } from "../src/runtime/replication/request-pool.js";
 import { executeRequests } from "../src/runtime/replication/requests.js";
@@ -15,7 +16,7 @@ const request = (session, timestamp, other = {}) => ({
 function lastOutcome(...requests) {
   const config = { ...SETTINGS, self: 0, replicas: 4, faults: 1, clients: 2 };
   const parts = { config, state: new ReplicatedState(16), pool: new RequestPool(config), system: byzantineQuorums(4, 1) };
-  const r = { ...parts, service: SERVICES.get("kv"), canEnd: true };
+  const r = { ...parts, service: SERVICES.get("kv"), canEnd: true, activeClients: new ActiveClients() };
   return requests.map((each, index) => executeRequests(r, index + 11, [each])).at(-1);
 }
 

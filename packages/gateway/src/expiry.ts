@@ -41,10 +41,6 @@ export interface Expiry {
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null): Expiry {
   /**
-   * Replicas of an older version of bft don't know `sweep`. They get `purge`, which removes at most 500 keys at a time.
-   */
-  let word: "sweep" | "purge" = "sweep";
-  /**
    * No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already.
    */
   let next = isKv ? 0 : NEVER;
@@ -72,13 +68,11 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
       unanswered = [...unanswered, sweep];
       next = Math.max(next, sweep.now + 1);
       return {
-        operation: `${word} ${sweep.now}`,
+        operation: `sweep ${sweep.now}`,
         learn(result: OperationResult | undefined): void {
           const text = (result?.ok === true && result.value) || "";
-          // If there is no answer, or the replicas don't know `sweep`, expired keys might still exist.
-          const isUnknown = result === undefined || (!result.ok && word === "sweep");
-          const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? NEVER);
-          if (result?.ok === false) word = "purge";
+          // If there is no answer, expired keys might still exist.
+          const first = result === undefined ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? NEVER);
           if (first > sweep.now) cleanAt = sweep.askedAt;
           // The cluster answers in order. So forget this sweep and all earlier ones.
           unanswered = unanswered.slice(unanswered.indexOf(sweep) + 1);

@@ -23,9 +23,7 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
   async function ask(): Promise<void> {
     isWaking();
     const answers = await client.timesAhead(ANSWER_MS);
-    const said = answers.filter((each) => each !== null);
-    // Replicas of an older version of bft report no time. Use this host's clock for them.
-    const times = said.map((each) => (each === "earlier-release" ? wallNow() - performance.now() : each));
+    const times = answers.filter((each) => each !== null);
     const stakes = client.config.stakes?.filter((_, id) => answers[id] !== null);
     const agreed = estimatedTime(times, quorumsOf(client.config), stakes);
     if (agreed !== null && Math.abs(agreed - (aheadMs ?? Number.POSITIVE_INFINITY)) > EXACT_MS) aheadMs = agreed;

@@ -40,11 +40,6 @@ describe("the time of a gateway", () => {
     expect(await replies(wrong, ["set lock b nx px 600000"]), "the clocks matter").to.deep.equal(["+OK\r\n"]);
   });
 
-  it("is that of its own machine while most replicas run an earlier release", async () => {
-    const now = await timeOf("earlier-release", "earlier-release", "earlier-release", -HOUR);
-    expect((now() ?? 0) - Date.now()).to.be.within(-HOUR / 2, HOUR / 2);
-  });
-
   it("is unknown if the cluster does not answer, and no lock can begin or end then", async () => {
     const now = await timeOf(null, 1, null, null);
     expect(now()).to.equal(null);

@@ -44,8 +44,6 @@ export interface LiarContext {
   readonly earlier?: readonly Signed[];
   /** True in a real cluster, where a lie should be easy to follow. In the simulator, it should find bugs. */
   readonly isWatched?: boolean;
-  /** Set for a transcript of release 0.10.0, whose fuzzing knew only field names such as `view` and `seq`. */
-  readonly guessesNames?: boolean;
   /** The requests of the latest `bft submit --race`. A liar knows all of them before its replica gets the first. */
   readonly rivals?: () => readonly Signed<Request>[];
   /** Set in a simulated run of a program, whose further replicas must start within that run. */

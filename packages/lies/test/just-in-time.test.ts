@@ -17,6 +17,7 @@ const ORDERS_AT_ONCE: Tactics = {
   filler: "empty batches",
   fillsEvery: null,
   ordersTooEarly: false,
+  ordersAllAfter: Number.POSITIVE_INFINITY,
 };
 
 /** A cluster whose first primary uses these tactics. */

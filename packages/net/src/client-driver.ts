@@ -13,7 +13,6 @@ import {
 import { Endpoint, type EndpointOptions } from "./endpoint.js";
 import { encodeEnvelopeFrame } from "./envelope.js";
 import type { CloseReason } from "./framed-socket.js";
-import { VERSION_WITH_SHARING } from "./handshake.js";
 import { Link, type PeerAddress } from "./link.js";
 
 type ClientDriverMessage = ClientMessage | Successor;
@@ -34,10 +33,7 @@ export class ClientDriver extends Endpoint<ClientDriverMessage, ClientDriverOpti
     super(Object.assign({}, options, { codec: withDecodeCache(options.codec) }));
     for (const peer of options.replicas) {
       const link = new Link(this.context, peer, {
-        onChange: (up, hint) => {
-          const predatesSharing = up && link.version < VERSION_WITH_SHARING;
-          this.input({ kind: "link", replica: peer.id, up, hint, ...(predatesSharing && { predatesSharing }) });
-        },
+        onChange: (up, hint) => this.input({ kind: "link", replica: peer.id, up, hint }),
         onFrame: (body, connection) => this.onFrame(replicaPrincipal(peer.id), body, connection),
         onClosed: (reason) => options.onClosed?.(peer.id, reason),
       });

@@ -60,7 +60,15 @@ export function tokenBucket(clock: Clock, perSecond: number, burst: number): (co
   };
 }
 
-const DEFAULTS = { encryption: "none", clock: systemClock, random: Math.random, execution: 0, engine: "", asks: false } as const;
+const DEFAULTS = {
+  encryption: "none",
+  clock: systemClock,
+  random: Math.random,
+  execution: 0,
+  engine: "",
+  rules: 0,
+  asks: false,
+} as const;
 
 /** What all connections of a replica or client share. */
 export interface NetContext extends Self {

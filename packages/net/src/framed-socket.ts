@@ -14,7 +14,6 @@ import {
   type HandshakeRefusalCode,
   refusalFrame,
   type ToldByPeer,
-  VERSION_WITH_TIME,
 } from "./handshake.js";
 import { realNextTick, setRealImmediate } from "./real-time.js";
 import { CLOSE_MS } from "./time-of-day.js";
@@ -40,8 +39,8 @@ export function isRefusal(reason: CloseReason): boolean {
 }
 
 /**
- * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong has eight more bytes: the sender's
- * time in milliseconds since 1970. Frames with messages are always longer.
+ * A ping has one byte. Its answer, the pong, has eight more bytes: the sender's time in milliseconds since 1970.
+ * Frames with messages are always longer.
  */
 const PING = 0xfe;
 const PONG = 0xff;
@@ -70,9 +69,6 @@ export class FramedSocket {
   /** A process can have hundreds of connections of clients, whose frames it handles together. */
   isOfClient = false;
   macs: Macs | null = null;
-  tellsTime = false;
-  /** The wire version on which the handshake has agreed. */
-  version = 0;
   /** How far the peer's wall clock was ahead of the time that it told last. */
   clockLeadMs = 0;
   #nextLeadMs = 0;
@@ -152,8 +148,6 @@ export class FramedSocket {
       this.#onFrame = () => this.close("handshake-malformed");
       if (typeof value === "string") return this.refuse(value);
       this.macs = value.macs;
-      this.version = value.version;
-      this.tellsTime = value.version >= VERSION_WITH_TIME;
       onProven(value);
     };
   }
@@ -348,14 +342,14 @@ export class FramedSocket {
 
   #onPing(body: Uint8Array): void {
     if (body[0] === PING) {
-      const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
-      if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeOfDay.now()))), 1);
+      const pong = Buffer.alloc(PONG_WITH_TIME_BYTES, PONG);
+      pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeOfDay.now()))), 1);
       // Skip the pong if the socket is full, or a peer that never reads could fill our memory with pongs.
       // The peer doesn't need this pong:
       // it accepts any bytes from us as a sign of life.
       if (this.#socket.writableNeedDrain) return;
-      if (this.tellsTime && !this.#hasToldRevision) this.#tellRevision();
-      if (this.tellsTime) this.#tellLead(Math.round(timeOfDay.clockLeadMs()));
+      if (!this.#hasToldRevision) this.#tellRevision();
+      this.#tellLead(Math.round(timeOfDay.clockLeadMs()));
       this.writeNow(pong);
     } else if (body.length === PONG_WITH_REVISION_BYTES) {
       this.revision = body[1] ?? 0;

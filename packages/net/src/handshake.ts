@@ -17,10 +17,9 @@ const HELLO_FORMAT = 3;
  * Both sides use the highest common version for their messages.
  * If you change a message, increase `highest`, and send the old form over connections with a lower version.
  */
-const WIRE_VERSIONS = { lowest: 3, highest: 5 } as const;
-export const VERSION_WITH_TIME = 4;
-/** From this version on, a replica reports a shared request call by call (docs/adr/0114). */
-export const VERSION_WITH_SHARING = 5;
+const WIRE_VERSIONS = { lowest: 5, highest: 6 } as const;
+/** From this version on, the challenge ends with the acceptor's `rules`. */
+const VERSION_WITH_RULES = 6;
 
 const CLUSTER_AT = 4;
 const ROLE_AT = CLUSTER_AT + CLUSTER_ID_BYTES;
@@ -32,6 +31,7 @@ const NONCE_AT = SESSION_AT + SESSION_BYTES;
 const NONCE_BYTES = 32;
 const HELLO_BYTES = NONCE_AT + NONCE_BYTES;
 const ENGINE_AT = HELLO_BYTES + 1;
+const RULES_AT = 2 + NONCE_BYTES;
 const HINT_BYTES = 8;
 
 /** The signed bytes say which side signs, to prevent reflection attacks. */
@@ -56,7 +56,12 @@ const TOLD = [
 ] as const;
 type ToldRefusal = (typeof TOLD)[number];
 
-export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handshake-signature" | "handshake-timeout";
+export type HandshakeRefusalCode =
+  | ToldRefusal
+  | "handshake-rules"
+  | "handshake-malformed"
+  | "handshake-signature"
+  | "handshake-timeout";
 
 export interface Self {
   readonly keyring: Keyring;
@@ -70,9 +75,14 @@ export interface Self {
   /**
    * Identifies what runs the user's code, such as `Unicode 15.1`.
    * Replicas that name different engines refuse each other.
-   * The name is empty without such code, and in earlier releases.
+   * The name is empty without such code.
    */
   readonly engine: string;
+  /**
+   * The rules of execution with which the cluster has begun (docs/adr/0091), or 0 if they don't matter.
+   * A replica doesn't send to one with other rules, because the two would compute different states.
+   */
+  readonly rules: number;
   /** True if the dialling replica connects only to ask whether it is new (core/src/runtime/start-up/first-start.ts). */
   readonly asks: boolean;
 }
@@ -86,7 +96,6 @@ export type ToldByPeer = `told-${ToldRefusal}`;
 export interface Agreed {
   /** Null if the cluster signs all messages. */
   readonly macs: Macs | null;
-  readonly version: number;
 }
 
 export interface ProvenDialler extends Agreed {
@@ -127,8 +136,9 @@ export function* dialling(self: Self, to: ReplicaId, channel: Channel): Handshak
 
   const challenge = new Uint8Array(yield);
   if (challenge[0] === KIND.refusal) return toldBy(challenge);
-  if (challenge[0] !== KIND.challenge || challenge.length !== 2 + NONCE_BYTES) return "handshake-malformed";
   const version = challenge[1] ?? 0;
+  const challengeBytes = version >= VERSION_WITH_RULES ? RULES_AT + 1 : RULES_AT;
+  if (challenge[0] !== KIND.challenge || challenge.length !== challengeBytes) return "handshake-malformed";
   if (version < WIRE_VERSIONS.lowest || version > WIRE_VERSIONS.highest) return "handshake-version";
   const said = Buffer.concat([hello, challenge, channel.binding()]);
   const proof = keyring.sign("bft handshake", Buffer.concat([BY_DIALLER, said]));
@@ -140,10 +150,12 @@ export function* dialling(self: Self, to: ReplicaId, channel: Channel): Handshak
   const signed = Buffer.concat([BY_ACCEPTOR, said, welcome.subarray(1, 1 + HINT_BYTES)]);
   if (!keyring.verify("bft handshake", replicaPrincipal(to), signed, welcome.subarray(1 + HINT_BYTES)))
     return "handshake-signature";
+  const rules = challenge[RULES_AT] ?? 0;
+  if (rules !== 0 && self.rules !== 0 && rules !== self.rules) return "handshake-rules";
   const hint = new DataView(welcome.buffer, welcome.byteOffset).getBigUint64(1);
-  const macs = agreement?.macs(challenge.subarray(2), said, true) ?? null;
+  const macs = agreement?.macs(challenge.subarray(2, RULES_AT), said, true) ?? null;
   if (hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null)) return "handshake-malformed";
-  return { version, hint: Number(hint), macs };
+  return { hint: Number(hint), macs };
 }
 
 /**
@@ -170,7 +182,9 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
   if (dialler.role === "replica" && engine !== "" && self.engine !== "" && engine !== self.engine) return "handshake-engine";
   const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
-  const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce]);
+  // A replica of an ended cluster only comes to learn of the successor, whose rules can differ.
+  const rules = version < VERSION_WITH_RULES ? [] : [keyring === self.keyring ? self.rules : 0];
+  const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce, Uint8Array.from(rules)]);
   channel.writeNow(challenge);
 
   const proof = yield;
@@ -184,7 +198,6 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
     peer: dialler,
     macs,
     keyring,
-    version,
     session: new Uint8Array(hello.subarray(SESSION_AT, NONCE_AT)),
     asks: hello[HELLO_BYTES] === 1,
     welcome(hint) {

@@ -9,7 +9,7 @@ import { dialling } from "./handshake.js";
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
 
 /** How many milliseconds a replica's time is ahead of our `Clock`. Null if the replica doesn't answer. */
-export type TimeAhead = number | "earlier-release" | null;
+export type TimeAhead = number | null;
 
 /** A `CloseReason`, or the code of a system error, such as ETIMEDOUT if nothing answers at the address. */
 type Problem = string;
@@ -60,11 +60,6 @@ export class Link {
     return { replica: this.#peer.id, connected: this.isUp, queuedBytes, problem: this.#problem };
   }
 
-  /** The wire version of the connection, while the link is up. */
-  get version(): number {
-    return this.#connection?.version ?? 0;
-  }
-
   dial(): void {
     if (this.#closed || this.#connection !== null) return;
     this.#cancelRedial();
@@ -77,7 +72,7 @@ export class Link {
   async timeAhead(withinMs: number): Promise<TimeAhead> {
     if (this.#upSince === null || this.#connection === null) return null;
     const connection = this.#connection;
-    const aheadMs = connection.tellsTime ? await connection.timeAhead(withinMs) : "earlier-release";
+    const aheadMs = await connection.timeAhead(withinMs);
     if (aheadMs !== null) this.revision = connection.revision;
     return aheadMs;
   }

@@ -1,12 +1,4 @@
-import {
-  type ClientEffect,
-  type ClientInput,
-  type ClientMessage,
-  type Codec,
-  type ReplicaId,
-  replicaId,
-  type SignedOf,
-} from "@bft/core";
+import type { ClientEffect, ClientInput, ClientMessage, Codec, ReplicaId, SignedOf } from "@bft/core";
 import { ClientDriver, type PeerAddress, portsOf } from "@bft/net";
 import { expect } from "chai";
 import { client, closeAll, HOST, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.js";
@@ -82,17 +74,15 @@ function start(replicas: readonly PeerAddress[], more: { reasonToDrop?: () => st
 const pongs = (heard: readonly string[]) => heard.filter((what) => what.startsWith("pong")).sort();
 
 describe("ClientDriver", () => {
-  it("learns the time of each replica, unless that one runs an earlier release or is down", async () => {
+  it("learns the time of each replica, unless that one is down", async () => {
     const [first, second] = await startAll(keys, 2);
-    const earlier = { id: replicaId(2), host: HOST, port: await listenAs(keys.keyring(replica(2)), () => undefined) };
     if (first === undefined || second === undefined) throw new Error("two replicas are needed");
-    const { host, machine } = start([first.address, second.address, earlier]);
-    await until("all links", () => machine.up.size === 3);
-    const [ahead, , other] = await host.timesAhead(10_000);
+    const { host, machine } = start([first.address, second.address]);
+    await until("all links", () => machine.up.size === 2);
+    const [ahead] = await host.timesAhead(10_000);
     expect(Number(ahead) + performance.now() - Date.now(), "the same clock").to.be.within(-60_000, 60_000);
-    expect(other).to.equal("earlier-release");
     await second.host.close();
-    await until("the loss", () => machine.up.size === 2);
+    await until("the loss", () => machine.up.size === 1);
     expect((await host.timesAhead(10_000))[1]).to.equal(null);
   });
 

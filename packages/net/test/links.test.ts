@@ -95,6 +95,19 @@ describe("host: links between replicas", () => {
     await until("the links of the third", () => connected(silent).every(Boolean));
   });
 
+  it("refuses replicas whose cluster has begun with other rules", async () => {
+    const replicas = await Promise.all([2, 2, 1].map((rules, id) => listen(keys, id, { rules })));
+    for (const { host } of replicas) host.start(replicas.map(({ address }) => address));
+    const states = () => replicas.map(({ host }) => host.stats().links.map(({ connected, problem }) => connected || problem));
+    const refused = "handshake-rules";
+    const expected = [
+      [true, refused],
+      [true, refused],
+      [refused, refused],
+    ];
+    await until("the refusals", () => JSON.stringify(states()) === JSON.stringify(expected));
+  });
+
   it("does not pile up answers for a peer that pings and never reads", () => {
     const socket = new Duplex({ read: () => undefined, write: () => undefined, highWaterMark: 100 });
     const limits = { ...DEFAULT_LIMITS, framesPerTurn: 2_000 };
@@ -111,7 +124,7 @@ describe("host: links between replicas", () => {
     const reasons: string[] = [];
     const context = { clock, limits: DEFAULT_LIMITS, refused: () => undefined } as unknown as NetContext;
     const connection = new FramedSocket(context, socket, new FrameQueue(), (reason) => reasons.push(reason));
-    const waiting = (function* (): Handshake<{ readonly macs: null; readonly version: number }> {
+    const waiting = (function* (): Handshake<{ readonly macs: null }> {
       yield;
       return "handshake-malformed";
     })();

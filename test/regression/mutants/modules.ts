@@ -26,6 +26,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   "@bft/core/multipaxos": core("protocols", "multipaxos", "index.ts"),
   "@bft/core/protocols": core("protocols", "index.ts"),
   "@bft/core/raft": core("protocols", "raft", "index.ts"),
+  "@bft/basics/commands": source("basics", "commands.ts"),
   "@bft/basics/duration": source("basics", "duration.ts"),
   "@bft/basics/faults": source("basics", "faults.ts"),
   "@bft/basics/manual": source("basics", "manual.ts"),

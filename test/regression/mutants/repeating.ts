@@ -21,7 +21,7 @@ export async function replay(mutant: Mutant): Promise<Catch | null> {
 function isCovered({ protocol }: Mutant, { seed, checker, plan }: Catch, ground: Ground): boolean {
   if (plan === undefined || !("text" in ground) || seed > (HUNTED[protocol] ?? 0) || checker === "liveness") return false;
   const saved = parseTranscript(ground.text);
-  const hunted = drawPlan(seed, { protocol, rests: false });
+  const hunted = drawPlan(seed, { protocol });
   return saved.ok && isDeepStrictEqual({ ...saved.transcript.plan, heal: hunted.heal }, hunted);
 }
 

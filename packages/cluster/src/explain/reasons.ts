@@ -6,6 +6,9 @@ import type { ReplicaStatus } from "@bft/replica";
 /** The normal reasons for a connection to end. Replicas do not count them as refusals. */
 type Ordinary = "peer-silent" | "closed-by-peer" | "socket-error" | "closed";
 
+const OTHER_VERSION = fault(
+  "the two releases of bft are too far apart; stop all replicas, and start them and their clients with one release",
+);
 const OTHER_RELEASE = fault("the replica's release of bft, or of Node.js, can execute some operations differently");
 const OTHER_ENGINE = fault("the replica runs your code with another version of Unicode or V8, and could get other results");
 const CLIENT_IN_USE = fault("another program already uses the same client identity");
@@ -33,13 +36,16 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "signature-invalid": fault("its signature is not valid: it was forged, or damaged on the way"),
   "mac-invalid": fault("its message authentication code (MAC) is not valid: it was forged, or damaged on the way"),
   "handshake-malformed": fault("the peer does not use this protocol"),
-  "handshake-version": fault("the peer uses another version of the protocol"),
+  "handshake-version": OTHER_VERSION,
   "handshake-cluster": timing("the peer belongs to another cluster, or has not followed the latest reconfiguration yet"),
   "handshake-unknown-sender": fault("the peer has a name that is unknown in this cluster"),
   "handshake-execution": OTHER_RELEASE,
   "handshake-engine": OTHER_ENGINE,
+  "handshake-rules": fault(
+    'the replica follows other rules of execution; replace the replica whose "rules" in cluster.json differ from those of the operator',
+  ),
   "client-in-use": CLIENT_IN_USE,
-  "told-handshake-version": fault("the replica uses another version of the protocol"),
+  "told-handshake-version": OTHER_VERSION,
   "told-handshake-cluster": timing(
     "the replica says that it belongs to another cluster; that is normal during a reconfiguration",
   ),

@@ -95,7 +95,8 @@ const REACHED: Record<PaxosDropReason, () => readonly PaxosDropReason[]> = {
   "not-for-a-replica": () => after([], REPLY),
   "own-message": () => after([], prepareOf(1)),
   relayed: () => droppedIn(lone().deliverVia(replicaPrincipal(2 as ReplicaId), ofTwo)),
-  "budget-exceeded": () => after(Array<Signed<PaxosMessage>>(64).fill(fetchOf(2, 1)), fetchOf(2, 1)),
+  // The first fetch wakes the replica, which begins a new tick.
+  "budget-exceeded": () => after(Array<Signed<PaxosMessage>>(65).fill(fetchOf(2, 1)), fetchOf(2, 1)),
   "ballot-not-of-sender": () => after([], prepareOf(5, 1, 0)),
   "ballot-old": () => after([prepareOf(5)], heartbeatOf(0, 0)),
   abstaining: () => droppedIn(new LonePaxos(1, {}, { state: null, records: [], lost: true }).deliver(refusedOf(2, 0, 5))),

@@ -35,7 +35,7 @@ function executed(last: number, self = 1): LonePaxos {
 function behind(chosen: number, self = 2): LonePaxos {
   const lone = new LonePaxos(self, { checkpointInterval: 2 });
   lone.deliver(heartbeatOf(0, chosen));
-  for (let tick = 0; tick < 2; tick++) lone.fire("tick");
+  lone.fire("tick");
   expect(lone.said("fetch")).to.deep.equal([{ kind: "fetch", from: 1 }]);
   return lone;
 }

@@ -66,7 +66,7 @@ describe("receiver-driven retransmission (TOCS '02 §5.2)", () => {
     const idle = reports(4_000);
     cluster.submit("set x 2");
     const busy = reports(1_000);
-    expect(idle).to.be.within(3 * 12, 5 * 12);
+    expect(idle).to.be.at.most(4);
     expect(busy).to.be.at.least(12);
   });
 

@@ -60,7 +60,7 @@ describe("replacing a slow primary (Aardvark, NSDI '09 §5.2)", () => {
   });
 
   it("a backup keeps a primary that serves a long queue at a steady pace", () => {
-    const lone = new Lone(SELF, config);
+    const lone = new Lone(SELF, { ...config, batchOperationsMax: 1 });
     for (let timestamp = 1; timestamp <= 8; timestamp++) lone.deliver(requestOf(`set k${timestamp} 1`, 0, timestamp));
     for (let seq = 1; seq <= 40; seq++) {
       if (seq + 8 <= 40) lone.deliver(requestOf(`set k${seq + 8} 1`, 0, seq + 8));

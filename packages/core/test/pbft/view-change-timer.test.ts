@@ -21,22 +21,6 @@ describe("§4.4: the view-change timer", () => {
     expect(lone.timers.has("view-change")).to.equal(false);
   });
 
-  it("the timer doesn't restart if a newer request executes before the oldest one (unlike the paper)", () => {
-    const lone = new Lone(1);
-    lone.deliver(requestOf("set victim 1", 1, 1));
-    const restarts: string[] = [];
-    for (let seq = 1; seq <= 3; seq++) {
-      const effects = [
-        ...lone.deliver(requestOf(`set k${seq} 1`, 0, seq)),
-        ...lone.deliver(...slotOf(0, seq, batchNamed(`k${seq}`, seq), 1)),
-      ];
-      restarts.push(...effects.map(({ kind }) => kind).filter((kind) => kind === "start-timer" || kind === "cancel-timer"));
-    }
-    expect(restarts).to.deep.equal([]);
-    lone.fire("view-change");
-    expect(started(lone)).to.deep.equal([1]);
-  });
-
   it("the timer restarts for the next request when the oldest one executes", () => {
     const lone = new Lone(1);
     lone.deliver(requestOf("set a 1", 0, 1), requestOf("set b 1", 0, 2));
@@ -87,7 +71,7 @@ describe("§4.4: the view-change timer", () => {
   });
 
   it("the timeout halves after eight status intervals in one view (unlike the paper)", () => {
-    const lone = new Lone(3);
+    const lone = new Lone(3, { batchOperationsMax: 1 });
     lone.deliver(requestOf("set a 1"), requestOf("set b 1", 0, 2));
     for (const view of [1, 2]) {
       lone.fire("view-change");

@@ -111,12 +111,13 @@ describe("Raft §5.2: leader election", () => {
 
   it("the election timeout doubles with each failed election, up to a limit", () => {
     const follower = lone();
-    const waits = Array.from({ length: 12 }, () => {
+    const waits = Array.from({ length: 12 }, (_, index) => {
       follower.fire("election");
+      follower.deliver(voteOf(2, index + 1, false));
       return follower.timers.get("election") ?? 0;
     });
     const between = (wait: number, doublings: number) => wait >= 1000 * 2 ** doublings && wait < 2000 * 2 ** doublings;
-    expect(waits.every((wait, index) => between(wait, Math.min(index + 1, 6)))).to.equal(true);
+    expect(waits.every((wait, index) => between(wait, Math.min(index, 6)))).to.equal(true);
     const heartbeats = (count: number) => {
       for (let i = 0; i < count; i++) follower.deliver(appendOf(0, 20, [0, 0]));
       return follower.timers.get("election") ?? 0;
@@ -126,9 +127,37 @@ describe("Raft §5.2: leader election", () => {
     expect(between(heartbeats(1000), 0)).to.equal(true);
   });
 
+  it("a candidate that no majority has answered keeps its term and its timeout, and asks again (unlike the paper)", () => {
+    const candidate = lone(1, { replicas: 5, faults: 2 });
+    candidate.fire("election");
+    candidate.deliver(voteOf(2, 1));
+    for (let i = 0; i < 10; i++) {
+      const asked = candidate
+        .fire("election")
+        .flatMap((each) => (each.kind === "send" ? [[each.to, each.signed.message.term]] : []));
+      expect(asked).to.deep.equal([
+        [0, 1],
+        [3, 1],
+        [4, 1],
+      ]);
+      expect(candidate.timers.get("election")).to.be.below(2000);
+    }
+  });
+
+  it("a repeated request for a vote is granted again, but doesn't restart the election timer", () => {
+    const voter = lone();
+    voter.deliver(requestVoteOf(2, 1));
+    expect(voter.deliver(requestVoteOf(2, 1)).map((each) => each.signed?.message)).to.deep.equal([
+      { kind: "vote", term: 1, granted: true },
+    ]);
+  });
+
   it("after 500 failed elections, 200 heartbeats bring the election timeout back to its normal length", () => {
     const follower = lone();
-    for (let i = 0; i < 500; i++) follower.fire("election");
+    for (let term = 1; term <= 500; term++) {
+      follower.fire("election");
+      follower.deliver(voteOf(2, term, false));
+    }
     for (let i = 0; i < 200; i++) follower.deliver(appendOf(0, 500, [0, 0]));
     expect(follower.timers.get("election")).to.be.below(2000);
   });

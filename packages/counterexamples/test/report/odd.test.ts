@@ -78,7 +78,7 @@ describe("a cause", () => {
   it("is not shown by a run that is cut short", () => {
     const plan = fork();
     const idleUntil = (at: number) => isHarmless(plotOf(plan), { ...plan, actions: [], heal: { ...plan.heal, at } }, {});
-    expect([idleUntil(100), idleUntil(10_000_000)]).to.deep.equal([true, false]);
+    expect([idleUntil(100), idleUntil(100_000_000)]).to.deep.equal([true, false]);
   });
 
   it("is a message without which the violation goes away, and not one that was lost anyway", () => {

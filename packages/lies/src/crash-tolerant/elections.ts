@@ -87,7 +87,7 @@ export const ELECTIONS: CrashLies = {
     },
   },
   "endless-elections": {
-    summary: "asks for votes in the next ballot or term as soon as there is a leader, again and again",
+    summary: "asks for votes in the next ballot or term as soon as there is a candidate or a leader, again and again",
     holds: "progress: one replica is enough to depose a leader; in PBFT f+1 must ask before a correct replica follows",
     create: (liar) => requestingVotes(liar, (view) => view),
   },
@@ -102,7 +102,8 @@ export const ELECTIONS: CrashLies = {
 };
 
 /**
- * Whenever a view gets a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it stays silent.
+ * Whenever a view gets a candidate or a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it
+ * stays silent.
  */
 function requestingVotes(liar: CrashLiar, above: (view: number) => number): Behaviour {
   const { messages } = liar;
@@ -111,7 +112,8 @@ function requestingVotes(liar: CrashLiar, above: (view: number) => number): Beha
   return (input, honest) => {
     const rest = abstain(input, honest);
     const message = replicaMessage(input)?.message;
-    if (message === undefined || !messages.isLeaders(message) || messages.viewOf(message) <= last) return rest;
+    const isRival = message !== undefined && (messages.isCandidacy(message) || messages.isLeaders(message));
+    if (!isRival || messages.viewOf(message) <= last) return rest;
     last = messages.viewOf(message);
     const candidacy = messages.candidacyAbove(above(last), liar.config);
     return candidacy === null ? rest : [...rest, ...liar.tell(liar.others, candidacy)];

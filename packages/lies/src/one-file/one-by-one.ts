@@ -19,8 +19,7 @@ export const ONE_BY_ONE: readonly Lie[] = inGroup(
 
 function oneByOne(liar: Liar): Behaviour {
   const speaker = Speaker.of(liar);
-  // A transcript of an earlier release must lead to the same run.
-  const oldestOf = liar.config.resistsDelays ? rememberingLeftOut() : (requests: Requests) => requests.slice(0, 1);
+  const oldestOf = rememberingLeftOut();
   const onlyOldest = speaker.saying((said, toAll) => {
     const requests = batchOf(said)?.requests ?? [];
     const oldest = speaker.isProposal(said, toAll) ? oldestOf(requests) : requests;

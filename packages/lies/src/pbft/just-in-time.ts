@@ -27,11 +27,8 @@ export interface Tactics {
    * The replicas then skip the second request.
    */
   readonly ordersTooEarly: boolean;
-  /**
-   * The primary orders all waiting requests once a backup has held one of them for so many timeouts. It then also knows
-   * that the execution of any waiting request restarts a backup's timer.
-   */
-  readonly ordersAllAfter?: number;
+  /** The primary orders all waiting requests once a backup has held one of them for so many timeouts. */
+  readonly ordersAllAfter: number;
 }
 
 /**
@@ -45,19 +42,11 @@ const LAST_MOMENTS = [0.65, 3.8];
 /** A backup counts the primary as idle only after two whole status intervals. */
 const RAREST_FILLERS = 1.8;
 
-/** A transcript of an earlier release must lead to the same run, so its liar aims at the timer of §4.4. */
-function tacticsOf({ random, config }: PbftLiar): Tactics {
-  const tactics = drawTactics(random);
-  if (!config.resistsDelays) return tactics;
-  const crawls = random.chance(0.5) && ({ victim: null, onArrival: "wait", filler: "waiting requests" } as const);
-  return { ...tactics, ...(crawls && { ...crawls, fillsEvery: RAREST_FILLERS }), ordersAllAfter: random.pick(LAST_MOMENTS) };
-}
-
 function drawTactics(random: Random): Tactics {
   const hasVictim = random.chance(0.7);
   const leavesOutEachInTurn = hasVictim && random.chance(0.5);
   const reaction = (inTurn: Reaction, others: readonly Reaction[]) => (leavesOutEachInTurn ? inTurn : random.pick(others));
-  return {
+  const tactics = {
     victim: hasVictim ? 0 : null,
     onArrival: leavesOutEachInTurn ? "wait" : random.pick(["order it", "wait"] as const),
     onVictimsExpiry: reaction("leave it out", ["leave it out", "order the request", "nothing"]),
@@ -66,14 +55,16 @@ function drawTactics(random: Random): Tactics {
     filler: random.pick(["empty batches", "old requests", "waiting requests"] as const),
     fillsEvery: random.pick([null, 0.4, 0.8]),
     ordersTooEarly: random.chance(0.3),
-  };
+  } as const;
+  const crawls = random.chance(0.5) && ({ victim: null, onArrival: "wait", filler: "waiting requests" } as const);
+  return { ...tactics, ...(crawls && { ...crawls, fillsEvery: RAREST_FILLERS }), ordersAllAfter: random.pick(LAST_MOMENTS) };
 }
 
 /**
  * Estimates when backups will give up on the primary.
- * A backup's timer restarts when the oldest request that it relayed is executed, or with `restartsOnAny` any of them.
+ * A backup's timer restarts when any request that it has relayed is executed.
  */
-export function backupTimers(timeoutMs: number, restartsOnAny = false) {
+export function backupTimers(timeoutMs: number) {
   /** The requests that each backup waits for, oldest first, and when its timer started. */
   const timers = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
   return {
@@ -83,8 +74,7 @@ export function backupTimers(timeoutMs: number, restartsOnAny = false) {
 
     served(request: string, now: number): void {
       for (const [backup, timer] of timers) {
-        const [oldest] = timer.requests;
-        if (restartsOnAny ? timer.requests.has(request) : oldest === request) timer.since = now;
+        if (timer.requests.has(request)) timer.since = now;
         timer.requests.delete(request);
         if (timer.requests.size === 0) timers.delete(backup);
       }
@@ -163,7 +153,7 @@ export const justInTime: PbftLie = {
   summary: "as primary orders requests just before the backups would replace it, leaves out a backup, or looks busy",
   holds: "no client waits longer than the bound that follows from f and the timeout",
   occasion: { share: 0 },
-  create: (liar) => delaying(liar, tacticsOf(liar)),
+  create: (liar) => delaying(liar, drawTactics(liar.random)),
 };
 
 export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
@@ -173,7 +163,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   let ticking = false;
   /** Null until the liar's honest replica makes its first proposal in the current view. */
   let primary: ReturnType<typeof steeredPrimary> | null = null;
-  const newTimers = () => backupTimers(viewChangeTimeoutMs, tactics.ordersAllAfter !== undefined);
+  const newTimers = () => backupTimers(viewChangeTimeoutMs);
   let timers = newTimers();
   /** When the backups probably got each request that is not ordered yet, oldest first. */
   const relayedAt = new LatestMap<string, number>(REQUESTS_MAX);
@@ -243,7 +233,6 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     const name = requestText(request.message);
     if (held.has(name) || ordered.has(name)) return;
     held.set(name, request);
-    if (tactics.ordersAllAfter === undefined) return;
     const resentAt = now + RESEND_SHARE * viewChangeTimeoutMs;
     relayedAt.set(name, resentAt);
     for (const backup of liar.others) timers.relayed(backup, name, resentAt);
@@ -257,7 +246,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
       timers.restarted(backup, firesAt);
     }
     const [longestSince = now] = relayedAt.values();
-    const timeoutsLeft = (tactics.ordersAllAfter ?? Number.POSITIVE_INFINITY) - (now - longestSince) / viewChangeTimeoutMs;
+    const timeoutsLeft = tactics.ordersAllAfter - (now - longestSince) / viewChangeTimeoutMs;
     if (timeoutsLeft <= 0) return orderAll();
     // A filler just before that would only give the backups a reason to complain.
     if (timeoutsLeft * viewChangeTimeoutMs < statusIntervalMs) return [];

@@ -61,11 +61,12 @@ export const acceptorRestarts: Situation = (others) => [
   ...writes(7000, 6),
 ];
 
-/** Replicas 0 and 2 cannot reach each other, but replica 1 reaches both. Client 1 no longer reaches replica 0. */
+/** Replicas 0 and 2 cannot reach each other, but replica 1 reaches both. Each client reaches only one of the two. */
 export const between: Situation = () => [
   ...writes(500, 6),
   ...cut(1000, [0], [2]),
   { at: 1000, kind: "cut-client", client: 1, replicas: [0] },
+  { at: 1000, kind: "cut-client", client: 0, replicas: [2] },
   ...writes(2500, 20),
   mend(4500),
   ...writes(5000, 6),
@@ -88,6 +89,8 @@ export const leaderLeftBehind: Situation = (others) => [
   set(500, 0, "x", 1),
   set(600, 1, "y", 1),
   ...cut(1000, [0], others(0)),
+  // Otherwise, the new leader would announce itself to this client.
+  { at: 1000, kind: "cut-client", client: 1, replicas: others(0) },
   set(1100, 0, "x", 2),
   mend(4500),
   get(5000, 1, "x"),

@@ -181,7 +181,10 @@ const REASONS: Readonly<Record<string, string>> = {
   "closed-by-peer": CLOSED,
   "handshake-timeout": "it accepts connections, but does not answer: it is busy or paused",
   "handshake-signature": "the program at this address cannot prove that it is this replica",
-  "told-handshake-version": "it uses another version of the protocol",
+  "told-handshake-version":
+    "its release of bft is too far from this one; stop all replicas, and start them and their clients with one release",
+  "handshake-rules":
+    'it follows other rules of execution; compare "rules" in cluster.json on both hosts with that of the operator, and use bft replace on the replica that differs',
   "told-handshake-cluster":
     "it has another cluster; if it was off while the members changed, bft status in the operator's folder tells it of that",
   "told-handshake-unknown-sender": "it does not know our key",

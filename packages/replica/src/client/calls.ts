@@ -154,7 +154,7 @@ export class Calls {
 
   async #sendDue(): Promise<void> {
     const queues = [this.#ordered, this.#fastReads];
-    const isDue = (queue: PacedQueue<OpenCall>) => queue.isDue(this.#client.canShare);
+    const isDue = (queue: PacedQueue<OpenCall>) => queue.isDue();
     try {
       while (queues.some(isDue)) {
         // The calls stay in their queue meanwhile, so one that is given up is never sent.
@@ -176,7 +176,7 @@ export class Calls {
   }
 
   async #sendNext(queue: PacedQueue<OpenCall>): Promise<void> {
-    const request = queue.take({ canShare: this.#client.canShare }, systemClock.now());
+    const request = queue.take({}, systemClock.now());
     try {
       const outcome = await this.#submit(request, queue === this.#fastReads);
       for (const [call, results] of queue.answered(request, outcome, systemClock.now())) {

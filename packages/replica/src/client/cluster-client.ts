@@ -131,7 +131,7 @@ export class ClusterClient {
     this.#rules = rulesForClients(config);
     this.#liar = liar;
     const session = sharingSession(randomInt(SESSIONS - 1));
-    const identity = { self: clientId(home.id), session, after: null, reads, handlesLoad: true, resistsDelays: true };
+    const identity = { self: clientId(home.id), session, after: null, reads };
     const sizes = { replicas: config.replicas.length, window: limits.clientWindow, retryMs: timeouts.clientRetryMs };
     // A spread would give each client a hidden class of its own (see `contextOf` in net).
     this.#machine = new Client(Object.assign({}, this.#rules, identity, sizes), portsOf(keyring));
@@ -238,10 +238,6 @@ export class ClusterClient {
   /** True if `submit` would send its request before it returns. */
   get canSubmit(): boolean {
     return this.#machine.canSubmit && !this.#isRefused && !this.#hasStopped;
-  }
-
-  get canShare(): boolean {
-    return this.#machine.canShare;
   }
 
   /** Waits at most `timeoutMs` for `canSubmit`. Throws if the client has stopped or is refused. */
@@ -367,8 +363,7 @@ export class ClusterClient {
   }
 
   #submit(operations: readonly string[], options: SubmitOptions) {
-    const { readOnly = false, linger = true, inOrder = false, rivals, onSent } = options;
-    const shared = options.shared === true && this.canShare;
+    const { readOnly = false, linger = true, inOrder = false, shared = false, rivals, onSent } = options;
     const pending: Pending = {
       operations,
       readOnly: readOnly && this.config.reads === "fast",
@@ -483,7 +478,7 @@ export interface SubmitOptions {
   readonly linger?: boolean;
   /** The replicas execute the requests that have this flag in the order in which they were submitted. */
   readonly inOrder?: boolean;
-  /** Each operation is a separate call. Without `canShare`, histories and replicas report them as one call. */
+  /** Each operation is a separate call. */
   readonly shared?: boolean;
   /** The clients of a race, with this one. In a DAG, all replicas then get the request at once, instead of one. */
   readonly rivals?: readonly number[];

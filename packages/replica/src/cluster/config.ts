@@ -69,6 +69,12 @@ export const CHANGED_LEADERS = "2 to 3";
 /** The same for a cluster of 0.4.0 or earlier, which changes to the later rules. */
 export const CHANGED_RULES = "1 to 2";
 
+/** The rules with which the cluster has begun. They are the same in all its folders, with or without a mark. */
+export function firstRulesOf({ rules }: Pick<ClusterConfig, "rules">): number {
+  if (rules === undefined || rules === CHANGED_RULES) return 1;
+  return rules === CHANGED_LEADERS ? RULES : rules;
+}
+
 /** Refuses unknown settings, which are usually misspelt. `bft up` would otherwise drop them silently. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
   return v.strictObject(entries, ({ expected, message }) =>
@@ -394,14 +400,11 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     clients: clients.length,
     viewChangeTimeoutMs: timeouts.viewChangeMs,
     statusIntervalMs: timeouts.statusMs,
-    rests: true,
-    handlesLoad: true,
-    resistsDelays: true,
     ...(cluster.roundMs !== undefined && { roundMs: cluster.roundMs }),
     ...(replicas.length >= MANY_REPLICAS && { wholeNewViewBytes: 0 }),
     ...limits,
     ...(auth === "macs" && { macs: true }),
-    ...((cluster.rules === undefined || cluster.rules === CHANGED_RULES) && { beganEarlier: true }),
+    ...(firstRulesOf(cluster) < RULES && { beganEarlier: true }),
     // The cluster's copy of a module chooses its own leaders, so it gains nothing from a change.
     ...(beganByHead && { beganByHead, keepsEarlierRules: isCustomModule(cluster.protocol) }),
     ...(start && { start: { seq: start.seq as SeqNum, stateDigest: start.stateDigest as Digest } }),

@@ -4,7 +4,7 @@ import { natural, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, refuseUnderYarn, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
 import * as v from "valibot";
-import type { ClusterConfig } from "../cluster/config.js";
+import { type ClusterConfig, firstRulesOf } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { type ClusterProcess, processesOf } from "./find.js";
 import { HeldFile } from "./held-file.js";
@@ -188,11 +188,11 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
   }
 }
 
-/** Two replicas connect only if they have the same values here. Earlier releases compare only `execution`. */
-export function resultsDependOn(config: ClusterConfig): { readonly execution: number; readonly engine: string } {
+/** Two replicas connect only if they have the same values here. */
+export function resultsDependOn(config: ClusterConfig): Readonly<{ execution: number; engine: string; rules: number }> {
   const isOwn = runsCustomCode(config);
   const nodeVersion = isOwn ? majorOf(process.version) : 0;
-  return { execution: EXECUTION_VERSION * 65_536 + nodeVersion, engine: isOwn ? ENGINE : "" };
+  return { execution: EXECUTION_VERSION * 65_536 + nodeVersion, engine: isOwn ? ENGINE : "", rules: firstRulesOf(config) };
 }
 
 function runsCustomCode({ module, protocol }: ClusterConfig): boolean {

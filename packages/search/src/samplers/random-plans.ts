@@ -8,8 +8,6 @@ import type { Survey } from "../driver/survey.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
 
-/** Lower seeds lack some features, such as changes of the members (random-plans/options.ts). */
-const FIRST_SEED = 201;
 /** Each seed of the search has its own range of plans. */
 const PLANS_PER_SEED = 1_000;
 
@@ -32,7 +30,7 @@ export class RandomPlans extends Sampler {
     this.#pins = { ...(mayGrow === true ? anySize : pins), ...lies, ...disks };
     this.#stalls = stalls;
     this.#hasStops = crashes !== 0;
-    this.#seed = FIRST_SEED + (seed - 1) * PLANS_PER_SEED;
+    this.#seed = 1 + (seed - 1) * PLANS_PER_SEED;
     this.#steering = new Steering(this.#seed, true);
   }
 

@@ -51,7 +51,7 @@ export class MeasuredCluster {
 
   /** If the cores are shared, all clients run in one process. */
   addClient(id: number, next: () => NextRequest | null): MeasuredClient {
-    const { replicas, faults, clientWindow: window, handlesLoad, resistsDelays } = this.config;
+    const { replicas, faults, clientWindow: window } = this.config;
     const { protocol } = this.#world;
     const rules = protocol.clientRules(protocol.quorums(replicas, faults), "ordered");
     const identity = { self: id, session: 0, after: 0 };
@@ -60,8 +60,6 @@ export class MeasuredCluster {
       ...identity,
       replicas,
       window,
-      handlesLoad,
-      resistsDelays,
       reads: "ordered",
       retryMs: this.#setting.clientRetryMs,
     };
@@ -120,8 +118,6 @@ function replicaSettings(setting: Setting, faults: number, checkpointInterval: n
     checkpointInterval,
     viewChangeTimeoutMs,
     statusIntervalMs,
-    handlesLoad: true,
-    resistsDelays: true,
     pipelineDepth: Math.min(pipelineDepth, 2 * checkpointInterval),
     batchOperationsMax: batchOperations,
     batchBytesMax: 1 << 20,

@@ -72,7 +72,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   function take(input: Input): void {
     if (machine === null) return;
     if (input.kind !== "message") return computer.run(() => step(input));
-    if (input.via.role === "replica" || !config.handlesLoad) return computer.run(() => receive(input));
+    if (input.via.role === "replica") return computer.run(() => receive(input));
     const us = slowdown * (costs.receive + costOfBytes(input.signed) + costs.verify + costs.step);
     const read = (onHandled: () => void) =>
       computer.run(() => {

@@ -133,16 +133,6 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly began?: "earlier";
   /** In transcripts of release 0.6.0, leaders take turns by head for the whole run, whatever their stakes. */
   readonly leaders?: "by-head";
-  /** Idle replicas rest, as real ones do. Transcripts of earlier releases lack this setting. */
-  readonly rests?: true;
-  /** Replicas and clients save work under load, as real ones do. Transcripts up to release 0.11.0 lack this setting. */
-  readonly handlesLoad?: true;
-  /** No liar or dead leader can delay a client needlessly. Transcripts up to release 0.12.0 lack this setting. */
-  readonly resistsDelays?: true;
-  /** Correct clients limit their open requests as real ones do. Only plans in which delays are judged need this. */
-  readonly paces?: true;
-  /** Fuzzing liars find a message's round by the protocol's own names. Transcripts of release 0.10.0 lack this. */
-  readonly fuzzedRounds?: "declared";
   /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
   /** The calls that wait in a client share a request, and its program gives up some calls. */
@@ -326,9 +316,6 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
       ...PLAIN_SETTINGS,
       clockRates: new Array(replicas).fill(1),
       inOrder: "never",
-      rests: true,
-      handlesLoad: true,
-      resistsDelays: true,
     },
     network: { delayMsMin: 1, delayMsMax: 2, ...NO_FAULTS },
     liars: [],
@@ -345,10 +332,4 @@ export function forgetful({ actions }: Pick<Plan, "actions">): number[] {
     if (action.kind === "strike" && action.fault === "wipe") return action.replica ?? [];
     return action.kind === "wipe" || action.kind === "damage" ? action.replica : [];
   });
-}
-
-/** The setting for a new plan with these lies. It is left out where it changes nothing, to keep transcripts short. */
-export function fuzzSettingFor(protocol: string, lies: readonly (string | null)[]): Pick<Plan["settings"], "fuzzedRounds"> {
-  const isFuzzed = lies.includes("fuzz-small") || lies.includes("fuzz-any");
-  return isFuzzed && protocolNamed(protocol).usesRuntime === true ? { fuzzedRounds: "declared" } : {};
 }

@@ -24,10 +24,10 @@ export function drawPlan(seed: number, { without: checkers, ...pins }: Pins): Pl
   return checkers === undefined ? plan : { ...plan, without: checkers };
 }
 
-/** After seed 200, a third of the small plans are mixed, if they are free to choose their options. */
+/** A third of the small plans are mixed, if they are free to choose their options. */
 function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, size, ...others }: Pins): boolean {
   const isFree = Object.values(others).every((value) => value === undefined);
-  return size === "small" && seed > 200 && seed % 3 === 0 && isFree && canMix(protocol);
+  return size === "small" && seed % 3 === 0 && isFree && canMix(protocol);
 }
 
 /** Stakes decide the size of the cluster. The seed decides whether its faulty replicas are few or many. */

@@ -88,20 +88,16 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
   return loads.includes("a rest") ? withLull(random, mixed) : mixed;
 }
 
-export function drawLoads(seed: number, { calls, rests, trouble }: Pins): readonly Feature[] {
-  const excluded = truthy<Feature>([
-    calls === "alone" && "shared requests",
-    (rests === false || trouble !== undefined) && "a rest",
-  ]);
+export function drawLoads(seed: number, { calls, trouble }: Pins): readonly Feature[] {
+  const excluded = truthy<Feature>([calls === "alone" && "shared requests", trouble !== undefined && "a rest"]);
   return without(LOADS, ...excluded).filter((load) => new Random(seed, load).chance(CHANCES.load));
 }
 
 function optionsForLoads(loads: readonly Feature[], { protocol = DEFAULT_PROTOCOL }: Pins): Pins {
-  const { toleratesLies, hasSecretViews } = protocolNamed(protocol);
+  const { toleratesLies } = protocolNamed(protocol);
   return {
     ...(loads.length > 0 && { requests: 16 }),
     ...(loads.includes("shared requests") && { calls: "shared", bursts: 3, batch: 16 }),
-    ...(loads.includes("a rest") && { rests: !hasSecretViews }),
     // A leader of Raft or Multi-Paxos rests only if six heartbeats fit into a timeout.
     ...(loads.includes("a rest") && !toleratesLies && { "timeout-ms": 1_200 }),
   };

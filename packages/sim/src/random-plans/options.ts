@@ -125,14 +125,11 @@ function drawScene(seed: number, pins: Pins) {
 
 const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) => pins[name] === undefined);
 
-/**
- * By default, seeds up to 200 lack these features, because tests and examples rely on their runs.
- */
-const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
-const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
-const hasRest = (seed: number) => seed > 200;
-const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
-const hasSharing = (seed: number) => seed > 200 && seed % 14 === 9;
+/** The features that only some seeds draw. The periods differ, so that each two of them soon meet. */
+const hasChanges = (seed: number) => [8, 10].includes(seed % 11);
+const hasMishaps = (seed: number) => [9, 10].includes(seed % 11);
+const hasMacs = (seed: number) => seed % 13 === 12;
+const hasSharing = (seed: number) => seed % 14 === 13;
 
 const FAULTS = [1, 1, 1, 1, 2];
 /** Some clusters have up to this many replicas more than they need. */
@@ -234,10 +231,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     // With 20 ms, clients soon ask all replicas. That tests how backups detect a primary that delays requests.
     "retry-ms": [300, 300, 20],
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
-    rests: [hasRest(seed) && !protocolNamed(protocol).hasSecretViews],
-    "handles-load": () => option("rests") || pins.scene === "starvation",
-    "resists-delays": () => option("handles-load"),
-    began: [scene === "none" && seed > 200 && seed % 17 === 3 && hasPast(protocol) ? "earlier" : "now"],
+    began: [scene === "none" && seed % 17 === 16 && hasPast(protocol) ? "earlier" : "now"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],
     compact: (random) => random.chance(0.6),
     steps: (random) => (random.chance(0.9) ? 0 : 400_000),

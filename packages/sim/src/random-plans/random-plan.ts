@@ -21,7 +21,6 @@ import type { OptionName, Pins } from "../plan/option-list.js";
 import {
   type Action,
   type Change,
-  fuzzSettingFor,
   type Heal,
   HICCUP_SHARE,
   type Ids,
@@ -64,8 +63,6 @@ export function randomPlan(seed: number, pins: Pins): Plan {
     ...revocations(draft),
     ...backups(draft),
   ].filter((action) => program?.canHappen(action) ?? true);
-  // Checkers judge delays only in such runs. In the others, clients without a pace cause more concurrency.
-  const isUndisturbed = drop === 0 && late === 0 && actions.every(({ kind }) => kind === "submit");
   return {
     seed,
     protocol,
@@ -86,14 +83,6 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       ...(draft.auth === "macs" && { auth: draft.auth }),
       ...(draft.began === "earlier" && { began: draft.began }),
       ...(draft.calls === "shared" && { calls: draft.calls }),
-      ...(draft.rests && { rests: true }),
-      ...(draft["handles-load"] && { handlesLoad: true }),
-      ...(draft["resists-delays"] && { resistsDelays: true }),
-      ...(draft["resists-delays"] && isUndisturbed && { paces: true }),
-      ...fuzzSettingFor(
-        draft.protocol,
-        draft.lying.map(({ behaviour }) => behaviour),
-      ),
       compact: draft.compact,
       digestsPerStep: draft.digests,
       // Replicas refuse requests that don't fit into a batch.

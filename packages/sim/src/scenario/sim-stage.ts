@@ -17,7 +17,7 @@ import {
   type TraceEvent,
 } from "@bft/core";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
-import { type Change, fuzzSettingFor, type Plan, quietPlan } from "../plan/plan.js";
+import { type Change, type Plan, quietPlan } from "../plan/plan.js";
 import { kindOf } from "../world/limits.js";
 import type { Answer, Inspection, Judgement, SentMessage, SimSettings, Stage } from "./scenario.js";
 
@@ -37,9 +37,7 @@ export class SimStage implements Stage {
   constructor(options: Parameters<typeof quietPlan>[0], settings: SimSettings = {}, withoutLies = false) {
     const chosen = withoutLies ? { ...settings, lyingClient: undefined } : settings;
     this.protocol = options.protocol;
-    const quiet = quietPlan(options);
-    // A later step can choose any lie.
-    const plan = { ...quiet, settings: { ...quiet.settings, ...fuzzSettingFor(options.protocol, ["fuzz-any"]) } };
+    const plan = quietPlan(options);
     this.#cluster = new SimulatedCluster(withSettings(plan, chosen), {
       happened: (event) => this.#follow(event),
       sent: ({ sentAt, from, signed }) => this.#sent.push({ at: sentAt, from: principalName(from), kind: kindOf(signed) }),

@@ -102,7 +102,6 @@ export function attackOf(seed: number, options: AttackOptions): Attack {
   const planWith = (attack: readonly Action[], lyingClients: Plan["lyingClients"] = []): Plan => ({
     ...quiet,
     clients: Object.keys(CLIENTS).length,
-    settings: { ...quiet.settings, paces: true },
     network: { delayMsMin: delayMs, delayMsMax: 1.25 * delayMs, ...NO_FAULTS },
     lyingClients,
     actions: [...before, ...attack, ...writes].sort((a, b) => a.at - b.at),

@@ -164,16 +164,6 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("created by", "began", choice({ "this release": undefined, "an earlier release": "earlier" }), "this release"),
   ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
   ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
-  ofSettings("idle replicas rest", "rests", choice({ no: undefined, yes: true }), "no"),
-  ofSettings("rules for load", "handlesLoad", choice({ no: undefined, yes: true }), "no"),
-  ofSettings("rules against delays", "resistsDelays", choice({ no: undefined, yes: true }), "no"),
-  ofSettings("clients pace", "paces", choice({ no: undefined, yes: true }), "no"),
-  ofSettings(
-    "fuzzed rounds",
-    "fuzzedRounds",
-    choice({ "by usual names": undefined, "as declared": "declared" }),
-    "by usual names",
-  ),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),
@@ -186,6 +176,12 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
   ofNetwork("links of liars", "fastLiars", choice({ usual: undefined, fast: true }), "usual"),
 ];
+
+/**
+ * Transcripts up to release 0.13.0 have these lines, with which they chose between the rules of several releases. There
+ * is one set of rules, so the reader skips them.
+ */
+export const RETIRED_SETTINGS = ["idle replicas rest", "rules for load", "rules against delays", "clients pace", "fuzzed rounds"];
 
 const NEEDED_BY_CLASSICS = ["protocol", "f", "replicas", "inputs", "liars"];
 

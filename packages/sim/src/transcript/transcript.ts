@@ -17,6 +17,7 @@ import {
   faultsWithStakes,
   type Head,
   LEADERS,
+  RETIRED_SETTINGS,
   SETTINGS,
   whyUnloadable,
   wordForViewIn,
@@ -209,6 +210,7 @@ function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<s
     const line = lines.nextOr(`the script is missing; write "script:" and the actions below the settings`);
     if (line === "script:") break;
     const [, name = "", value = ""] = /^([^:]*): *(.*)$/.exec(line) ?? [];
+    if (RETIRED_SETTINGS.includes(name)) continue;
     const setting = SETTINGS.find((each) => each.name === name);
     if (setting === undefined) {
       const known = SETTINGS.map((each) => each.name).join(", ");

@@ -47,8 +47,8 @@ export class SharedCalls {
   }
 
   /** The next request, if one is due. */
-  take(canShare: boolean): Submission | undefined {
-    const request = [this.#ordered, this.#reads].find((queue) => queue.isDue(canShare))?.take({ canShare });
+  take(): Submission | undefined {
+    const request = [this.#ordered, this.#reads].find((queue) => queue.isDue())?.take();
     if (request === undefined) return undefined;
     const { operations, shared, calls } = request;
     const submission = { operations, readOnly: calls.every(({ readOnly }) => readOnly), ...(shared && { shared }) };

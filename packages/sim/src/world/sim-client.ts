@@ -44,7 +44,7 @@ export class SimClient {
   readonly #timers: Timers;
   #session = 0;
   #machine: Client;
-  /** Null if the client sends whatever its window allows. */
+  /** Null for a lying client, which sends whatever its window allows. */
   #pace: ProgramPace | null;
   readonly #waiting: Submission[] = [];
   readonly #open = new Map<number, Submission>();
@@ -79,7 +79,7 @@ export class SimClient {
   get #config(): Omit<ClientConfig, "session" | "after"> {
     const { replicas, system } = this.cluster;
     const { settings } = this.#world.plan;
-    const { clientWindow: window, clientRetryMs: retryMs, reads, handlesLoad = false, resistsDelays = false } = settings;
+    const { clientWindow: window, clientRetryMs: retryMs, reads } = settings;
     return {
       ...this.#world.protocol.core.clientRules(system, reads),
       self: this.id,
@@ -87,8 +87,6 @@ export class SimClient {
       window,
       retryMs,
       reads,
-      handlesLoad,
-      resistsDelays,
     };
   }
 
@@ -165,8 +163,7 @@ export class SimClient {
   }
 
   #newPace(): ProgramPace | null {
-    const { paces, viewChangeTimeoutMs } = this.#world.plan.settings;
-    return paces && !this.isLying ? new ProgramPace(viewChangeTimeoutMs) : null;
+    return this.isLying ? null : new ProgramPace(this.#world.plan.settings.viewChangeTimeoutMs);
   }
 
   get #keepsOrder(): boolean {
@@ -181,7 +178,7 @@ export class SimClient {
         const room = this.#world.plan.settings.clientWindow - this.#open.size;
         return this.#pace.hold(this.#waiting.slice(0, room), this.#world.scheduler.now);
       }
-      const work = this.#waiting.shift() ?? this.calls?.take(this.#machine.canShare);
+      const work = this.#waiting.shift() ?? this.calls?.take();
       if (work === undefined) return;
       this.#step({ kind: "submit", ...work, ...options }, work);
     }

@@ -255,8 +255,7 @@ export abstract class SimReplica {
     const { cluster, world } = this;
     const own = { config: this.#config, ports: world.portsOf(this.principal, cluster), service: cluster.service };
     const earlier = cluster === this.joined ? [] : this.earlier.heard.slice();
-    const guessesNames = world.plan.settings.fuzzedRounds === undefined;
-    const context = { ...own, earlier, guessesNames, run: world.programRun as LiarContext["run"] };
+    const context = { ...own, earlier, run: world.programRun as LiarContext["run"] };
     this.#lie = behaviour === null ? null : { name: behaviour, accomplices };
     this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, context);
   }

@@ -15,7 +15,6 @@ addProtocol(PAGE, page);
 const BYZANTINE = [...ALL_PROTOCOL_NAMES, PAGE].filter((name) => protocolNamed(name).toleratesLies);
 const keepsLeader = (protocol: string) => protocol === "pbft" || protocol === PAGE;
 
-const RELEASE_0_12 = { queueOf: "0.12.0", rulesOf: "0.12.0" } as const;
 const TIMEOUT_MS = 1_500;
 
 /** Each backlog fills a client's window several times. */
@@ -108,35 +107,25 @@ describe("with f liars, a backlog is answered in time, counted from the calls", 
         for (const lie of ["erratic-proposals", "erratic-votes", "erratic-replies", "just-in-time"])
           expect(backlogMs("pbft", size, lie, { seed }), `${lie}, seed ${seed}`).to.be.below(bound);
     });
-
-    it(`release 0.12.0 breaks the bound with ${size}`, () => {
-      const lie = LIES[size === "small values" ? "250 ms before six of eight proposals" : "a crawl just within the limit"];
-      expect(backlogMs("pbft", size, lie, { ...RELEASE_0_12, seed: 1 })).to.be.above(boundMs(size));
-    });
   }
-
-  it("without the rule of fairness, a primary breaks the bound even against a client without a pace", () => {
-    const ms = backlogMs("pbft", "small values", crawling(3.8), { queueOf: "0.11.0", rulesOf: "0.12.0", seed: 1 });
-    expect(ms).to.be.above(boundMs("small values"));
-  });
 
   // A single run depends on the luck of which request meets the liar's turn, so the rhythms count together.
   for (const [protocol, size] of crossed(BYZANTINE.slice(1), SIZES))
     it(`${protocol} takes at most twice as long as without pacing, with ${size}`, () => {
       const totalMs = (trial: Partial<Trial>) => sum(Object.values(RHYTHMS), (lie) => backlogMs(protocol, size, lie, trial));
-      expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
+      expect(totalMs({})).to.be.below(2 * totalMs({ isUnpaced: true }));
     });
 
   for (const protocol of matrix(BYZANTINE.slice(1), (each) => each === "hotstuff"))
     it(`${protocol} takes at most twice as long as without pacing, beside light clients`, () => {
       const totalMs = (trial: Partial<Trial>) =>
         sum(Object.values(RHYTHMS), (lie) => backlogMs(protocol, "large values", lie, { ...WITH_LIGHT_CLIENTS, ...trial }));
-      expect(totalMs({})).to.be.below(2 * totalMs({ queueOf: "0.11.0" }));
+      expect(totalMs({})).to.be.below(2 * totalMs({ isUnpaced: true }));
     });
 
   it("in Mysticeti, a client's own replica that ignores it doesn't lower its pace", () => {
     const ms = (trial: Partial<Trial>) => backlogMs("mysticeti", "small values", "ignore-client", trial, 0);
-    expect(ms({})).to.be.below(2 * ms({ queueOf: "0.11.0" }));
+    expect(ms({})).to.be.below(2 * ms({ isUnpaced: true }));
   });
 });
 
@@ -165,13 +154,6 @@ describe("while it doesn't lead, one slow or lying replica doesn't set a client'
       for (const [what, replica] of crossed(sorts, [1, 2, 3]))
         expect(longestMs(protocol, size, replica, inRhythm(what, 7, 8, DELAY_MS)), `${what} of ${replica}`).to.be.below(DELAY_MS);
     });
-
-  for (const size of SIZES)
-    it(`release 0.12.0 breaks this law in PBFT, with ${size}`, () => {
-      const lie = inRhythm("replies", 7, 8, DELAY_MS);
-      const all = [1, 2, 3].map((replica) => longestMs("pbft", size, replica, lie, { ...RELEASE_0_12, seed: 1 }));
-      expect(Math.max(...all)).to.be.above(DELAY_MS);
-    });
 });
 
 describe("a client follows a failover", () => {
@@ -195,9 +177,4 @@ describe("a client follows a failover", () => {
       it(`in ${protocol}, waiting requests are answered within 0.3 s of the new leader's start, after a ${kind}`, () => {
         for (const seed of seeds(2, 20)) expect(lagMs(protocol, kind, { seed }), `seed ${seed}`).to.be.below(300);
       });
-
-  for (const protocol of ["raft", "multipaxos"])
-    it(`in ${protocol} of release 0.12.0, they wait for their next resend`, () => {
-      expect(lagMs(protocol, "crash", { ...RELEASE_0_12, seed: 1 })).to.be.above(300);
-    });
 });

@@ -66,12 +66,11 @@ describe("load alone never brings a simulated cluster down", () => {
       expect(breachesOf({ protocol, seed: SEED, ...LOADS[load] })).to.deep.equal([]);
     });
 
-  it("the rules of release 0.11.0 break this law", () => {
+  it("programs without a pace break this law", () => {
     const breaches = breachesOf({
       protocol: "pbft",
       seed: 1,
-      queueOf: "0.11.0",
-      rulesOf: "0.11.0",
+      isUnpaced: true,
       ...LOADS["128 programs with large values"],
     });
     expect(breaches.map((breach) => breach.split(":")[0])).to.include.members(["views", "copies", "overload"]);
@@ -129,7 +128,7 @@ describe("load alone never brings a simulated cluster down", () => {
 
   for (const protocol of matrix(ALL_PROTOCOL_NAMES, (name) => name === "pbft")) {
     it(`${protocol} keeps its leader during a burst of clients that don't pace themselves`, () => {
-      const programs = new Programs({ protocol, seed: SEED, queueOf: "0.11.0", timeoutMs: 60_000, ...LOADS["large values"] });
+      const programs = new Programs({ protocol, seed: SEED, isUnpaced: true, timeoutMs: 60_000, ...LOADS["large values"] });
       for (const call of range(640)) programs.call(call);
       programs.drain();
       expect(programs.counts).to.include({ viewChanges: 0, failed: 0 });

@@ -3,7 +3,6 @@ import { CallQueue, PacedQueue, range, sum } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { addLies, behaviourOf, type Lie } from "@bft/lies";
 import { MeasuredCluster } from "../../src/perf/cluster.js";
-import { coreOf } from "../releases/releases.js";
 
 // Programs that call a simulated cluster as `connect()` does, on a slow host with the settings of `bft up`.
 // They run the real clients' queue in the experiments' model of CPUs and links. That model has no limit on a link's
@@ -28,13 +27,10 @@ export interface Trial {
   readonly faults?: number;
   /** Microseconds for the execution of one operation. */
   readonly executeUs?: number;
-  /** The release whose queue the programs use. That of 0.11.0 has no pace. */
-  readonly queueOf?: "0.11.0" | "0.12.0";
-  /** The release whose rules the replicas and the clients' machines follow. */
-  readonly rulesOf?: "0.11.0" | "0.12.0";
+  /** If true, the programs send whatever their windows allow. */
+  readonly isUnpaced?: boolean;
 }
 
-/** The queue of release 0.11.0 sends whatever the client's window allows. */
 class UnpacedQueue extends CallQueue {
   shed = () => [];
   timeOut = (call) => this.giveUp(call);
@@ -58,7 +54,7 @@ export class Programs {
   #open = 0;
 
   constructor(trial: Trial) {
-    const { protocol, programs, valueBytes, seed, rulesOf, faults = 1, executeUs = SLOW_HOST.execute } = trial;
+    const { protocol, programs, valueBytes, seed, faults = 1, executeUs = SLOW_HOST.execute } = trial;
     this.#trial = trial;
     this.#random = new Random(seed, "programs");
     const writes = range(16).map((key) => `set k${key} ${"v".repeat(valueBytes)}`);
@@ -68,13 +64,7 @@ export class Programs {
     const timeouts = { viewChangeTimeoutMs: trial.viewTimeoutMs ?? 1_500, statusIntervalMs: 250, clientRetryMs: 500 };
     const sizes = { replicas: protocolNamed(protocol).replicasFor(faults), batchOperations: 1024, pipelineDepth: 2 };
     const run = { protocol: this.#watched(protocol), service: "kv", load: { clients: programs }, faults: [], seed };
-    const changes = {
-      batchBytesMax: 1 << 18,
-      rests: true,
-      handlesLoad: rulesOf !== "0.11.0",
-      resistsDelays: rulesOf === undefined,
-    };
-    this.cluster = new MeasuredCluster({ ...network, ...host, ...timeouts, ...sizes, ...run }, changes);
+    this.cluster = new MeasuredCluster({ ...network, ...host, ...timeouts, ...sizes, ...run }, { batchBytesMax: 1 << 18 });
     this.#programs = range(programs).map((id) => this.#program(id));
     this.cluster.start();
     this.wait(1_000);
@@ -154,17 +144,18 @@ export class Programs {
   }
 
   #program(id: number) {
-    const { canShare = true, queueOf } = this.#trial;
-    const limits = { ...this.cluster.config, eagerRequests: 4, requestsMax: this.cluster.config.clientWindow };
-    const Queue = queueOf === undefined ? PacedQueue : queueOf === "0.11.0" ? UnpacedQueue : coreOf(queueOf).PacedQueue;
+    const { canShare = true, isUnpaced } = this.#trial;
+    const requestsMax = this.cluster.config.clientWindow;
+    const limits = { ...this.cluster.config, eagerRequests: canShare ? 4 : requestsMax, requestsMax };
+    const Queue = isUnpaced ? UnpacedQueue : PacedQueue;
     const queue = new Queue(limits, limits.viewChangeTimeoutMs);
     let isAwake = false;
     const client = this.cluster.addClient(id, () => {
       isAwake = false;
-      if (!queue.isDue(canShare)) return null;
+      if (!queue.isDue()) return null;
       for (const call of queue.shed(this.now)) call.end("failed");
       if (queue.isEmpty) return null;
-      const request = queue.take({ canShare }, this.now);
+      const request = queue.take(canShare ? {} : { callsMax: 1 }, this.now);
       const onAnswer = (outcome) => {
         this.counts.requests += 1;
         for (const call of queue.answered(request, outcome, this.now).keys()) call.end("answered");
@@ -173,7 +164,7 @@ export class Programs {
       return { operations: request.operations, onAnswer };
     });
     const wake = () => {
-      if (isAwake || !queue.isDue(canShare)) return;
+      if (isAwake || !queue.isDue()) return;
       isAwake = true;
       this.cluster.scheduler.after(0, client.wake);
     };

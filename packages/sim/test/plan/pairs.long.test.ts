@@ -15,7 +15,7 @@ const SEEDS_MAX = 1_500;
 
 /** True if a status timer slows down, or if a leader that has just got an answer skips its heartbeats. */
 function showsRest({ input, honest, machine }: Step, previous: Step | undefined, { settings }: Plan): boolean {
-  if (input.kind !== "timer-fired" || settings.rests !== true) return false;
+  if (input.kind !== "timer-fired") return false;
   if (input.timer === "status")
     return honest.some(
       (each) => each.kind === "start-timer" && each.timer === "status" && each.delayMs > settings.statusIntervalMs,

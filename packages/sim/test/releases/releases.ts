@@ -12,8 +12,6 @@ import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.j
 /** The protocols of one release. `modules` are those that `bft new protocol` copies. */
 interface Core {
   readonly modules: Readonly<Record<string, CustomProtocol>>;
-  /** From release 0.12.0 on. */
-  readonly PacedQueue?: typeof todaysCore.PacedQueue;
   addProtocol(path: string, module: CustomProtocol): void;
   protocolNamed(name: string): Protocol;
 }
@@ -25,9 +23,12 @@ export const RELEASES: readonly string[] = readdirSync(inProject("test", "releas
   .map((file) => file.replace(/\.cjs\.gz$/, ""))
   .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
 
+/** The release from which a rolling upgrade works. */
+export const LAST_RELEASE = RELEASES.at(-1) as string;
+
 const cores = new Map<string, Core>([[TODAY, { modules: {}, addProtocol, protocolNamed }]]);
 
-export function coreOf(release: string): Core {
+function coreOf(release: string): Core {
   return getOrCreate(cores, release, () => {
     const code = gunzipSync(readFileSync(inProject("test", "releases", "cores", `${release}.cjs.gz`))).toString();
     const module = { exports: {} };
@@ -46,12 +47,16 @@ export function modulesOf(release: string): readonly string[] {
   return Object.keys(coreOf(release).modules);
 }
 
+/** The cores up to release 0.13.0 follow some rules only with these settings, which their real replicas had. */
+const AS_REAL_REPLICAS = { rests: true, handlesLoad: true, resistsDelays: true };
+
 /** How `release` runs a protocol. A cluster keeps its copy of a module, so a module comes from the release `creator`. */
 export function protocolIn(release: string, name: string, creator: string): Protocol {
   const [core, module] = [coreOf(release), coreOf(creator).modules[name]];
   const path = `./${name}-${creator}.js`;
   if (module !== undefined) core.addProtocol(path, module);
-  return core.protocolNamed(module === undefined ? name : path);
+  const protocol = core.protocolNamed(module === undefined ? name : path);
+  return { ...protocol, replica: (config, ...rest) => protocol.replica({ ...config, ...AS_REAL_REPLICAS }, ...rest) };
 }
 
 /** Lets a machine of another release run in today's simulator. As on a real connection, only bytes pass between them. */

@@ -4,15 +4,12 @@ import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.j
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { CALM } from "../../src/random-plans/options.js";
 import { simulate } from "../../src/run/simulate.js";
-import { adapted, protocolIn, RELEASES } from "./releases.js";
+import { adapted, LAST_RELEASE, protocolIn } from "./releases.js";
 
 describe("shared requests in a cluster that is half upgraded", () => {
-  const sharing = RELEASES.slice(RELEASES.indexOf("0.7.0"));
+  const release = LAST_RELEASE;
 
-  for (const [release, protocol] of sharing.flatMap((each) => [
-    [each, "pbft"],
-    [each, "raft"],
-  ]))
+  for (const protocol of ["pbft", "raft"])
     it(`give the same results and states in ${protocol} of ${release} as today`, () => {
       const simulated = simProtocolNamed(protocol);
       const [today, earlier] = [simulated.core, protocolIn(release, protocol, release)];

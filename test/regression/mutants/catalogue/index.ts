@@ -55,6 +55,6 @@ export function pinsOf({ name, protocol }: Mutant): Pins {
 /** The random plans with these seeds, unless the mutant has a scenario of its own. */
 export function groundOf(mutant: Mutant, seeds: readonly number[]): Ground {
   const script = SCRIPTED.get(mutant.name);
-  if (script === undefined) return { kind: "random-plans", seeds, pins: { rests: false, ...pinsOf(mutant) } };
+  if (script === undefined) return { kind: "random-plans", seeds, pins: pinsOf(mutant) };
   return { kind: "scenario", text: readFileSync(inProject("packages", "sim", "test", "scenarios", `${script}.txt`), "utf8") };
 }

@@ -56,6 +56,7 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
       if (timer === proposer.SILENCE_TIMER) proposer.onSilence(r);
       if (timer === HAND_OVER_TIMER) proposer.handOver(r);
     },
+    remind: (leader) => r.send(leader, r.sign({ kind: "alive", ballot: r.promised, executed: r.lastExecuted })),
     advance: () => advance(r),
     join(ballot) {
       // While this replica abstained, it kept the proposed values only in memory.
@@ -78,7 +79,7 @@ function reasonToDrop(r: PaxosState, from: ReplicaId, message: PaxosMessage): Pa
 /** A follower needs frequent ticks only to catch up, or to help another replica to do so. */
 function mayDoze(r: PaxosState): boolean {
   const isFollower = r.leading === null && r.candidacy === null;
-  return r.config.rests === true && isFollower && r.answered.size === 0 && !catchUp.isBehind(r);
+  return isFollower && r.answered.size === 0 && !catchUp.isBehind(r);
 }
 
 function startTick(r: PaxosState): void {

@@ -215,7 +215,7 @@ export function executeNext(r: ReplicaState): boolean {
   if (hasPrepared && view === r.view) {
     r.viewTimer.executed += requests.length;
     // If the batch has run out of steps, some of its late requests were not executed, and will count again.
-    r.viewTimer.late += r.config.handlesLoad ? Math.min(late, requests.length) : late;
+    r.viewTimer.late += Math.min(late, requests.length);
     noteLeftOut(r, slot, batch, outcome);
   }
   r.emit({ kind: "executed", seq, view, digest: batch.digest, ...outcome });

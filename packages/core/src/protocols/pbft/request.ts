@@ -3,7 +3,7 @@ import type { Signed } from "../../base/messages.js";
 import { mayAnswerAgain } from "../../runtime/recovery/budget.js";
 import { joinerIn } from "../../runtime/replication/epochs.js";
 import { requestKey } from "../../runtime/replication/request-pool.js";
-import { answerAgain, asksForReply, relayerOf, reply, whyEnded } from "../../runtime/replication/requests.js";
+import { answerAgain, relayerOf, reply, whyEnded } from "../../runtime/replication/requests.js";
 import { StepBudget } from "../../state/service.js";
 import { callService } from "../../state/service-calls.js";
 import { ReadOnlyStore } from "../../state/store/store.js";
@@ -36,7 +36,8 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
   if (r.pool.full(signed, relayedBy)) return "client-window-full";
   const joiner = joinerIn(request);
   if (joiner !== null && !r.joins.allow(r.state, joiner, request)) return "joined-recently";
-  r.pool.add(signed, relayedBy, asksForReply(r, r.isPrimary));
+  // A primary gets every request. So only `repliers`, or a second copy, shows that the client wants its reply.
+  r.pool.add(signed, relayedBy, !r.isPrimary);
   relayToPrimary(r, signed);
   return null;
 }

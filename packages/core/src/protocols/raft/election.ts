@@ -10,12 +10,21 @@ import { Progress, type RaftState } from "./state.js";
 
 export const ELECTION_TIMER = "election";
 
-/** §5.2: election timeouts are random. */
+/**
+ * §5.2: election timeouts are random. They also double with each election, because links can be slow. But a bad network
+ * causes elections too, and the cluster must not wait that long once the network has healed. So the whole timeout is
+ * only for waiting on a leader, or on the candidate that has this replica's vote. Otherwise, the timeout doubles only
+ * with the elections that this replica has lost since it last knew a leader.
+ */
 export function setElectionTimer(r: RaftState): void {
-  if (!r.timerIsDue) return;
+  const awaitsAnother = r.leader !== null || (r.votedFor !== null && r.votedFor !== r.self);
+  const doublings = awaitsAnother ? r.backoff.doublings : Math.min(r.backoff.doublings, r.lostElections);
+  if (!r.timerIsDue && doublings >= r.timedDoublings) return;
   r.timerIsDue = false;
-  if (r.isLeader || r.standing !== "voting") return r.emit({ kind: "cancel-timer", timer: ELECTION_TIMER });
-  const drawnMs = r.backoff.drawMs(r.config.viewChangeTimeoutMs, r.self, r.term, r.ports);
+  const isTimed = !r.isLeader && r.standing === "voting";
+  r.timedDoublings = isTimed ? doublings : 0;
+  if (!isTimed) return r.emit({ kind: "cancel-timer", timer: ELECTION_TIMER });
+  const drawnMs = r.backoff.drawMs(r.config.viewChangeTimeoutMs, r.self, r.term, r.ports, doublings);
   // A new cluster has no leader yet, so its replicas start elections soon, one after the other.
   const isNew = r.term === r.firstView && r.log.lastIndex === startOf(r.config);
   const place = (r.self - (r.term % r.config.replicas) + r.config.replicas) % r.config.replicas;
@@ -23,11 +32,25 @@ export function setElectionTimer(r: RaftState): void {
   r.emit({ kind: "start-timer", timer: ELECTION_TIMER, delayMs });
 }
 
-/** §5.2: a follower that hears from no leader starts an election in the next term. */
+/**
+ * §5.2: a follower that hears from no leader starts an election in the next term, and so does a candidate that has not
+ * won. Unlike in the paper, a candidate keeps its term until a majority has answered, because it could not win a later
+ * term either. It only repeats its requests (§5.1). So neither its term nor its timeout grows during an outage.
+ */
 export function onElectionTimer(r: RaftState): void {
   if (r.isLeader || r.standing !== "voting") return;
+  if (r.role.kind === "candidate") {
+    if (r.role.answered.size < r.system.quorum) return askAgain(r, r.role.answered);
+    r.lostElections += 1;
+  }
   const because = viewReasonText(r.leader === null ? { kind: "nobody-elected" } : { kind: "leader-silent", replica: r.leader });
   startElection(r, (r.term + 1) as Term, because);
+}
+
+function askAgain(r: RaftState, answered: ReadonlySet<ReplicaId>): void {
+  const request = r.sign(requestVote(r));
+  for (const id of r.others) if (!answered.has(id)) r.send(id, request);
+  r.timerIsDue = true;
 }
 
 /**
@@ -64,7 +87,7 @@ export function handOver(r: RaftState): void {
 function startElection(r: RaftState, term: Term, because: string): void {
   if (r.isReserved(term, r.term)) return;
   r.setTerm(term, r.self);
-  r.role = { kind: "candidate", votes: new Set([r.self]) };
+  r.role = { kind: "candidate", votes: new Set([r.self]), answered: new Set([r.self]) };
   r.backoff.countAttempt();
   r.timerIsDue = true;
   r.emit({ kind: "view-change-started", view: r.term, because });
@@ -84,8 +107,9 @@ function requestVote({ term, log }: RaftState): RequestVote {
 export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVote): null {
   const free = r.votedFor === null || r.votedFor === from;
   const granted = message.term === r.term && free && r.standing !== "lost-votes" && isUpToDate(r, message);
-  if (granted) {
-    if (r.votedFor === null) r.setTerm(r.term, from);
+  // Only the first grant restarts the timer. Otherwise, a candidate that hears nothing would prevent other elections.
+  if (granted && r.votedFor === null) {
+    r.setTerm(r.term, from);
     r.timerIsDue = true;
   }
   r.send(from, r.sign({ kind: "vote", term: r.term, granted }));
@@ -101,6 +125,7 @@ function isUpToDate(r: RaftState, { lastLogTerm, lastLogIndex }: RequestVote): b
 export function onVote(r: RaftState, from: ReplicaId, message: Vote): RaftDropReason | null {
   if (message.term < r.term) return "old-term";
   if (r.role.kind !== "candidate") return "not-asked-for";
+  r.role.answered.add(from);
   if (!message.granted) return null;
   r.role.votes.add(from);
   winWithMajority(r);
@@ -117,6 +142,7 @@ function winWithMajority(r: RaftState): void {
   const followers = new Map(r.others.map((id) => [id, new Progress((r.log.lastIndex + 1) as Index)]));
   r.role = { kind: "leader", followers, patienceMs: r.backoff.longestMs(r.config.viewChangeTimeoutMs), isLeaving: false };
   r.leader = r.self;
+  r.lostElections = 0;
   r.pool.clear();
   r.timerIsDue = true;
   r.emit({ kind: "view-entered", view: r.term, primary: r.self });

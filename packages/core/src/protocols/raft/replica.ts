@@ -8,7 +8,7 @@ import { inspect } from "./describe.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import * as election from "./election.js";
 import { type RaftMessage, raftCodec, recordCodec, type ServerMessage, type Term } from "./messages.js";
-import { advanceLog, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.js";
+import { advanceLog, answer, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.js";
 import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.js";
 import { RaftState } from "./state.js";
 import { recover, restate } from "./storage.js";
@@ -25,6 +25,7 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
       if (timer === HEARTBEAT_TIMER) onHeartbeatTimer(r);
       if (timer === HAND_OVER_TIMER && r.role.kind === "leader") r.role.isLeaving = true;
     },
+    remind: (leader) => answer(r, leader, true, r.commitIndex),
     advance: () => advance(r),
     join(term) {
       // This replica lost its disk, so the leader ignores its acknowledgements in this term (`Progress.counts`).
@@ -66,6 +67,7 @@ function followLeader(r: RaftState, from: ReplicaId, { term }: ServerMessage): R
   r.timerIsDue = true;
   if (r.leader === null) r.emit({ kind: "view-entered", view: r.term, primary: from });
   r.leader = from;
+  r.lostElections = 0;
   r.backoff.heartbeat();
   return null;
 }

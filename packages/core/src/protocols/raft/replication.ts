@@ -179,7 +179,7 @@ export function refuse(r: RaftState, to: ReplicaId): RaftDropReason {
   return "old-term";
 }
 
-function answer(r: RaftState, to: ReplicaId, success: boolean, index: Index): void {
+export function answer(r: RaftState, to: ReplicaId, success: boolean, index: Index): void {
   const digest = r.log.entry(index)?.value.digest ?? null;
   // A replica that lost its disk might contradict its earlier answers, so it does not count towards a majority.
   r.send(to, r.sign({ kind: "appended", term: r.term, success, index, digest, counts: r.standing !== "lost-votes" }));

@@ -122,7 +122,14 @@ interface Leader {
 
 const NO_FOLLOWERS: Leader["followers"] = new Map();
 
-type Role = Readonly<{ kind: "follower" } | { kind: "candidate"; votes: Set<ReplicaId> }> | Leader;
+interface Candidate {
+  readonly kind: "candidate";
+  readonly votes: Set<ReplicaId>;
+  /** The replicas that have granted or refused their vote in this term. */
+  readonly answered: Set<ReplicaId>;
+}
+
+type Role = { readonly kind: "follower" } | Candidate | Leader;
 
 export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   /** currentTerm and votedFor in figure 2. */
@@ -136,6 +143,10 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   incoming: Incoming | null = null;
   /** True if the election timer must restart at the end of this step. */
   timerIsDue = false;
+  /** How often the timeout of the running election timer was doubled. */
+  timedDoublings = 0;
+  /** The elections that this replica has lost since it last knew a leader, although a majority had answered. */
+  lostElections = 0;
 
   get isLeader(): boolean {
     return this.role.kind === "leader";
@@ -167,8 +178,10 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   /** §5.1: becomes a follower in `term`. */
   stepDown(term: Term): void {
     if (term > this.term) this.setTerm(term, null);
-    if (this.role.kind !== "follower") this.timerIsDue = true;
-    if (this.role.kind === "leader") this.pool.clear();
+    if (this.role.kind === "leader") {
+      this.timerIsDue = true;
+      this.pool.clear();
+    }
     this.role = { kind: "follower" };
   }
 }

@@ -17,6 +17,8 @@ interface Rules<M extends MessageBase, R extends MessageBase> {
   onMessage(from: ReplicaId, signed: Signed<M>): string | null;
   /** `timer` is null when the replica starts. */
   onTimer(timer: string | null): void;
+  /** Repeats this follower's answer to a heartbeat. */
+  remind(leader: ReplicaId): void;
   /** Takes every possible step. */
   advance(): void;
   /** Lets a replica that has lost its votes vote again, from `view` on. Without `join`, it never votes again. */
@@ -45,10 +47,20 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     const reason = reasonToDrop(signer, message);
     if (reason !== null) return reason;
     if (via.role === "client" && !isLeader()) callers.add(via.id);
+    if (kind === "request" && via.role === "client") remindLeader();
     if (kind === "request") return onRequest(r, rules.leadership(), signed as Signed<Request>, via);
     if (kind === "fetch-session") return onFetchSession(r, message as FetchSession, via);
     if (via.role !== "replica" || via.id !== signer.id) return "relayed";
     return rules.onMessage(via.id, signed as Signed<M>);
+  }
+
+  /**
+   * A leader that has heard no majority falls silent (`speaksAsLeader`). If the links then heal, a follower with a long
+   * timeout would wait in vain for that leader. So the follower speaks first, as soon as a client needs an answer.
+   */
+  function remindLeader(): void {
+    const { leader } = rules.leadership();
+    if (!r.backoff.isShortest && leader !== null && leader !== r.self && r.standing === "voting") rules.remind(leader);
   }
 
   function onTimer(timer: string | null): void {
@@ -78,7 +90,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
       if (epoch.number > number) r.emit({ kind: "epoch-began", epoch: epoch.number, seq: epoch.start });
       if (rules.join !== undefined && regainVote(r as CrashState<never, TrustedAgain>, () => rules.join?.(r.firstView)))
         rules.advance();
-      if (r.config.resistsDelays && isLeader() && !wasLeader) {
+      if (isLeader() && !wasLeader) {
         announceLeader(r, rules.leadership().view, new Set([...callers, ...r.activeClients.all]));
         callers.clear();
       }

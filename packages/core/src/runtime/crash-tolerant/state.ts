@@ -56,6 +56,10 @@ export class ElectionBackoff {
     return this.#attempts === 0;
   }
 
+  get doublings(): number {
+    return this.#attempts;
+  }
+
   countAttempt(): void {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
   }
@@ -80,9 +84,9 @@ export class ElectionBackoff {
     if (this.#attempts === 0) this.#mistakes = 0;
   }
 
-  drawMs(baseMs: number, self: ReplicaId, view: View, { hash }: Pick<Ports, "hash">): number {
+  drawMs(baseMs: number, self: ReplicaId, view: View, { hash }: Pick<Ports, "hash">, doublings = this.#attempts): number {
     this.#draws += 1;
-    const shortest = baseMs * 2 ** this.#attempts;
+    const shortest = baseMs * 2 ** doublings;
     const drawn = hash(encodeWire([self, wireInteger(view), this.#draws]));
     const fraction = Number.parseInt(drawn.slice(0, 8), 16) / 2 ** 32;
     return shortest + Math.floor(shortest * fraction);
@@ -165,7 +169,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     this.#idle = { view, last, intervals: isIdle ? this.#idle.intervals + 1 : 0 };
     const hasTime = 2 * this.heartbeatMs <= this.config.viewChangeTimeoutMs / 3;
     // Timeouts that an election has doubled shrink with the number of heartbeats.
-    return this.config.rests === true && hasTime && this.backoff.isShortest && this.#idle.intervals >= IDLE_HEARTBEATS;
+    return hasTime && this.backoff.isShortest && this.#idle.intervals >= IDLE_HEARTBEATS;
   }
 
   /**

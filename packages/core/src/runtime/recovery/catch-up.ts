@@ -1,6 +1,4 @@
-import { bytesEqual } from "../../base/bytes.js";
 import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
 import type { Input } from "../machine.js";
 import { answerBytes } from "../replication/config.js";
 import { wantsToJoin } from "../replication/joining.js";
@@ -12,7 +10,6 @@ import type { Checkpointing, Decided, Reported } from "./replica.js";
 
 /** The most batches in one answer. */
 export const ANSWER_SLOTS_MAX = 32;
-const QUIET_INTERVALS = 4;
 
 /**
  * TOCS '02 §5.2: each replica regularly reports its progress in a status, and the other replicas send what it lacks.
@@ -21,7 +18,6 @@ const QUIET_INTERVALS = 4;
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
   r.reports.answered.clear();
   const isWaiting = isBusy || r.standing !== "voting" || r.pool.size > 0;
-  if (!r.config.rests) return reportWithoutRest(r, isWaiting, status);
   if (isWaiting || waitsForCheckpoint(r)) r.resting.tellAll();
   const receivers = r.resting.receivers(status.payload, r.heard);
   if (receivers.length === r.system.replicas - 1) r.broadcast(status as never);
@@ -33,7 +29,6 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
  * @param isCounting true if the protocol waits for a number of status intervals to pass
  */
 export function paceStatusTimer(r: Checkpointing, input: Input, timer: string, isCounting = false): void {
-  if (!r.config.rests) return;
   const hasFired = input.kind === "timer-fired" && input.timer === timer;
   const intervals = hasFired
     ? r.resting.doze(isCounting || r.joins.isCounting || wantsToJoin(r))
@@ -44,17 +39,6 @@ export function paceStatusTimer(r: Checkpointing, input: Input, timer: string, i
 /** All replicas can have the same status, and still lack each other's checkpoint messages. */
 function waitsForCheckpoint({ catchUp, checkpointVotes, self }: Checkpointing): boolean {
   return catchUp.ahead !== null || [...checkpointVotes.values()].some((votes) => votes.has(self));
-}
-
-/** The rule of releases up to 0.6.0, on which their transcripts depend. */
-function reportWithoutRest(r: Checkpointing, isWaiting: boolean, status: Signed): void {
-  const { reports } = r;
-  const others = [...r.heard.values()];
-  const agree = others.length === r.system.replicas - 1 && others.every(({ payload }) => bytesEqual(payload, status.payload));
-  reports.silentFor += 1;
-  if (!isWaiting && agree && reports.silentFor < QUIET_INTERVALS) return;
-  reports.silentFor = 0;
-  r.broadcast(status as never);
 }
 
 /**

@@ -128,7 +128,6 @@ export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): voi
   r.stableIsNew = true;
   r.catchUp.noteAdopted(seq);
   if (r.reached !== null && r.reached.seq <= seq) r.reached = null;
-  if (!r.config.handlesLoad) r.checksAlone = { until: 0, span: 0 };
   r.rules.discard(checkpoint);
   for (const each of r.checkpointVotes.keys()) if (each <= seq) r.checkpointVotes.delete(each);
   const lent = new Set([...r.offered.lent.values()].map((each) => each.seq));

@@ -52,7 +52,6 @@ export class Offered<D extends Decided = Decided> {
 }
 
 class Reports {
-  silentFor = 0;
   /** Each replica gets one answer to its status per interval. */
   readonly answered = new Set<ReplicaId>();
   /** This replica's progress at each of the last status intervals, latest first. */

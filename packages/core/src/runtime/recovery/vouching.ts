@@ -49,14 +49,13 @@ export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Ba
  * Too few replicas have voted in time, so this replica checks the next batches itself. On a busy host, a single late
  * vote is normal, so it does that for only a few batches. Their number doubles with each late vote, up to the
  * checkpoint interval, so a silent voter soon causes only one wait in each interval.
- * Without `handlesLoad`, the replica checks until its next stable checkpoint.
  */
 export function noteLateVouchers(r: Checkpointing): void {
-  const { handlesLoad, checkpointInterval } = r.config;
+  const { checkpointInterval } = r.config;
   const timelyBatches = Math.max(0, r.lastExecuted - r.checksAlone.until);
   const remembered = Math.floor(r.checksAlone.span / 2 ** Math.floor(timelyBatches / SPAN.halvedAfter));
   const span = Math.min(Math.max(SPAN.first, 2 * remembered), checkpointInterval);
-  r.checksAlone = handlesLoad ? { until: r.lastExecuted + span, span } : { until: Number.MAX_SAFE_INTEGER, span: 0 };
+  r.checksAlone = { until: r.lastExecuted + span, span };
 }
 
 export function areEnoughVouchers(r: Checkpointing, proposer: number, { digest }: Batch, votes: Iterable<Vote>): boolean {

@@ -31,8 +31,6 @@ export interface CallLimits extends BatchLimits {
 
 /** What the next request may contain. */
 export interface Choice<C> {
-  /** If false, each call travels alone. */
-  readonly canShare?: boolean;
   readonly callsMax?: number;
   /** The request ends before the first call that this refuses. */
   readonly accepts?: (call: C) => boolean;
@@ -103,12 +101,12 @@ export class CallQueue<C extends Call> {
   }
 
   /** True if the next request should be sent now. */
-  isDue(canShare = true): boolean {
+  isDue(): boolean {
     const { eagerRequests, requestsMax } = this.#limits;
     if (this.isEmpty || this.#requests.size >= requestsMax) return false;
     if (this.#requests.size < eagerRequests) return true;
     const sentCalls = sum([...this.#requests], ({ calls }) => calls.length);
-    return sentCalls < SENT_CALLS_MAX && this.#choose({ canShare }).isFull;
+    return sentCalls < SENT_CALLS_MAX && this.#choose({}).isFull;
   }
 
   /** Makes the next request. Send it at once, and later call `answered` or `failed`. */
@@ -152,12 +150,12 @@ export class CallQueue<C extends Call> {
   }
 
   /** No call passes another. A request is full if no call that is added later could join it. */
-  #choose({ canShare = true, callsMax: allowed = SHARED_MAX.calls, accepts = () => true }: Choice<C>): {
+  #choose({ callsMax: allowed = SHARED_MAX.calls, accepts = () => true }: Choice<C>): {
     calls: readonly C[];
     isFull: boolean;
   } {
     const calls: C[] = [];
-    let callsMax = canShare ? allowed : 1;
+    let callsMax = allowed;
     let bytes = 0;
     for (const [call, needs] of this.#inOrder()) {
       callsMax = Math.min(callsMax, needs.callsMax);

@@ -98,11 +98,11 @@ export class PreferredRepliers {
     if (!this.#preferring) return null;
     this.#left -= 1;
     if (this.#chosen?.primary === primary) return this.#chosen.replicas;
-    const { resistsDelays, replicas, answers, liars } = this.#rules;
+    const { replicas, answers, liars } = this.#rules;
     const fastestFirst = [...this.#fast].sort(([, a], [, b]) => b - a).map(([replica]) => replica);
-    const candidates = resistsDelays ? distinct([...fastestFirst, ...(range(replicas) as ReplicaId[])]) : fastestFirst;
+    const candidates = distinct([...fastestFirst, ...(range(replicas) as ReplicaId[])]);
     const ranked = primary === null ? candidates : this.#ranked(primary, without(candidates, primary));
-    this.#chosen = { primary, replicas: ascending(firstWith(this.#rules, ranked, resistsDelays ? answers + liars : answers)) };
+    this.#chosen = { primary, replicas: ascending(firstWith(this.#rules, ranked, answers + liars)) };
     return this.#chosen.replicas;
   }
 
@@ -111,8 +111,8 @@ export class PreferredRepliers {
    * check all requests (recovery/vouching.ts), so they come last.
    */
   #ranked(primary: ReplicaId, others: readonly ReplicaId[]): readonly ReplicaId[] {
-    const { handlesLoad, asks, replicas } = this.#rules;
-    if (!handlesLoad || asks !== "primary-of-view") return [primary, ...others];
+    const { asks, replicas } = this.#rules;
+    if (asks !== "primary-of-view") return [primary, ...others];
     const checking = others.filter((id) => id === (primary + 1) % replicas);
     return [...without(others, ...checking), ...checking, primary];
   }

@@ -27,9 +27,6 @@ export interface ClientConfig extends ClientRules {
   readonly window: number;
   /** How long the client waits before it sends a request to all replicas (§4.1). The wait doubles with each attempt. */
   readonly retryMs: number;
-  /** These two are as in `ReplicaConfig`. */
-  readonly handlesLoad?: boolean;
-  readonly resistsDelays?: boolean;
   readonly session: SessionId;
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
   readonly after: Timestamp | null;
@@ -63,11 +60,8 @@ export type ClientInput = Readonly<
   | { kind: "timer-fired"; timer: string }
   /** Switches the client to the next cluster, or to new settings. The client has no links to the replicas yet. */
   | { kind: "succeed"; rules: ClientRules; replicas: number; ports: Ports; reads?: ClientConfig["reads"] }
-  /**
-   * `hint` is the replica's view, from which the client guesses the primary.
-   * `predatesSharing` is true if the replica's release would report a shared request as one call.
-   */
-  | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null; predatesSharing?: boolean }
+  /** `hint` is the replica's view, from which the client guesses the primary. */
+  | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null }
 >;
 
 export type ClientEffect = Readonly<

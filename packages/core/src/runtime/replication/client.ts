@@ -9,7 +9,7 @@ import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
 import { announcedView } from "./new-leader.js";
 import { provenBeginning, type Successor } from "./reconfiguration-messages.js";
-import { isShared, isSharingSession, markedOldest, sessionAfter } from "./shared-request.js";
+import { isShared, markedOldest, sessionAfter } from "./shared-request.js";
 
 const SESSION_TIMER = "session";
 
@@ -39,9 +39,6 @@ export class Client {
   #all: readonly ReplicaId[];
   readonly #linksUp = new Set<ReplicaId>();
   readonly #views = new Map<ReplicaId, number>();
-  /** What each replica said when its link last came up. */
-  readonly #predatesSharing = new Map<ReplicaId, boolean>();
-  #areAllSharing = false;
   #view = 0 as View;
   #preferred: PreferredRepliers;
   #session: SessionId;
@@ -88,11 +85,6 @@ export class Client {
   get canSubmit(): boolean {
     if (!this.hasSession) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
-  }
-
-  /** True if the replicas report a shared request call by call. One that was never reached doesn't prevent that. */
-  get canShare(): boolean {
-    return isSharingSession(this.#session) && this.#areAllSharing;
   }
 
   /** The requests that the client still resends, oldest first. Their calls might have ended long ago. */
@@ -216,9 +208,8 @@ export class Client {
     this.#preferred = new PreferredRepliers(this.#config);
     this.#answered = null;
     this.#wasLatestResent = false;
-    this.#areAllSharing = false;
     this.#view = 0 as View;
-    for (const known of [this.#linksUp, this.#views, this.#predatesSharing, this.#lastSessions]) known.clear();
+    for (const known of [this.#linksUp, this.#views, this.#lastSessions]) known.clear();
     for (const [timestamp, pending] of this.#pending) {
       if (pending.accepted !== null) {
         this.#pending.delete(timestamp);
@@ -279,7 +270,7 @@ export class Client {
     this.#noteView(from, view);
     if (this.#answered === null || view >= this.#answered.view) this.#answered = { replica: from, view };
     const leader = this.#primary();
-    if (!this.#config.resistsDelays || leader === null || leader === before || !this.#linksUp.has(leader)) return;
+    if (leader === null || leader === before || !this.#linksUp.has(leader)) return;
     for (const [other, pending] of this.#pending) {
       if (other === timestamp || pending.accepted !== null || pending.sentToAll || pending.isRedirected) continue;
       pending.isRedirected = true;
@@ -460,7 +451,7 @@ export class Client {
    * Other protocols skip that resend.
    */
   #seemsQueued({ resends, replies, answeredBefore, request }: Pending): boolean {
-    if (!this.#config.handlesLoad || resends > 0 || replies.size > 0) return false;
+    if (resends > 0 || replies.size > 0) return false;
     // Where each replica proposes, the chosen one might have stopped. Only a backlog justifies waiting for it.
     const hasProgress = this.#config.asks !== "one" && this.#lastAnswered > answeredBefore;
     // If a later request was answered first, this one was probably lost.
@@ -469,8 +460,8 @@ export class Client {
   }
 
   #nextRetryMs({ request, retryMs }: Pending): number {
-    const { handlesLoad, retryMs: firstMs } = this.#config;
-    const isLarge = handlesLoad && request.payload.length >= LARGE_BYTES;
+    const { retryMs: firstMs } = this.#config;
+    const isLarge = request.payload.length >= LARGE_BYTES;
     if (!this.#onlyLeaderReplies) return Math.min((isLarge ? 4 : 2) * retryMs, 8 * firstMs);
     // If only the leader keeps requests, a new leader learns of them only from their clients, and its news can be lost.
     // So the client retries often, unless the leader seems to be merely busy.
@@ -483,10 +474,7 @@ export class Client {
     return sum(older, ({ request }) => request.payload.length) <= RESENT_BYTES_MAX;
   }
 
-  #onLinkUp({ replica, hint, predatesSharing = false }: Extract<ClientInput, { kind: "link" }>): void {
-    this.#predatesSharing.set(replica, predatesSharing);
-    const hasMetQuorum = stakeOf(this.#config, this.#predatesSharing.keys()) >= this.#config.quorum;
-    this.#areAllSharing = hasMetQuorum && ![...this.#predatesSharing.values()].includes(true);
+  #onLinkUp({ replica, hint }: Extract<ClientInput, { kind: "link" }>): void {
     this.#sessionTries = 0;
     this.#linksUp.add(replica);
     if (hint !== null) this.#noteView(replica, hint);

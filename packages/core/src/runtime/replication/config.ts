@@ -19,21 +19,6 @@ export interface ReplicaConfig extends Staked {
   readonly statusIntervalMs: number;
   /** Only for a classic: the length of a synchronous round. */
   readonly roundMs?: number;
-  /**
-   * True if an idle replica sends only the statuses and heartbeats that others need (docs/adr/0120). Real replicas do.
-   * A transcript of an earlier release lacks this setting, because it must lead to the same run as it did then.
-   */
-  readonly rests?: boolean;
-  /**
-   * True if the replica follows the rules that save work under load (docs/adr/0200). Real replicas do.
-   * Transcripts up to release 0.11.0 lack this setting, for the same reason as with `rests`.
-   */
-  readonly handlesLoad?: boolean;
-  /**
-   * True if the replica follows the rules that keep a liar or a dead leader from delaying a client (docs/adr/0201).
-   * Real replicas do. Transcripts up to release 0.12.0 lack this setting, for the same reason as with `rests`.
-   */
-  readonly resistsDelays?: boolean;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
   readonly batchOperationsMax: number;

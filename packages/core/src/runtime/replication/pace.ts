@@ -31,7 +31,7 @@ const SHARE = {
   totalBytes: 2 << 20,
   /** Up to the share, the window grows by this factor in a round trip, because a first count can be too low. */
   growth: 8,
-  /** Replicas of earlier releases don't count their clients. A cluster has this many identities by default. */
+  /** Until replicas have reported their load, all of a default cluster's identities count as active. */
   unknownClients: 32,
   /**
    * A leader loses its view once the backups have seen a request wait for four view timeouts. They might see less than

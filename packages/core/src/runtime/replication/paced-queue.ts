@@ -76,8 +76,8 @@ export class PacedQueue<C extends TimedCall> {
     return this.#queue.giveUpWhile((call) => !this.#hasTime(call, nowMs));
   }
 
-  isDue(canShare = true): boolean {
-    return this.#pace.hasRoom && this.#queue.isDue(canShare);
+  isDue(): boolean {
+    return this.#pace.hasRoom && this.#queue.isDue();
   }
 
   /** The request counts until `answered` or `failed`, even if its calls end, because the client still resends it. */

@@ -296,7 +296,7 @@ export class RequestPool {
    * is overtaken, every second batch has the oldest requests.
    */
   #isOvertaken(waiting: Waiting | undefined): boolean {
-    return this.#config.handlesLoad === true && waiting !== undefined && waiting.arrival <= this.#arrivals - this.size;
+    return waiting !== undefined && waiting.arrival <= this.#arrivals - this.size;
   }
 
   *#notProposed(): IterableIterator<Waiting> {

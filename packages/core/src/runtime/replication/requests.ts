@@ -61,7 +61,7 @@ export function onFetchSession(r: AnyReplica, { client }: FetchSession, via: Pri
 }
 
 export function reply(r: AnyReplica, view: View, { client, session }: Place, executed: CachedReply, ordered = true): void {
-  const load = r.config.resistsDelays && ordered ? r.activeClients.attachmentFor(client) : null;
+  const load = ordered ? r.activeClients.attachmentFor(client) : null;
   r.reply(client, { kind: "reply", view, client, session, ordered, ...executed }, load);
 }
 
@@ -72,18 +72,13 @@ export function reply(r: AnyReplica, view: View, { client, session }: Place, exe
 const SMALL_BATCH = { requests: 4, bytes: 128 << 10 } as const;
 
 export function repliedTo(
-  r: Pick<AnyReplica, "self" | "pool" | "config">,
+  r: Pick<AnyReplica, "self" | "pool">,
   { commands, bytes }: { readonly commands: readonly Request[]; readonly bytes: Uint8Array },
 ): ReadonlySet<Request> {
   const isAnswered = (request: Request) =>
     request.repliers === null || request.repliers.includes(r.self) || r.pool.get(requestKey(request))?.fromClient;
-  const isLarge = commands.length > SMALL_BATCH.requests || (r.config.handlesLoad && bytes.length > SMALL_BATCH.bytes);
+  const isLarge = commands.length > SMALL_BATCH.requests || bytes.length > SMALL_BATCH.bytes;
   return new Set(isLarge ? commands.filter(isAnswered) : commands);
-}
-
-/** A primary gets every request. So only `repliers`, or a second copy, shows that the client wants its reply. */
-export function asksForReply({ config }: Pick<AnyReplica, "config">, isPrimary: boolean): boolean {
-  return !isPrimary || !config.handlesLoad;
 }
 
 export function reasonToDropRequest(r: AnyReplica, from: Principal, request: Request | FetchSession) {
@@ -95,7 +90,7 @@ export function reasonToDropRequest(r: AnyReplica, from: Principal, request: Req
  * requests that arrive are such copies. A replica that would forward the copy must not call this function.
  */
 export function whyNotPooled(r: AnyReplica, message: MessageBase, arrival: Arrival | undefined) {
-  if (!r.config.handlesLoad || arrival === undefined || message.kind !== "request") return null;
+  if (arrival === undefined || message.kind !== "request") return null;
   const request = message as Request;
   if (request.readOnly || joinerIn(request) !== null || r.state.clients.isPast(request)) return null;
   const { via, payload } = arrival;
@@ -130,7 +125,9 @@ export function onRequest(r: AnyReplica, leadership: Leadership, received: Signe
   const key = requestKey(signed.message);
   const known = r.pool.get(key);
   if (known === undefined && r.pool.full(signed, relayedBy)) return "client-window-full";
-  if (known === undefined) r.pool.add(signed, relayedBy, !asksAll && asksForReply(r, allKeep && leader === r.self));
+  // A primary gets every request. So only `repliers`, or a second copy, shows that the client wants its reply.
+  const isPrimary = allKeep && leader === r.self;
+  if (known === undefined) r.pool.add(signed, relayedBy, !asksAll && !isPrimary);
   else known.fromClient ||= relayedBy === null;
   // Forwarding every copy would let a client flood the leader through all followers.
   if (leader !== null && leader !== r.self && r.pool.mayForward(key, leader)) r.send(leader, known?.request ?? signed);
@@ -166,7 +163,7 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
     const { client, timestamp, operations } = request;
     const reply: CachedReply = { timestamp, seq, results };
     clients.record(request, reply);
-    if (r.config.resistsDelays) r.activeClients.noteExecuted(client, seq, bytesOfRequest(operations) + bytesOfAnswer(results));
+    r.activeClients.noteExecuted(client, seq, bytesOfRequest(operations) + bytesOfAnswer(results));
     executed.push({ client, timestamp, operations, results, ...(isShared(request) && { shared: true }) });
     onExecuted(request, reply);
   };

@@ -18,7 +18,7 @@ export function sharingSession(number: number): SessionId {
   return (SESSIONS + number) as SessionId;
 }
 
-export function isSharingSession(session: SessionId): boolean {
+function isSharingSession(session: SessionId): boolean {
   return session >= SESSIONS;
 }
 

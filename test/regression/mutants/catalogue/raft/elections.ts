@@ -58,7 +58,8 @@ export const RAFT_ELECTIONS = mutantsOf("raft", [
     what: "gives all replicas the same election timeout",
     breaks: {
       ElectionBackoff: {
-        drawMs: (drawMs) => (backoff, baseMs, self, term) => drawMs(backoff, baseMs, self, term, { hash: () => "0" }),
+        drawMs: (drawMs) => (backoff, baseMs, self, term, _ports, doublings) =>
+          drawMs(backoff, baseMs, self, term, { hash: () => "0" }, doublings),
       },
     },
   },

@@ -46,12 +46,11 @@ function timeoutMs({ config, viewTimer }: ReplicaState): number {
 /**
  * Rule 1. As in §4.4, the timer starts again when a request that waits here is executed. Requests reach the replicas in
  * different orders, so a busy primary can serve this replica's oldest request last. Rule 2 limits that wait.
- * Without `handlesLoad`, only the execution of the oldest request counts.
  */
 export function adjustTimer(r: ReplicaState): void {
   if (!isBehind(r)) r.viewTimer.wasUpToDate = true;
   const wanted = waitsFor(r);
-  const hasProgress = r.config.handlesLoad === true && r.inView && r.pool.removed > r.viewTimer.removedAtStart;
+  const hasProgress = r.inView && r.pool.removed > r.viewTimer.removedAtStart;
   const runsOn = r.viewTimer.timedIn === r.view && !hasProgress;
   if (wanted === r.viewTimer.timedFor && (wanted === null || runsOn)) return;
   r.viewTimer.timedFor = wanted;
@@ -136,7 +135,7 @@ function tooSlow(r: ReplicaState): string | null {
     return null;
   }
   // Under a backlog, one pause of a correct primary, such as for its disk, makes all waiting requests late.
-  if (r.config.handlesLoad && !r.pool.hasStalledAgain) return null;
+  if (!r.pool.hasStalledAgain) return null;
   viewTimer.slowPrimaries += 1;
   return viewReasonText({ kind: "slow-primary", replica: r.primary, late, all: executed });
 }
@@ -153,7 +152,7 @@ function tooSlow(r: ReplicaState): string | null {
  */
 export function noteLeftOut(r: ReplicaState, { seq, proposedIn }: Slot, batch: Batch, { requests }: BatchOutcome): void {
   const { config, viewTimer, pool } = r;
-  if (!config.resistsDelays || r.isPrimary || pool.size === 0) return;
+  if (r.isPrimary || pool.size === 0) return;
   const next = r.log.peek((seq + config.pipelineDepth) as SeqNum);
   if (next?.proposedIn) next.proposedIn = { ...next.proposedIn, hadRoomIn: pool.intervals };
   if (proposedIn?.view !== r.view) return;

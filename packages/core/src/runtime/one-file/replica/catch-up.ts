@@ -132,8 +132,7 @@ export function onExecutedBatch(r: RuntimeState, { message }: Signed<ExecutedBat
   witnesses.askedFor = next;
   const ahead = [...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted >= next ? id : []));
   // After a partition or a restart, the statuses of the other replicas are still to come.
-  // Without `rests`, a replica waits for them, because the transcripts of releases up to 0.6.0 depend on that.
-  const perhapsAhead = r.config.rests ? without(quickestFirst(r), ...ahead) : [];
+  const perhapsAhead = without(quickestFirst(r), ...ahead);
   const others = [...ahead, ...perhapsAhead].filter((id) => !witnesses.has(id, next));
   const missing = moreThanFaulty(r.config) - stakeOfOne(r.system, from);
   // If these don't all answer, `driveCatchUp` asks the other replicas in turn.
