@@ -85,6 +85,12 @@ export const PINNED: ReadonlyMap<string, Pins> = new Map<string, Pins>([
   ["lost-disk-forgotten", { changes: 3, f: 1, liars: 0, wipes: 1 }],
   ["pbft-page-commits-after-view-change", { like: 77 }],
   ["questions-are-remembered", { scene: "excess", liars: 1, behaviour: "flood" }],
+  // This bug needs a primary that passes over one client for as long as the backups let it.
+  ["any-execution-restarts-timer", { scene: "starvation" }],
+  // This bug needs a crash between two changes to the disk, just when a checkpoint has become stable.
+  ["log-removes-segments-before-saving", { f: 1, liars: 0, ambushes: 200, checkpoint: 1, compact: true }],
+  // This bug needs more busy clients than a batch has room for.
+  ["paxos-batches-in-order-of-client", { ...CALM, clients: 3, batch: 1, pipeline: 1, healed: "busy", requests: 8 }],
   ["timer-not-reset", BUSY],
   ["busy-is-slow", BUSY],
   ["named-repliers-alone", CROWD],

@@ -61,6 +61,7 @@ export const PAXOS_LOG = mutantsOf("multipaxos", [
       "Clients with low ids always have more requests waiting than fit into the batches. A client with a higher id is never served, however long it waits (fairness, liveness).",
     breaks: {
       RequestPool: {
+        _isOvertaken: () => () => false,
         _inTurns: () => (pool) =>
           [...pool._notProposed()].sort(
             ({ request: { message: a } }, { request: { message: b } }) => a.client - b.client || a.timestamp - b.timestamp,

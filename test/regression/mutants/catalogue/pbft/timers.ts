@@ -60,7 +60,7 @@ export const PBFT_TIMERS = mutantsOf("pbft", [
     name: "busy-is-slow",
     section: "§4.5 (we differ)",
     what: "blames an overloaded primary for slow requests",
-    breaks: { isIdle: (isIdle) => (r) => isIdle(r) || true },
+    breaks: { isIdle: (isIdle) => (r) => isIdle(r) || true, RequestPool: { hasStalledAgain: () => () => true } },
   },
   {
     name: "joins-highest-view",
