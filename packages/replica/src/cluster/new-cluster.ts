@@ -83,6 +83,9 @@ const DEFAULTS = {
   timeouts: DEFAULT_TIMEOUTS,
   limits: DEFAULT_LIMITS,
 } as const;
+/** With room for only four large values, the votes and syncs of a batch would cost more than its bytes. */
+const PBFT_LIMITS = { ...DEFAULT_LIMITS, batchBytesMax: 1 << 20 };
+
 type Chosen = keyof typeof DEFAULTS;
 
 export interface NewClusterOptions extends Settings<Chosen>, Staked {
@@ -228,6 +231,7 @@ function planOf(options: Omit<NewClusterOptions, "faults">) {
   const { service, initial = null, clients = CLIENTS } = options;
   const settings = {
     ...DEFAULTS,
+    ...((options.protocol ?? DEFAULT_PROTOCOL) === "pbft" && { limits: PBFT_LIMITS }),
     ...given(options, Object.keys(DEFAULTS) as Chosen[]),
     ...serviceFields(options),
     ...stakesField(options),
