@@ -29,8 +29,7 @@ describe("a hunt with many clients", () => {
   const hunted = seeds(3, 9);
 
   it(`finds no violation in ${hunted.length} runs`, () => {
-    // Among seven replicas, a client names five as its repliers.
-    const sizes = { f: 2, clients: 12, requests: 60, pipeline: 1, batch: 32, "batch-bytes": 8_192, steps: 0 };
+    const sizes = { clients: 12, requests: 120, pipeline: 1, batch: 32, "batch-bytes": 8_192, steps: 0 };
     const crowd = { ...sizes, trouble: 300, "delay-ms": 50, "timeout-ms": 600 };
     const pinned = Object.entries(crowd)
       .map(([name, value]) => `--set ${name}=${value}`)

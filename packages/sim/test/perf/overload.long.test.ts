@@ -73,7 +73,7 @@ describe("load alone never brings a simulated cluster down", () => {
       isUnpaced: true,
       ...LOADS["128 programs with large values"],
     });
-    expect(breaches.map((breach) => breach.split(":")[0])).to.include.members(["views", "copies", "overload"]);
+    expect(breaches.map((breach) => breach.split(":")[0])).to.include.members(["copies", "overload", "recovery"]);
   });
 
   it("PBFT keeps a primary that pauses once under a backlog, for less than the timeout", () => {
