@@ -50,15 +50,12 @@ describe("a protocol from bft new", () => {
     lab.reusesProcesses = false;
     await lab.ok("new", "protocol", "base");
     writeFileSync(join(lab.dir, "mine.mjs"), 'export { default } from "./base.js";\nlockd = 1;');
-    for (const command of [
-      ["sim", "run", "--seeds", "2", "--jobs", "2"],
-      ["up", "--detach"],
-    ]) {
-      const { code, stderr } = await lab.run(...command, "--protocol", "./mine.mjs");
-      expect(code, stderr).to.equal(0);
-      expect(stderr.match(/^warning.*/gm)).to.deep.equal([
-        "warning: mine.mjs:2:1: lockd is not declared; Node.js would throw an error here",
-      ]);
-    }
+    const mistake = "mine.mjs:2:1: lockd is not declared; Node.js would throw an error here";
+    const simulated = await lab.run("sim", "run", "--seeds", "2", "--jobs", "2", "--protocol", "./mine.mjs");
+    expect(simulated.code).to.equal(2);
+    expect(simulated.stderr).to.include(`error: ${mistake}`);
+    const { code, stderr } = await lab.run("up", "--detach", "--protocol", "./mine.mjs");
+    expect(code, stderr).to.equal(0);
+    expect(stderr.match(/^warning.*/gm)).to.deep.equal([`warning: ${mistake}`]);
   });
 });

@@ -101,11 +101,15 @@ describe("A command that runs a user's code", () => {
     expect(await end).to.equal("130 error: interrupted without a result, because the code of ./mine.js blocks or is very slow\n");
   });
 
-  it("warns once of what only simulated replicas share", async () => {
-    const top = 'Math.seen = 0; console.error("loaded");';
+  it("refuses what only simulated replicas share", async () => {
+    expect(await endOf(search(RUN, "Math.seen = 0;", ""))).to.match(
+      /^2 error: mine\.js:1:1: all simulated replicas share the changes to Math/,
+    );
+  });
+
+  it("prints the output of the top level once", async () => {
+    const top = 'console.error("loaded");';
     const lines = (await endOf(search([...RUN, "--set", "crashes=0"], top, ""))).slice(2).trimEnd().split("\n");
-    const warnings = lines.filter((line) => line.startsWith("warning")).map((line) => line.split(",")[0]);
-    expect(warnings).to.have.members(["warning: mine.js:1:1: all simulated replicas share the changes to Math"]);
     expect(
       lines.filter((line) => line === "loaded"),
       "once in each thread",

@@ -128,6 +128,24 @@ describe("a user's own service", () => {
     expect(await lab.value("vote ann")).to.equal("another");
   });
 
+  it("starts under another Node.js only if the log gives the same state, and after amnesia", async () => {
+    await lab.ok("up", "--detach", "--service", "./votes.js");
+    await lab.converge(IDS, (await lab.submit("vote ann")).seq);
+    await lab.ok("byzantine", "3", "amnesia");
+    const { pid } = await lab.status(3);
+    await lab.ok("byzantine", "3", "--off");
+    expect((await lab.status(3)).pid, "only a restart ends amnesia").not.to.equal(pid);
+    await lab.down();
+    const file = join(lab.cluster, "replica-1", "engine.json");
+    const noted = { ...JSON.parse(readFileSync(file, "utf8")), engine: "another" };
+    writeFileSync(file, JSON.stringify({ ...noted, state: "another" }));
+    expect((await lab.run("up", "--detach")).stderr).to.include("its log gives other results");
+    await lab.run("down");
+    writeFileSync(file, JSON.stringify(noted));
+    await lab.ok("up", "--detach");
+    await lab.converge(IDS, (await lab.submit("vote ann")).seq);
+  });
+
   it("if an operation throws or loops forever, the client gets an error and no replica crashes", async () => {
     writeFileSync(join(lab.dir, "mistakes.ts"), MISTAKES);
     const service = await buildUserService(join(lab.dir, "mistakes.ts"));

@@ -39,7 +39,7 @@ export { Interpreter, type Kinds, kindsOf } from "./runtime/one-file/replica/int
 export type { PackedCertificate, ProtocolMessage } from "./runtime/one-file/replica/messages.js";
 export { isRuntimeTimer } from "./runtime/one-file/replica/runtime.js";
 export { STATUS_TIMER, Timers, timerKind } from "./runtime/one-file/replica/timers.js";
-export { BATCH, CERTIFICATE, Certified, canonical, pack } from "./runtime/one-file/replica/values.js";
+export { BATCH, CERTIFICATE, Certified, canonical, frozen, pack } from "./runtime/one-file/replica/values.js";
 export { inOrder, mismatchIn } from "./runtime/one-file/table/check.js";
 export {
   type FieldType,
@@ -128,7 +128,7 @@ export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from 
 export { EXECUTION_VERSION, OPERATIONS_REVISION, SERVICES } from "./state/services/index.js";
 export { keyBytes, keyText, valueBytes, valueText } from "./state/services/kv/bytes.js";
 export { EXPIRING_KEY_LENGTH_MAX } from "./state/services/kv/deadlines.js";
-export { type KeysPage, type Multi, type MultiResults, multiText, readMulti } from "./state/services/kv/kv.js";
+export { type KeysPage, type Multi, type MultiResults, multiText, readMulti, SCANNED_MAX } from "./state/services/kv/kv.js";
 export { fitsInt64, isInt64 } from "./state/services/kv/strings.js";
 export { markedBy, markOf } from "./state/services/kv/watches.js";
 export { contentDigest, decodeNode, encodeLeaf, encodeNode, leavesOf, rootDigest, StoredLeaf } from "./state/store/merkle.js";

@@ -7,6 +7,7 @@ export type { Turn } from "./interface.js";
 export { addressOf, homeOfNode } from "./layout.js";
 export { fateOf, fateText, type ToldLie, toldText, wasAgreedTo } from "./lies/told.js";
 export { GUARDED } from "./process-groups.js";
+export { UNUSED_RELAYS } from "./supervisor/relays.js";
 export type { LieOutcome } from "./supervisor/tell-lie.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
 export { loadSystem, NODE_NAMES, requireOtherProgram, requireProgram } from "./system.js";

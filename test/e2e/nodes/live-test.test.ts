@@ -59,9 +59,18 @@ describe("bft test on real processes", function () {
     await lab.close();
   });
 
-  it("passes under the load of a command, and says what it has covered and what not", async () => {
+  it("says what it has covered under the load of a command, and doesn't pass without a fault that was named", async () => {
     const load = ["--load", 'printf "a$BFT_SEED=$BFT_CLIENT\\r\\n\\nb$BFT_SEED=$BFT_REPLICA"'];
-    const { live, notTried, tooShort } = await test(0, ...NODE, ...BRIEFLY, ...load, "--faults", "kill-all,lossy-link");
+    const { live, notTried, tooShort, obstacles } = await test(
+      2,
+      ...NODE,
+      ...BRIEFLY,
+      ...load,
+      "--faults",
+      "kill-all,lossy-link",
+    );
+    expect(obstacles).to.have.length(1);
+    expect(obstacles[0]).to.match(/^you asked for the fault lossy-link, but it never happened/);
     expect([live.episodes, live.faults["kill-all"], tooShort.unit]).to.eql([1, 1, "episodes"]);
     expect(live.requests).to.be.above(1);
     expect(notTried).to.include.members(["pause", "lossy-link"]).and.not.include("kill-all");

@@ -16,7 +16,7 @@ import { submitToClassic } from "../submit/classic.js";
 import { explainFailure, onInterrupt } from "../submit/failure.js";
 import { InputLines } from "../submit/input.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
-import { hintAbout, refuseSlips } from "../submit/mistyped.js";
+import { cutScanWarning, hintAbout, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
 import { race, refuseUnfitRace, reportRace } from "../submit/race.js";
 import { findingLines, outcomeLines, tooFewWarning, waitingText } from "../submit/submit.js";
@@ -104,7 +104,7 @@ export default folderCommand({
     const { accepted, failure, unanswered } = await running(cluster).submitAll(stream, async (outcome) => {
       isWaiting = false;
       const isFirst = answered++ === 0;
-      output.warn(input?.answered(outcome.results) ?? null);
+      output.warn(input?.answered(outcome.results) ?? null, cutScanWarning(cluster, outcome));
       // With standard input, asking the replicas after each line would take longer than the lines do.
       if (isFirst) standing = await standingOf(cluster);
       fork = standing.fork ?? fork;

@@ -85,7 +85,9 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
     auth === "macs" ? dim(`In this cluster, ${unsignedKinds(protocol)} carry no signatures, so they prove nothing.`) : [];
   if (proofs.length === 0)
     return [
-      [span("no replica is convicted", "good"), span(`: there is no contradiction in ${looked}`)],
+      messages === 0
+        ? [span("nothing was examined", "warn"), span(": no signed message is recorded")]
+        : [span("no replica is convicted", "good"), span(`: there is no contradiction in ${looked}`)],
       ...dim("A lie leaves proof if the liar signs two messages that contradict each other. Silence and delays leave none."),
       ...(trace === "off"
         ? dim(`The replicas record no messages; to change this: ${bft`down`}, then ${bft`up --trace full`}`)

@@ -15,6 +15,7 @@ import { hasManifest, MANIFEST, type Store } from "./store.js";
 import {
   type Cluster,
   comparedRows,
+  hadItsFaults,
   limitsOf,
   loadText,
   type Point,
@@ -72,7 +73,7 @@ export async function writeFiles(store: Store, within: string, { experiment, row
   if (live.length > 0) write("live.csv", csvOf(live, experiment));
   write("summary.md", summaryText({ experiment, rows, live }));
   for (const name of PLOTS.filter((each) => experiment.plots.includes(each))) {
-    const plot = plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM);
+    const plot = plotOf(name, experiment, { simulated: rows.filter(hadItsFaults), live: live.filter(hadItsFaults) }, COLUMN_MM);
     for (const format of PLOT_FORMATS) write(plotName(name, format), await plotFile(plot, format, COLUMN_MM));
   }
   return files;
@@ -89,8 +90,9 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
   const files = await writeFiles(store, "", { experiment, rows, live });
   for (const name of fileNamesOf(experiment)) rmSync(path.join(store.folder, SO_FAR, name), { force: true });
   orNull(() => rmdirSync(path.join(store.folder, SO_FAR)));
+  const limits = limitsOf(experiment, rows.filter(hadItsFaults));
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
-  output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits: limitsOf(experiment, rows) });
+  output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits, warnings });
   output.lines([
     ...linesOf(table),
     [],
@@ -98,7 +100,7 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
     ...warnings.map((warning) => [span(warning, "warn" as const)]),
     ...files.map((file, index) => [span(index === 0 ? "wrote  " : "       ", "dim"), span(file)]),
   ]);
-  return 0;
+  return [...rows, ...live].every(hadItsFaults) ? 0 : 2;
 }
 
 interface Table {
@@ -110,7 +112,8 @@ interface Table {
  * If the experiment searches for the highest load, the table shows the runs at half of that load.
  * Otherwise, it shows all loads.
  */
-export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
+export function tableOf(experiment: Experiment, all: readonly Row[]): Table {
+  const rows = all.filter(hadItsFaults);
   const cluster = (of: Cluster) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const timeText = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
   const waits = ({ latency, p99, gap }: Point) => [timeText(latency), timeText(p99), gap === null ? "unknown" : timeText(gap)];

@@ -128,6 +128,11 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;
 }
 
+/** False if a fault of the run never took effect. Its figures are then those of a cluster without that fault. */
+export function hadItsFaults({ figures: { lies, missed = 0 } }: Row): boolean {
+  return lies !== 0 && missed === 0;
+}
+
 export function warningsAbout({ load }: Experiment, rows: readonly Row[]): readonly string[] {
   // The search for the highest load tries loads that are far too high, so runs without answers are normal there.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;

@@ -138,7 +138,7 @@ export async function playScenario(options: PlayOptions): Promise<readonly Outco
 }
 
 export const EXIT_CODES =
-  "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.";
+  "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, if a check has no verdict, or if its liar never got a chance to lie; 130 if you interrupted it.";
 
 export const scenarioArg = requiredArg("name from bft scenario list, or a file, such as mine.yaml");
 

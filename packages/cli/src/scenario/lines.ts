@@ -76,18 +76,19 @@ export function entryLines({ at, step, kind, say, did, verdict, why, rows = [] }
 }
 
 export function outcomeLines(outcome: Outcome, columns: number): readonly Line[] {
-  const { protocol, agreement, linearizable, why, cost, liars, verdict, nodes } = outcome;
+  const { protocol, agreement, linearizable, why, cost, liars, verdict, nodes, unknown = nodes?.unknown ?? [] } = outcome;
   const { tone } = VERDICTS[verdict];
-  const text = verdict === "unknown" && nodes?.unknown.length ? "gave no result" : VERDICTS[verdict].text;
+  const text = verdict === "unknown" && unknown.length > 0 ? "gave no result" : VERDICTS[verdict].text;
   const fact = (label: string, value: string, look: Tone) =>
     paragraph(value, columns, look, span(`    ${fit(label, LABEL)}`, "dim"));
   const head = [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)];
   const spared = sparedTexts(outcome.spared).flatMap((each) => fact("not tested", each, "warn"));
+  const unjudged = unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn"));
   if (nodes !== undefined)
     return [
       head,
       ...outcome.violations.flatMap(({ checker, what }) => fact("violated", `${checker}: ${what}`, "warn")),
-      ...nodes.unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn")),
+      ...unjudged,
       ...spared,
       ...fact("not seen", nodes.unseen.join("; "), "dim"),
     ];
@@ -95,6 +96,7 @@ export function outcomeLines(outcome: Outcome, columns: number): readonly Line[]
     head,
     ...fact("agreement", agreementText(outcome), agreement === "held" ? "good" : "warn"),
     ...(why === null ? [] : fact("why", why, "warn")),
+    ...unjudged,
     ...fact("clients", clientsText(outcome), linearizable === false ? "warn" : "plain"),
     ...(liars.length === 0 ? [] : fact("liars", `${replicasNamed(liars)}, with ${counted(cost.lies, "lie")}`, "lying")),
     ...spared,

@@ -66,7 +66,6 @@ export async function loadScenario(nameOrFile: string, report?: Report, guest?: 
     throw misuse(`the scenario ${usual.scenario.name} is made for ${usual.scenario.plays[0]?.protocol} alone; use another one`);
   const parsed = guest === undefined || !usual.ok ? usual : parseScenario(text, guest);
   if (!parsed.ok) throw invalidFile("scenario", file, reported(file, parsed.problems, report));
-  reported(file, parsed.doubts, report);
   return parsed.scenario;
 }
 

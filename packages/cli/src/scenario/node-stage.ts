@@ -156,7 +156,7 @@ export function nodeStage(
         nodes: {
           evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
           unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),
-          unseen,
+          unseen: isStore && order === null ? [...unseen, "linearizability, because a request is no plain set or get"] : unseen,
         },
       };
     },

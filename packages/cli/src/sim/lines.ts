@@ -115,7 +115,10 @@ export function huntLines(end: HuntEnd): readonly Line[] {
   const refused = `replicas refused messages in ${compact(situations)} situations`;
   const unseen = never.length === 0 || never.length > NEVER_SHOWN ? "" : `, never for: ${never.join(", ")}`;
   const undecided = `${counted(totals.undecided, "seed")} with a client history that was too long to check; all other checks were done`;
-  const doubt = unconfirmed.length === 0 ? "" : `; ${counted(unconfirmed.length, "suspected stall")} unconfirmed`;
+  const doubt =
+    unconfirmed.length === 0
+      ? ""
+      : `; ${counted(unconfirmed.length, totals.undecided > 0 ? "run" : "suspected stall")} unconfirmed`;
   return truthy([
     [verdict, span(missing === null ? ` in ${range}${doubt}${left}` : `: in ${range}, ${missing}${doubt}${left}`)],
     ...unconfirmed.slice(0, UNCONFIRMED_SHOWN).flatMap(({ seed, reason, replay }) => [
@@ -169,10 +172,8 @@ export function excusedWaitLines(hasExcusedWait: boolean): readonly Line[] {
   return hasExcusedWait ? [[span(`not checked: ${EXCUSED_WAIT}`, "warn")]] : [];
 }
 
-export function verdictLine(violation: Violation | null, undecided = false, missing: string | null = null): Line {
+export function verdictLine(violation: Violation | null, missing: string | null = null): Line {
   if (violation === null && missing !== null) return [span("unknown", "warn"), span(`: ${missing}`)];
-  if (violation === null && undecided)
-    return [span("holds", "warn"), span(", but the client history was too long to check for linearizability")];
   if (violation === null) return [span("holds", "good")];
   const { checker, at, what } = violation;
   return [

@@ -2,7 +2,7 @@ import { printable } from "@bft/basics/format";
 import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/search";
 import type { ProgramProtocol } from "@bft/sim/program";
-import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn } from "@bft/testing/simulated/gaps";
+import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "@bft/testing/simulated/gaps";
 import { type Line, paragraph, span } from "../terminal/line.js";
 
 /** What JSON says about the phases at which the faults aim. */
@@ -44,6 +44,7 @@ export function gapsIn(program: ProgramProtocol, survey: ProgramSurvey): readonl
   return truthy([
     unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`,
     ...limitsOf(program),
+    ...voteGapsIn(program, survey),
     ...fieldGapsIn(survey).map(printable),
   ]);
 }

@@ -45,7 +45,6 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   const files = transcriptsIn(folder).toSorted();
   const outcomes: FilesByOutcome = { passed: [], failed: [], stale: [], unconfirmed: [] };
   let hasUnconfirmedStall = false;
-  let hasUndecided = false;
   const plans: Plan[] = [];
   let outdated = 0;
   for (const file of files) {
@@ -56,7 +55,6 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
     if (outcomeOf(replay) === "stale" && hasLeftScript(replay.stale)) outdated += 1;
-    hasUndecided ||= undecided;
     hasUnconfirmedStall ||= isUnconfirmedStall(transcript as Transcript, replay.report);
     output.object({
       kind: "verdict",
@@ -70,7 +68,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
       // Scripts expect one line for each file, so the counts get no line of their own.
       ...(file === files.at(-1) && { counts: countsOf(outcomes) }),
     });
-    const verdict = doubtLine(replay.report, replay.stale) ?? verdictLine(violation, undecided);
+    const verdict = doubtLine(replay.report, replay.stale) ?? verdictLine(violation);
     output.lines(
       truthy([[span(`${printable(file)}: `, "strong"), ...verdict], replay.adapted && [span(`  ${replay.adapted}`, "dim")]]),
     );
@@ -93,7 +91,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
   if (outdated > 0) output.hint(STALE_HINT);
-  const hasAllPassed = files.length > 0 && passed.length === files.length && !hasUndecided;
+  const hasAllPassed = files.length > 0 && passed.length === files.length;
   if (first === undefined) return hasUnconfirmedStall || (flags.strict && !hasAllPassed) ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the report: ${bft`sim replay ${first}`}${program}`);

@@ -17,7 +17,7 @@ describe("the output of bft evidence", () => {
     const lines = text({ proofs: [], messages: 1234, witnesses: [0, 1, 2, 3], auth: "signatures", trace: "full" }, "pbft", 100);
     expect(lines).to.match(/^no replica is convicted: .* in 1234 signed messages from the recordings of replicas 0 to 3/);
     expect(text({ proofs: [], messages: 0, witnesses: [], auth: "signatures", trace: "full" }, "pbft", 100)).to.include(
-      "no contradiction in 0 signed messages",
+      "nothing was examined",
     );
   });
 

@@ -161,6 +161,7 @@ describe("The summary of an experiment", () => {
     expect(warningsAbout(experimentWith("clients: 1"), [honest, honest, lying])).to.deep.equal([
       'no replica lied in 2 runs, although there was a liar: PBFT with "lie"',
     ]);
+    expect([[honest], [lying]].map((rows) => tableOf(experimentWith("clients: 1"), rows).rows.length)).to.deep.equal([0, 1]);
   });
 
   it("shows what each plan of faults does to the latency at half of the highest load", () => {

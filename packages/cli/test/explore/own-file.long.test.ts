@@ -81,7 +81,6 @@ describe("a search of a user's own file", () => {
 
   const HIDING_PLACES = {
     variable: ["let seen = 0;", "seen = seq;"],
-    "remembered list": ["const more = replica.remember({ seen: [] });", "more.seen.push(seq);"],
     "field of the replica": ["", "replica.seen = seq;"],
     set: ["const seen = new Set();", "seen.add(seq);"],
     field: ["const seen = new (class { #seq = 0; note(seq) { this.#seq = seq; } })();", "seen.note(seq);"],

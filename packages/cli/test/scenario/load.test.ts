@@ -25,7 +25,7 @@ describe("the scenario loader", () => {
     for (const { name } of all) expect((await loadScenario(name)).name).to.equal(name);
   });
 
-  it("warns of a value that YAML cuts at a #, but not of a comment with a space, or of a value in quotes", async () => {
+  it("refuses a value that YAML cuts at a #, but not a comment with a space, or a value in quotes", async () => {
     const file = path.join(folder, "colour.yaml");
     const steps = [
       "submit: set colour #ff0000",
@@ -35,7 +35,8 @@ describe("the scenario loader", () => {
     ];
     await writeFile(file, `name: colour\nabout: x\nsteps:\n${steps.map((step) => `  - ${step}\n`).join("")}`);
     const said: string[] = [];
-    await loadScenario(file, (problem) => said.push(path.basename(problem).split(";")[0] ?? ""));
+    const loading = loadScenario(file, (problem) => said.push(path.basename(problem).split(";")[0] ?? ""));
+    expect(await loading.catch(() => "refused")).to.equal("refused");
     expect(said).to.deep.equal(["colour.yaml:4:24: #ff0000 begins a comment", "colour.yaml:6:12: #00ff00 begins a comment"]);
   });
 

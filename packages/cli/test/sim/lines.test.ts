@@ -100,7 +100,6 @@ describe("the simulator's output", () => {
   it("mentions client histories that were too long to check", () => {
     const lines = huntLines({ ...end, totals: { ...totals, undecided: 2 } }).map(lineText);
     expect(lines.at(-1)).to.equal("2 seeds with a client history that was too long to check; all other checks were done");
-    expect(lineText(verdictLine(null, true))).to.match(/^holds, but the client history was too long to check/);
   });
 
   it("shows how to reproduce a violation", () => {

@@ -1,4 +1,4 @@
-import type { TraceEvent } from "@bft/core";
+import { type TraceEvent, truthy } from "@bft/core";
 import { ClusterTrace } from "@bft/replica";
 import { type Cluster, clustersIn } from "../folder/cluster.js";
 import { checkClients } from "./history.js";
@@ -12,6 +12,7 @@ export async function judgeWholeRun(cluster: Cluster, until: number) {
   return {
     violations: parts.flatMap(({ violations }) => violations),
     events: parts.flatMap(({ events }) => events),
+    unknown: parts.flatMap(({ unknown }) => unknown),
     linearizable: isUnknown ? null : !found.includes(false),
   };
 }
@@ -21,11 +22,14 @@ function judgeTraces(cluster: Cluster, until: number) {
   const read = (kind: "all" | "judged") => new ClusterTrace(cluster.dir, cluster.config, until, { kind });
   const latest = judgeTrace(read("all"), cluster.config, (event) => events.push(event));
   // Under load, the older parts of a trace are packed. They are of no use for a chart, but can show a violation.
-  const { trace, violations, history, order } = latest.trace.isWhole()
+  const { trace, violations, history, order, unreadable } = latest.trace.isWhole()
     ? latest
     : judgeTrace(read("judged"), cluster.config, () => undefined);
   const { verdict, name, why, replicas, seq } = checkClients(cluster, trace, history, order);
   const at = events.at(-1)?.at ?? 0;
   if (verdict === "violated") violations.push({ checker: name, at, what: why ?? "", replicas, seq });
-  return { violations, linearizable: verdict === "unknown" ? null : verdict === "holds", events };
+  const damaged = trace.summaries().find(({ damage }) => damage !== null);
+  const gap = unreadable ?? (damaged && `the trace of replica ${damaged.replica} ends early, because ${damaged.damage}`);
+  const unknown = truthy([gap && { checker: "trace", why: gap }, verdict === "unknown" && { checker: name, why: why ?? "" }]);
+  return { violations, unknown, linearizable: verdict === "unknown" ? null : verdict === "holds", events };
 }

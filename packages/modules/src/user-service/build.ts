@@ -20,10 +20,10 @@ import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild"
 import MagicString from "magic-string";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
 import { mightUse, refusalOf } from "../user-module/ignored.js";
-import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
+import { isInLibrary, type Mappings, Places, splitOrigin, withOrigin } from "../user-module/origin.js";
 import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
 import { CALL_DEPTH_MAX } from "./meter.js";
-import { ModuleError, UserService, withPlace } from "./user-service.js";
+import { ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
 
 export { type Migration, migrationOf } from "./migration.js";
 
@@ -63,6 +63,11 @@ export async function build(path: string): Promise<BuiltService> {
     if (error instanceof ModuleError && engineError !== null) throw bad(`${shown} cannot be loaded: ${engineError}`);
     throw error instanceof ModuleError ? bad(withPlace(`${shown} ${error.message}`, error.place)) : error;
   }
+}
+
+/** Whether a replica of release 0.13.0 could get other results from this built code, because it cuts long scans. */
+export function mightScan(code: string): boolean {
+  return /\bscan\b/.test(splitOrigin(code).code.replace(WHOLE_SCANS, ""));
 }
 
 const KNOWN_FIELDS = { exports: ["examples", "migrate"], own: ["examples", "migrate", "execute", "name", "usage"] };
@@ -140,6 +145,7 @@ function scriptOf(made: Bundle, shown: string): string {
   instrument(text, program, meter);
   returnExports(text, program);
   text.prepend(`// Built by bft from ${basename(shown)}. All replicas run exactly this file; its digest is in cluster.json.
+${WHOLE_SCANS}
 (function (${meter}) { "use strict";
 `);
   const metered = withOrigin(`${text}\n})\n`, { maps: [text.generateMap({ source: "built" }), made.map] });

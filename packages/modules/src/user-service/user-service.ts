@@ -19,7 +19,9 @@ import { Places, splitOrigin } from "../user-module/origin.js";
 import { Meter } from "./meter.js";
 import { Realm, SCRIPT_NAME } from "./realm.js";
 
-const SCAN_LIMIT = 10_000;
+/** A line of the built code. Without it, a scan ends after `EARLIER_SCAN_LIMIT` entries, as the stored logs expect. */
+export const WHOLE_SCANS = "// store.scan() returns all entries of its range.";
+const EARLIER_SCAN_LIMIT = 10_000;
 
 /** The message completes a sentence that begins with the module's file name. */
 export class ModuleError extends Error {
@@ -63,6 +65,7 @@ export class UserService implements Service {
   readonly #evaluate: (meter: Meter) => unknown;
   readonly #onEngineError: UserServiceOptions["onEngineError"];
   readonly #code: string;
+  readonly #scanLimit: number;
   /** What the store has answered in the current operation. */
   readonly #answers: Answer[] = [];
   #locator: Locator | null = null;
@@ -71,6 +74,7 @@ export class UserService implements Service {
   constructor({ code, defaultName, onEngineError }: UserServiceOptions) {
     this.#onEngineError = onEngineError;
     this.#code = code;
+    this.#scanLimit = code.includes(`\n${WHOLE_SCANS}\n(function (`) ? Number.POSITIVE_INFINITY : EARLIER_SCAN_LIMIT;
     this.#evaluate = this.#realm.run(code);
     const { name = defaultName, usage = "", fields, examples } = this.#describe();
     this.name = name;
@@ -132,7 +136,8 @@ export class UserService implements Service {
   }
 
   #viewOf(store: Store): object {
-    if (this.#view?.of !== store) this.#view = { of: store, view: storeView(store, this.#realm, this.#meter, this.#answers) };
+    if (this.#view?.of !== store)
+      this.#view = { of: store, view: storeView(store, this.#realm, this.#meter, this.#answers, this.#scanLimit) };
     return this.#view.view;
   }
 
@@ -228,7 +233,7 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
 
-function storeView(store: Store, realm: Realm, meter: Meter, answers: Answer[]): object {
+function storeView(store: Store, realm: Realm, meter: Meter, answers: Answer[], scanLimit = EARLIER_SCAN_LIMIT): object {
   function called<T>(call: () => T): T {
     meter.charge(STORE_CALL_STEPS);
     try {
@@ -247,12 +252,14 @@ function storeView(store: Store, realm: Realm, meter: Meter, answers: Answer[]):
     if (typeof value === "string") return value;
     throw realm.error(`${what} must be a string, got ${value === null ? "null" : typeof value}; convert it with String(x)`);
   }
-  const scan = (from: unknown = "", to: unknown = null, limit: unknown = SCAN_LIMIT): object => {
+  const scan = (from: unknown = "", to: unknown = null, limit: unknown = Number.MAX_SAFE_INTEGER): object => {
     const end = to === null ? null : text("the end of a scan", to);
     const start = text("the start of a scan", from);
     if (typeof limit !== "number" || !Number.isSafeInteger(limit) || limit < 0)
       throw realm.error("the limit of a scan must be an integer >= 0");
-    const entries = called(() => store.scan(start, end, Math.min(limit, SCAN_LIMIT)));
+    // One entry more than the steps can pay for stops the operation.
+    const affordable = () => Math.max(EARLIER_SCAN_LIMIT, Math.floor(meter.fuel / STORE_ENTRY_STEPS) + 1);
+    const entries = called(() => store.scan(start, end, Math.min(limit, scanLimit, affordable())));
     meter.charge(entries.length * STORE_ENTRY_STEPS);
     return realm.list(entries.map(([key, value]) => realm.list([key, value])));
   };

@@ -17,6 +17,8 @@ export type Arrangement = (from: Node, to: Node) => boolean;
 
 type Connection = Readonly<{ ends: readonly NodeProcess[]; flush(): void; close(): void }>;
 
+export const UNUSED_RELAYS = "no node has used a relay, so link faults have no effect; let them dial portTo()";
+
 /** Carries all bytes between the nodes. A twin has the link faults of its replica, and no link to that replica. */
 export class Relays {
   readonly #nodes: readonly NodeProcess[];

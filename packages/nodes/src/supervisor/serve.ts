@@ -7,6 +7,7 @@ import type { Turn } from "../interface.js";
 import { killAt } from "../kill-at.js";
 import { examine } from "./examine.js";
 import { operationFor, query } from "./load.js";
+import { UNUSED_RELAYS } from "./relays.js";
 import { endCopies, requireParts, restart } from "./restart.js";
 import { filesOf, tcpSockets } from "./sockets.js";
 import { type SubmitRequest, submit } from "./submit.js";
@@ -60,6 +61,9 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
       else cluster.tell(`replica ${replica} continues`, "plain", { kind: "resumed", replica });
     },
     links(changes: readonly { from: number; change: LinkChange }[]) {
+      const isFault = changes.some(({ change }) => change.kind !== "clear" && change.towards.length > 0);
+      // Nodes that have decided something have talked to each other.
+      if (isFault && cluster.moment.peak > 0 && !cluster.relays.wasUsed) throw new ClusterError("refused", UNUSED_RELAYS);
       for (const { from, change } of changes) cluster.relays.change(from, change);
     },
     twins: (request: TwinsRequest) => signTwice(cluster, request, signal),
@@ -116,7 +120,7 @@ async function warningsAbout(cluster: Supervisor): Promise<readonly string[]> {
   const mustHaveTalked = replicas.length > 1 && (!system.idles || system.isReady !== undefined);
   return truthy([
     exposed && `other hosts can reach port ${exposed.port} of a node; make it listen only on 127.0.0.1`,
-    mustHaveTalked && !relays.wasUsed && "no node has used a relay, so link faults have no effect; let them dial portTo()",
+    mustHaveTalked && !relays.wasUsed && UNUSED_RELAYS,
     unread && `${unread.name}: ${unread.reader.problem}`,
   ]);
 }

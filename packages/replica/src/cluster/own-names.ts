@@ -160,7 +160,17 @@ const SEGMENTS = ["#.jsonl", "#.jsonl.gz", "#.rec", "state-#"];
 const RING = files(...SEGMENTS.flatMap((name) => [name, `${name}.part`]), "#.jsonl.%-%-%-%-%.new", "state-#.new");
 
 const REPLICA: readonly OwnName[] = [
-  ...files("record.json", "record.json.new", "process.json", "process.json.next", "replica.log", "writes.log", "clock.json"),
+  ...files(
+    "record.json",
+    "record.json.new",
+    "process.json",
+    "process.json.next",
+    "replica.log",
+    "writes.log",
+    "clock.json",
+    "engine.json",
+    "engine.json.next",
+  ),
   ...files("copy", "backup", "backup.new", "proof.part", "move-asked.json"),
   ...LOCK_FILES("process.json"),
   socket("admin.sock"),

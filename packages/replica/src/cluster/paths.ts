@@ -94,6 +94,8 @@ export class ClusterPaths extends Folder {
   readonly moveAsked = (id: number): string => join(this.replica(id), "move-asked.json");
   /** The clock of the replica's machine (replica-clock.ts). */
   readonly clock = (id: number): string => join(this.replica(id), "clock.json");
+  /** Which Node.js has executed the log (engine-note.ts). */
+  readonly engine = (id: number): string => join(this.replica(id), "engine.json");
   readonly textLog = (id: number): string => join(this.replica(id), "replica.log");
   readonly process = (id: number): string => join(this.replica(id), "process.json");
   /** Where the replica listens. All names of the folder lead to the same socket. */

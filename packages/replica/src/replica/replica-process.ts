@@ -15,6 +15,7 @@ import {
   type ReplicaId,
   replicaId,
   replicaPrincipal,
+  rootDigest,
   type SavedState,
   stakeOf,
   trieGet,
@@ -22,7 +23,7 @@ import {
 } from "@bft/core";
 import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
-import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
+import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf, sha256 } from "@bft/net";
 import { offering } from "../admin/offered-files.js";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
 import { POOL_FULL, type ReplicaEvent, type ReplicaStatus } from "../admin/status.js";
@@ -38,6 +39,7 @@ import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.j
 import { resultsDependOn } from "../processes/process-file.js";
 import { withResolvers } from "../promises.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
+import { noteEngine, refuseChangedResults } from "./engine-note.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
 import { type HeldState, heldState } from "./held-state.js";
@@ -120,6 +122,10 @@ export class ReplicaProcess {
     const opened = log === null ? null : Storage.open(this.#storageOptions(log), recover);
     const saved = opened?.saved ?? NOTHING_SAVED;
     const machine = opened?.recovered ?? recover(saved, 0);
+    if (cluster.module !== null) {
+      if (this.#recent.latest().length > 0) refuseChangedResults(paths.engine(id), () => stateDigestOf(machine));
+      noteEngine(paths.engine(id), null);
+    }
     const tornBytes = opened?.tornBytes ?? 0;
     if (tornBytes > 0) text.warn({ tornBytes }, "discarded the last write, because it was incomplete");
     const damage = whyLost(parts);
@@ -375,6 +381,8 @@ export class ReplicaProcess {
     await this.#admin?.close();
     await this.#metrics?.close();
     await this.#storage?.close();
+    const { cluster, paths, id } = this.#parts;
+    if (cluster.module !== null && this.#failure === null) noteEngine(paths.engine(id), stateDigestOf(this.#machine));
     this.ended.resolve(this.#failure);
   }
 
@@ -474,4 +482,8 @@ function accomplicesOf(self: number, others: readonly number[], replicas: number
   const unknown = others.find((id) => id < 0 || id >= replicas);
   if (unknown !== undefined) throw new RangeError(`replica ${unknown} does not exist, so it cannot be an accomplice`);
   return ascending(new Set([self, ...others])).map(replicaId);
+}
+
+function stateDigestOf(machine: Machine): string {
+  return rootDigest(machine.state(), sha256);
 }

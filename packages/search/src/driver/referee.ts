@@ -63,8 +63,8 @@ export function* judging(
     yield piece.value;
     piece = advance(piece.value.isStalling);
   }
-  const { unconfirmed } = piece.value;
-  if (unconfirmed !== undefined) referee?.onUnjudged({ script, isStall: true, why: unconfirmed });
+  const { unconfirmed, undecided } = piece.value;
+  if (unconfirmed !== undefined) referee?.onUnjudged({ script, isStall: !undecided, why: unconfirmed });
   return piece.value;
 }
 

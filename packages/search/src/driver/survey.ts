@@ -46,6 +46,8 @@ export interface ProgramSurvey {
   readonly lies: Readonly<Record<string, number>>;
   /** What the program did differently when a run was repeated. */
   readonly different: string | null;
+  /** Whether any run had the action `vote`, without which no double vote is noticed. */
+  readonly reportsVotes?: boolean;
   /** The types of messages about which the adapter can't tell every lie. */
   readonly fieldGaps?: readonly TypeGap[];
 }
@@ -116,6 +118,7 @@ function mergedPrograms(all: readonly ProgramSurvey[]): ProgramSurvey {
     heights: sum(all, ({ heights }) => heights),
     lies: objectOf(names, (name) => sum(all, ({ lies }) => lies[name] ?? 0)),
     different: all.find(({ different }) => different !== null)?.different ?? null,
+    reportsVotes: all.some(({ reportsVotes }) => reportsVotes),
     fieldGaps: mergedGaps(all.flatMap(({ fieldGaps = [] }) => fieldGaps)),
   };
 }

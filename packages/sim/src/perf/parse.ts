@@ -9,7 +9,7 @@ import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whol
 import { type Problem, YamlFile } from "../scenario/parse/yaml-file.js";
 import { COST_PROFILES, type Costs } from "./computer.js";
 import { missingLies, parseTimedFault, type TimedFault } from "./faults.js";
-import { BANDWIDTH, LOSS, readingsIn, SHARE, SIZE, TIME, whyNoPayload } from "./quantities.js";
+import { BANDWIDTH, LOSS, readingsIn, refuseAmbiguousNumbers, SHARE, SIZE, TIME, UNAMBIGUOUS } from "./quantities.js";
 import { AWS_LATENCIES, defaultMs, type Latencies, latenciesFor, type ReadFile } from "./regions.js";
 import { faultsOf, type Setting, type Sizes, sizesOf } from "./setting.js";
 
@@ -149,22 +149,27 @@ export function parseExperiment(source: string, readFile: ReadFile, isSaved = fa
     return otherwise;
   };
   const { faults, protocols } = found;
-  const notes = file.doubts.map(({ line, message }) => `line ${line}: ${message}`);
-  const places = latenciesFor(found, readFile, (note) => notes.push(note));
+  const notes: string[] = [];
+  const places = latenciesFor(found, readFile, (note, isAmbiguous) => {
+    if (isAmbiguous && !isSaved) file.report(["latencies"], `${note}; ${UNAMBIGUOUS}`);
+    else notes.push(note);
+  });
   const latencies = take(found.regions === undefined ? "latencies" : "regions", places, AWS_LATENCIES);
   const costs = take("costs", costsFrom(found.costs, readFile), COST_PROFILES.native);
   const load = take("load", loadPlan(found.load), { kind: "saturation", clients: CLIENTS });
   const sizes = take(found.f === undefined ? "replicas" : "f", sizesIn(found), { replicas: [] });
   const { duration = defaultMs("duration", latencies) } = found;
-  const badPayload = isSaved ? null : whyNoPayload(file.valueAt(["load", "payload"]));
-  if (badPayload !== null) file.report(["load", "payload"], badPayload);
+  if (!isSaved) {
+    file.refuseCutValues();
+    refuseAmbiguousNumbers(file, source);
+  }
   if (duration < 100 || duration > 600_000) file.report(["duration"], "a run lasts from 100 ms to 10 m");
   if (found.timeout !== undefined && found.timeout < 10) file.report(["timeout"], "the timeout must be at least 10 ms");
   if (file.problems.length === 0)
     for (const protocol of protocols) for (const plan of faults) checkPlan(file, plan, protocol, sizesOf({ sizes }, protocol));
   notes.push(...faults.flatMap((plan) => checkLies(file, plan, protocols)));
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
-  notes.push(...readingsIn(file, source), ...faults.flatMap(totalDropsIn));
+  notes.push(...readingsIn(file), ...faults.flatMap(totalDropsIn));
   for (const protocol of protocols)
     for (const n of sizesOf({ sizes }, protocol))
       if (faultsOf(protocol, n) === 0)

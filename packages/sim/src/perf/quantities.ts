@@ -123,6 +123,8 @@ const asBits: Reading = (digits, unit) => {
 const asCores: Reading = (digits, unit) =>
   unit === "" ? `${digits} each; if all replicas share the cores, write ${digits} shared` : null;
 
+export const UNAMBIGUOUS = "leave out the separator, or write more or fewer than three decimals";
+
 /** Many countries write 1.500 for 1500. */
 export const asDecimal = (digits: string): string | null =>
   /^[1-9]\d{0,2}[.,]\d{3}$/.test(digits) ? `${Number(digits.replace(",", "."))}, not as ${digits.replace(/\D/, "")}` : null;
@@ -131,37 +133,38 @@ const READINGS: readonly (readonly [Path, ...Reading[]])[] = [
   [["jitter"], asShare],
   [["loss"], asShare],
   [["load", "reads"], asShare],
-  [["load", "payload"], asDecimal, asBytes],
-  [["bandwidth"], asDecimal, asBits],
-  [["duration"], asDecimal],
-  [["delay"], asDecimal, asMinutes],
-  [["disk"], asDecimal, asMinutes],
-  [["timeout"], asDecimal, asMinutes],
+  [["load", "payload"], asBytes],
+  [["bandwidth"], asBits],
+  [["delay"], asMinutes],
+  [["disk"], asMinutes],
+  [["timeout"], asMinutes],
   [["cores"], asCores],
 ];
 
-/** Null unless the payload is a number of bytes that might have a separator of thousands. */
-export function whyNoPayload(value: unknown): string | null {
-  const { digits = "", unit = "" } = partsOf(value) ?? {};
-  if (!/^(b|bytes?)?$/i.test(unit) || asDecimal(digits) === null) return null;
-  return `"${value}" would be read as ${asDecimal(digits)}; write the number of bytes without a point`;
-}
-
-/** Says how each number of a valid experiment is read, if it could also mean something else. */
-export function readingsIn(file: YamlFile, source: string): readonly string[] {
-  const single = READINGS.flatMap(([path, ...readings]) => {
+/** Says how each number of a valid experiment is read, if its unit could also mean something else. */
+export function readingsIn(file: YamlFile): readonly string[] {
+  return READINGS.flatMap(([path, ...readings]) => {
     const value = file.valueAt(path);
     const parts = partsOf(value);
     const [read] = parts === null ? [] : readings.flatMap((reading) => reading(parts.digits, parts.unit) ?? []);
     return read === undefined ? [] : `"${path.at(-1)}: ${value}" is read as ${read}`;
   });
+}
+
+const WITH_DECIMALS: readonly Path[] = [["load", "payload"], ["bandwidth"], ["duration"], ["delay"], ["disk"], ["timeout"]];
+
+/** Refuses each number that might have a separator of thousands. */
+export function refuseAmbiguousNumbers(file: YamlFile, source: string): void {
+  for (const path of WITH_DECIMALS) {
+    const value = file.valueAt(path);
+    const read = asDecimal(partsOf(value)?.digits ?? "");
+    if (read !== null) file.report(path, `"${value}" would be read as ${read}; ${UNAMBIGUOUS}`);
+  }
   // YAML splits `[1,500]` at the comma.
-  const split = ["rate", "clients"].flatMap((field) => {
+  for (const field of ["rate", "clients"]) {
     const numbers = [file.valueAt(["load", field])].flat();
-    const pairs = numbers.slice(1).map((number, index) => `${numbers[index]},${number}`);
-    return pairs
-      .filter((pair) => /^\d{1,2},\d{3}$/.test(pair) && source.includes(pair))
-      .map((pair) => `"${pair}" in ${field} is read as two numbers; if it is one, leave out the comma`);
-  });
-  return [...single, ...split];
+    for (const pair of numbers.slice(1).map((number, index) => `${numbers[index]},${number}`))
+      if (/^\d{1,2},\d{3}$/.test(pair) && source.includes(pair))
+        file.report(["load", field], `"${pair}" would be read as two numbers; leave out the comma, or add a space after it`);
+  }
 }

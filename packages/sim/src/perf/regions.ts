@@ -40,7 +40,7 @@ export const AWS_LATENCIES: Latencies = {
 };
 
 /** Gets a note about a number that could also be read in another way. */
-type Say = (note: string) => void;
+type Say = (note: string, isAmbiguous: boolean) => void;
 
 const REGIONS_MAX = 256;
 const ROUND_TRIP_MS_MAX = 10_000;
@@ -79,7 +79,11 @@ export function parseLatencies(csv: string, say: Say = () => {}): Parsed<Latenci
     }
     roundTripMs.push(values);
   }
-  if (doubt !== null) say(doubt);
+  // A cell such as 0,125 or 12,5 shows that the separator is a decimal one.
+  const hasDecimals = rows.some((row) =>
+    row.slice(1).some((cell) => /^\d+[.,]\d+$/.test(cell) && /^0|^\d{4}|[.,](\d{1,2}|\d{4,})$/.test(cell)),
+  );
+  if (doubt !== null) say(doubt, !hasDecimals);
   return accept({ names, roundTripMs });
 }
 
@@ -105,7 +109,10 @@ interface Places {
 export function latenciesFor({ regions, latencies: path, delay }: Places, readFile: ReadFile, say?: Say): Parsed<Latencies> {
   const content = path === undefined ? null : readFile(path);
   if (content?.ok === false) return content;
-  const table = content === null ? accept(AWS_LATENCIES) : parseLatencies(content.value, (note) => say?.(`${path}: ${note}`));
+  const table =
+    content === null
+      ? accept(AWS_LATENCIES)
+      : parseLatencies(content.value, (note, isAmbiguous) => say?.(`${path}: ${note}`, isAmbiguous));
   if (!table.ok) return refuse(`${path}: ${table.error}`);
   const { names, roundTripMs } = table.value;
   const localMs = delay === undefined ? null : 2 * delay;

@@ -62,6 +62,7 @@ export class Journal {
   readonly inventions = new Map<string, InventedMessage>();
   readonly #inventors: readonly number[];
   readonly #poolEntries = new Set<Json>();
+  hasReportedVotes = false;
   readonly #votes = new Map<string, string>();
   /** The id of the latest message of each type, for each author. */
   readonly #latest = new Map<object, Map<string, string>>();
@@ -150,6 +151,7 @@ export class Journal {
 
   /** A program reports a vote after it has sent it. */
   voted(author: object, { type, value }: Extract<Action, { readonly do: "vote" }>): void {
+    this.hasReportedVotes = true;
     const id = this.#latest.get(author)?.get(type);
     if (id !== undefined) this.#votes.set(id, value);
   }

@@ -30,7 +30,7 @@ import { Symptoms } from "./symptoms.js";
 export interface SimulationReport {
   readonly plan: Plan;
   readonly violation: Violation | null;
-  /** Set if the replicas haven't finished, but waiting longer might help: the reason, in full sentences. */
+  /** Set if the run has no verdict, such as when waiting longer might help: the reason, in full sentences. */
   readonly unconfirmed?: string;
   /** True if the linearizability check ran out of steps. */
   readonly undecided: boolean;
@@ -151,6 +151,7 @@ export function* simulating(
     counted(brokenCall(clients, simulatedMs)) ??
     counted(history.finish(simulatedMs)) ??
     counted(world.programRun?.brokenChain ?? null);
+  if (history.undecided && plan.without?.includes("linearizability") !== true) unconfirmed ??= UNDECIDED;
   const { programRun } = world;
   const spoiled = programRun?.whySpoiled ?? null;
   if (spoiled !== null) {
@@ -267,6 +268,8 @@ export function reasonIn(situation: string): string {
 
 /** The linearizability check needs few steps, because the history of one run is short. */
 const STEPS_MAX = 500_000;
+const UNDECIDED =
+  "The replicas' order doesn't explain the clients' answers, and the search for another order has reached its limit.";
 
 export function historyCheck(plan: Plan) {
   const service = operated(plan, Number.POSITIVE_INFINITY);

@@ -11,6 +11,7 @@ import {
   type Observation,
   observe,
   propertyOf,
+  unknownIn,
   type Verdict,
 } from "./play/observations.js";
 import { mismatchOf, rowsOf, shortened } from "./play/show.js";
@@ -64,21 +65,18 @@ export async function runScenario(
     linearizable: judgement.linearizable,
     cost: { ...judgement.cost, lies: judgement.lies },
     elapsedMs: stage.now,
+    ...(unknownIn(judgement).length > 0 && { unknown: unknownIn(judgement) }),
     ...(judgement.nodes && { nodes: judgement.nodes }),
     ...(judgement.spared && { spared: judgement.spared }),
   };
 }
 
-function verdictOf(
-  isFinished: boolean,
-  entries: readonly Entry[],
-  liars: readonly number[],
-  { lies, nodes, violations }: Judgement,
-) {
+function verdictOf(isFinished: boolean, entries: readonly Entry[], liars: readonly number[], judgement: Judgement) {
+  const { lies, nodes, violations } = judgement;
   // Nodes that have failed can make the remaining steps impossible.
   if (!isFinished) return nodes !== undefined && violations.length > 0 ? "failed" : "not-run";
   if (entries.some(({ verdict }) => verdict === "failed")) return "failed";
-  if (violations.length === 0 && nodes !== undefined && nodes.unknown.length > 0) return "unknown";
+  if (violations.length === 0 && unknownIn(judgement).length > 0) return "unknown";
   // If the liars changed no message, the run proves nothing.
   return liars.length > 0 && lies === 0 ? "unknown" : "held";
 }
@@ -96,7 +94,8 @@ export interface Outcome {
   readonly violations: Judgement["violations"];
   /** A checker's explanation of the clearest violation, or null if there was no violation. */
   readonly why: string | null;
-  /** Only nodes can leave it unknown. */
+  /** The checks that have no verdict. */
+  readonly unknown?: Judgement["unknown"];
   readonly agreement: "held" | "broken" | "unknown";
   readonly divergence: Divergence | null;
   readonly linearizable: boolean | null;
@@ -133,7 +132,11 @@ function conclusion(liars: readonly number[], judgement: Judgement, { protocol, 
   if (stall && is !== "broken") return result("failed", `${titleOf(protocol)} violated liveness`, stall.what);
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
   const passed =
-    is === "broken" ? `violated ${listed([...broken])}` : judgement.nodes ? "violated no check" : "passed all checks";
+    is === "broken"
+      ? `violated ${listed([...broken])}`
+      : judgement.nodes || is === "unknown"
+        ? "violated no check"
+        : "passed all checks";
   const judged = liars.length === 0 ? "all replicas are correct" : `not counting ${replicasText(liars)}, which lied`;
   const did = `${titleOf(protocol)} ${passed} (${judged})`;
   if (is !== "broken" || canBreak) return result("held", did);
@@ -368,7 +371,10 @@ async function askCheckers(expectations: Expectations, now: Situation): Promise<
     const judgement = await now.stage.judge();
     return judges.map((judge) => judge(judgement));
   };
-  return now.poll(BROKEN_WITHIN_MS, ask, (found) => found.every(({ isFinal }) => isFinal), JUDGE_EVERY_MS);
+  const verdicts = await now.poll(BROKEN_WITHIN_MS, ask, (found) => found.every(({ isFinal }) => isFinal), JUDGE_EVERY_MS);
+  const unmet = verdicts.filter(({ holds }) => !holds);
+  if (unmet.length > 0 && unmet.every(({ isUnknown }) => isUnknown)) throw new RangeError(unmet.map(({ saw }) => saw).join("; "));
+  return verdicts;
 }
 
 async function described(ids: readonly number[], now: Situation): Promise<string> {

@@ -158,6 +158,8 @@ export interface Judgement extends Findings {
   readonly events: readonly TraceEvent[];
   readonly cost: { readonly messages: number; readonly operations: number };
   readonly lies: number;
+  /** The checks of our own replicas that lack their evidence. Without the `trace`, all do. */
+  readonly unknown?: NodeFindings["unknown"];
   readonly nodes?: NodeFindings;
   /** Only if a power failure of real processes has spared files. */
   readonly spared?: readonly Readonly<{ replica: number; files: readonly string[] }>[];

@@ -12,7 +12,7 @@ function saidAbout(...args: Parameters<typeof read>): string {
 }
 
 describe("A number in an experiment", () => {
-  it("keeps its meaning if it can be read in two ways, and a note says which", () => {
+  it("gets a note on how it is read, or is refused if it might have a separator of thousands", () => {
     const parsed = read("loss: 0.5\njitter: 1");
     expect(parsed.ok && parsed.experiment.common).to.include({ loss: 0.5, jitter: 1 });
     expect(saidAbout("loss: 0.07")).to.equal('"loss: 0.07" is read as 7%; for 0.07 percent, write 0.07%');
@@ -20,12 +20,13 @@ describe("A number in an experiment", () => {
     expect(saidAbout("", "rate: 5, reads: 1")).to.include('"reads: 1" is read as 100%');
     expect(saidAbout("", "rate: 5, payload: 2 KB")).to.include("is read as 2000 bytes; for units of 1024 bytes, write 2 KiB");
     expect(saidAbout("", "rate: 5, payload: 2 kb")).to.include("is read as 2000 bytes, not as kilobits");
-    expect(saidAbout("", "rate: 5, payload: 1.500 kB")).to.include("is read as 1.5, not as 1500");
-    expect(saidAbout("", "rate: [1,500]")).to.include('"1,500" in rate is read as two numbers');
+    expect(saidAbout("", "rate: 5, payload: 1.500 kB")).to.match(/^refused: .* as 1.5, not as 1500/);
+    expect(saidAbout("", "rate: [1,500]")).to.include('refused: "1,500" would be read as two numbers');
     expect(saidAbout("timeout: 5m")).to.include("is read as minutes; for milliseconds, write 5 ms");
     expect(saidAbout("cores: 2")).to.include("is read as 2 each");
     expect(saidAbout("faults: { a: link 0 1 --drop 1 @1s }")).to.include("drops all messages");
-    expect(saidAbout("latencies: t.csv", "rate: 5", ";a;b\na;1;1,200\nb;1,200;1")).to.equal(
+    expect(saidAbout("latencies: t.csv", "rate: 5", ";a;b\na;1;1,200\nb;1,200;1")).to.match(/^refused: t.csv: "1,200"/);
+    expect(saidAbout("latencies: t.csv", "rate: 5", ";a;b\na;0,5;1,200\nb;1,200;1")).to.equal(
       't.csv: "1,200" is read as 1.2, not as 1200',
     );
   });
@@ -43,7 +44,7 @@ describe("A number in an experiment", () => {
   it("is refused if it can't work", () => {
     expect(saidAbout("loss: 1")).to.equal('refused: "1" is read as 100%, which lets no packet through; for 1 percent, write 1%');
     expect(saidAbout("", "rate: 5, payload: 1.500")).to.equal(
-      'refused: "1.500" would be read as 1.5, not as 1500; write the number of bytes without a point',
+      'refused: "1.500" would be read as 1.5, not as 1500; leave out the separator, or write more or fewer than three decimals',
     );
     expect(saidAbout("", "rate: 5, payload: 2.000 B")).to.include('refused: "2.000 B" would be read as 2, not as 2000');
     expect(saidAbout("faults: { a: link 0 1 --delay 1.500ms @1s }")).to.match(/^refused: .*ambiguous; write 1500ms or 2ms/);

@@ -193,6 +193,16 @@ describe("the scenario runner", () => {
     expect(outcome.entries.at(-1)?.why).to.match(/^no step expects a violation\. two digests at 2\./);
   });
 
+  it("doesn't pass without the evidence for each check", async () => {
+    for (const lacking of [{ linearizable: null }, { unknown: [{ checker: "trace", why: "it ends early" }] }]) {
+      const stage = new TinyStage();
+      const judgement = await stage.judge();
+      stage.judge = async () => ({ ...judgement, ...lacking });
+      const { verdict, entries } = await runScenario(scenarioOf("- heal"), stage, false, () => undefined);
+      expect([verdict, entries.at(-1)?.did]).to.deep.equal(["unknown", "PBFT violated no check (all replicas are correct)"]);
+    }
+  });
+
   it("returns the verdict 'unknown' if the liar never lied", async () => {
     const { outcome } = await play("- byzantine: 3 silent\n- submit: set x 1");
     expect(outcome).to.deep.include({ verdict: "unknown", agreement: "held", liars: [3] });

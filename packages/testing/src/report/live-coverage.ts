@@ -21,6 +21,8 @@ export interface LiveCounts {
 export interface LiveCoverage extends LiveCounts {
   /** By fault or lie, why it was not drawn, or was refused. */
   readonly whyNot: Readonly<Record<string, string>>;
+  /** Only if flags have asked for faults by name. */
+  readonly requested?: readonly string[] | undefined;
   /** Only if power failures have spared files. A star stands for a number. */
   readonly spared?: readonly string[] | undefined;
   /** Only if lies to the application were possible: by lie, how often it had each fate, such as `refused`. */
@@ -55,4 +57,18 @@ export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | und
   return (
     first && { ...first, ...addedUp(parts), whyNot, ...(spared.length > 0 && { spared }), ...(names.length > 0 && { lies }) }
   );
+}
+
+/**
+ * Names each fault that a flag has asked for, but that the search has never caused.
+ * @param failsIfShort false excuses a fault that only lacked the time to be drawn, unless it is a lie
+ */
+export function missedFaults(
+  { requested = [], episodes, faults, whyNot }: LiveCoverage,
+  failsIfShort: boolean,
+): readonly string[] {
+  if (episodes === 0) return [];
+  return requested
+    .filter((name) => !faults[name] && (failsIfShort || name in whyNot || name === "lie" || name === "app-lie"))
+    .map((name) => `you asked for the fault ${name}, but it never happened: ${whyNot[name] ?? "the budget was too small"}`);
 }

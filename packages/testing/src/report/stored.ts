@@ -70,6 +70,7 @@ const LIVE = v.object({
   discardedBytes: v.optional(natural, 0),
   faults: v.record(text, natural),
   whyNot: v.record(text, text),
+  requested: v.optional(list(text)),
   spared: v.optional(list(text)),
   lies: v.optional(v.record(text, v.record(text, natural))),
   scenarioFlags: text,

@@ -10,6 +10,7 @@ import { firstDoubts, unjudgedText } from "../runner/unconfirmed.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
 import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.js";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "./effort.js";
+import { missedFaults } from "./live-coverage.js";
 import type { MissingShard } from "./matching.js";
 import { type NeverRan, neverRanIn } from "./never-ran.js";
 import type { ReplayResult, ReportedFinding, TestIdentity, TestReport } from "./report.js";
@@ -86,6 +87,7 @@ export function verdictOf(
   const isStrict = failsIfShort && !hasNewFinding && !isInterrupted;
   const gaps = truthy([
     ...coverage.obstacles,
+    ...(coverage.live === undefined || hasNewFinding ? [] : missedFaults(coverage.live, failsIfShort)),
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
     ...replays.map(

@@ -31,6 +31,14 @@ export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
   ]);
 }
 
+export function voteGapsIn(
+  { declared }: Pick<ProgramProtocol, "declared">,
+  { heights, reportsVotes }: ProgramSurvey,
+): readonly string[] {
+  const isBlind = declared?.tolerates === "lies" && heights > 0 && reportsVotes === false;
+  return isBlind ? ['double votes of correct replicas, because the program never sends the action "vote"'] : [];
+}
+
 const NAMES_MAX = 6;
 
 /** Each says what the adapter can't do with these types of messages, and what the user can do about it. */

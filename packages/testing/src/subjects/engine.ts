@@ -7,7 +7,7 @@ import type { FindingGroup, TestContext } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { ReportedFinding } from "../report/report.js";
 import { identified, type SimulatedFinding } from "../simulated/finding.js";
-import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn } from "../simulated/gaps.js";
+import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "../simulated/gaps.js";
 import { type SearchedCluster, statisticsOf } from "../simulated/searches.js";
 import type { CounterexampleWriter } from "../simulated/subject.js";
 import { renewPrograms } from "../user-code/custom-code.js";
@@ -67,7 +67,7 @@ export class EngineSubject extends ProtocolSubject {
       notTried: [...coverage.notTried, ...unusedLies.map((name) => `the lie ${name}`)],
       notTested: [
         ...coverage.notTested,
-        ...(tested ? fieldGapsIn(tested) : []),
+        ...(tested ? [...fieldGapsIn(tested), ...voteGapsIn(program, tested)] : []),
         ...limitsOf(program),
         ...(program.declared?.notTested ?? [UNLISTED]),
       ],

@@ -8,6 +8,7 @@ import { sizeOf } from "@bft/cluster/loop/shrink";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
 import { clamp, range, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
+import { UNUSED_RELAYS } from "@bft/nodes";
 import { isAboutToStop } from "../base/signals.js";
 import { choicesFor, type LiveOptions } from "../live/choices.js";
 import { type Examiner, examine } from "../live/examine.js";
@@ -182,9 +183,13 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   }
 
   coverage(): Partial<TestCoverage> {
-    const { setup } = this.#live;
+    const { setup, faults } = this.#live;
+    const requested = faults.filter(
+      (name) => this.#live.requested.includes(name) || (name === "app-lie" && setup.lie !== undefined),
+    );
     const { counts, clusters, notTried, notTested, reasons, spared } = this.#tally;
-    const obstacles = truthy([...this.#obstacles, this.#downReason]);
+    const bypassesRelays = [...reasons.values()].some((why) => why.includes(UNUSED_RELAYS));
+    const obstacles = truthy([...this.#obstacles, this.#downReason, bypassesRelays && UNUSED_RELAYS]);
     return {
       tried: { clusters },
       effort: counts.episodes === 0 ? undefined : { unit: "episodes", count: counts.episodes },
@@ -197,6 +202,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
         ...counts,
         whyNot: { ...Object.fromEntries(reasons), ...this.#deck.reasons },
         ...(this.#hasAppLies && { lies: this.#deck.counts }),
+        ...(requested.length > 0 && { requested }),
         ...(spared.length > 0 && { spared }),
         scenarioFlags: scenarioFlagsOf(setup),
       },

@@ -14,7 +14,7 @@ import { bundled } from "../base/bundled.js";
 import { inspectedService } from "./differences.js";
 import { commandFor, directCommand } from "./program-command.js";
 import { SimulatedModule, type UnusedCode } from "./simulated-module.js";
-import { openReports, warn } from "./warnings.js";
+import { openReports, warn, warnOrAbandon } from "./warnings.js";
 
 const modules = new Map<string, SimulatedModule>();
 
@@ -24,7 +24,7 @@ function read(name: string): SimulatedModule {
 
 /** From now on, this name stands for the bundle, and no file is read. */
 export function allowBundle(name: string, bundle: Bundle): void {
-  getOrCreate(modules, name, () => new SimulatedModule(name, warn, bundle));
+  getOrCreate(modules, name, () => new SimulatedModule(name, warnOrAbandon, bundle));
 }
 
 export function allowCustomModules(): void {

@@ -20,8 +20,8 @@ type Options = Readonly<{ isService?: boolean; report?: OnWarning; bundle?: Bund
 export function warnOfDifferences(name: string, { isService = false, report = warn, bundle }: Options = {}): void {
   if (!isMainThread) return;
   try {
-    const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what) =>
-      report(`${place}: ${what}`),
+    const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what, isWrong) =>
+      report(`${place}: ${what}`, isWrong),
     );
     const ignore = () => undefined;
     const globals = new SimulatedGlobals(() => name, ignore, ignore);

@@ -22,7 +22,6 @@ export class SimulatedGlobals {
   readonly #here: () => string;
   readonly #report: OnWarning;
   readonly #refuse: (failure: string) => void;
-  readonly #warned = new Set<string>();
   readonly #timers = objectOf(TIMERS, (name) => this.#neverCalling(name));
   readonly #common: Globals = Object.create(globalThis);
 
@@ -84,7 +83,10 @@ export class SimulatedGlobals {
         return { ...real, createRequire: (url: string) => this.#requiring(own, createRequire(url)) };
       }
       if (!isBuiltin(id) && !id.endsWith(".json"))
-        this.#warn(`require("${id}") loads a file at run time, so all simulated replicas share its variables; use import`);
+        this.#report(
+          `${this.#here()}: require("${id}") loads a file at run time, so all simulated replicas share its variables; use import`,
+          true,
+        );
       return real;
     };
     return Object.setPrototypeOf(load, require);
@@ -101,12 +103,6 @@ export class SimulatedGlobals {
   #neverResolving(name: string): () => Promise<never> {
     const neverCalling = this.#neverCalling(name);
     return () => new Promise(neverCalling);
-  }
-
-  /** Finding the place is slow, so each warning names only the first. */
-  #warn(what: string): void {
-    if (!this.#warned.has(what)) this.#report(`${this.#here()}: ${what}`);
-    this.#warned.add(what);
   }
 }
 

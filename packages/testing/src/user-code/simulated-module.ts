@@ -1,5 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
-import { isObject, mapFields } from "@bft/core";
+import { frozen, isObject, mapFields } from "@bft/core";
 import { type Classic, isClassic, type Snapshot } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import type { Crash } from "@bft/counterexamples";
@@ -22,7 +22,7 @@ import { REPLACED, SimulatedGlobals, timerText } from "./globals.js";
 import { inspectable, type OutsideState, startWithRoots } from "./inspectable.js";
 import { parser } from "./parser.js";
 import { Slicer } from "./slicer.js";
-import { abandon, type OnWarning, warn } from "./warnings.js";
+import { abandon, type OnWarning, warnOrAbandon } from "./warnings.js";
 import { CallWatch } from "./watch.js";
 
 /** The kinds of messages that no replica has sent, and the statements that have not run. */
@@ -65,7 +65,7 @@ export class SimulatedModule {
   #instead: CustomProtocol["start"] | null = null;
 
   /** @throws RangeError if the module can't be loaded */
-  constructor(name: string, report: OnWarning = warn, bundle: Bundle = bundleOf(name)) {
+  constructor(name: string, report: OnWarning = warnOrAbandon, bundle: Bundle = bundleOf(name)) {
     this.#built = bundle.built;
     const { built: counting, stretches, globals: used, promise, timer, change } = instrumented(name, this.#built);
     if (promise !== null)
@@ -74,7 +74,10 @@ export class SimulatedModule {
       );
     if (timer !== null) throw new RangeError(`${timer.place}: ${timerText(timer.name)}`);
     if (change !== null)
-      report(`${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`);
+      report(
+        `${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`,
+        true,
+      );
     const placesOf = (error: Error) => {
       const places = this.#module.places.of(error);
       return places.length === 0 ? [name] : places;
@@ -84,9 +87,9 @@ export class SimulatedModule {
     this.#globals = globals;
     this.#stretches = stretches;
     const warned = new Set<string>();
-    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what) => {
+    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what, isWrong) => {
       // A probe can fire in each step, and `here` is slow.
-      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`);
+      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`, isWrong);
       warned.add(`${place} ${what}`);
     });
     this.#watch = Object.assign(new CallWatch(placesOf, stretches.length), { probes });
@@ -119,7 +122,10 @@ export class SimulatedModule {
       loaded.splice(-1, 1, this.#module);
       this.declared = this.#copy();
     }
-    warnOfDifferences(name, { report, bundle });
+    // The inspection would catch the error of a refusal.
+    const differences: Parameters<OnWarning>[] = [];
+    warnOfDifferences(name, { report: (...each) => differences.push(each), bundle });
+    for (const each of differences) report(...each);
   }
 
   protocol(): CustomProtocol {
@@ -129,7 +135,10 @@ export class SimulatedModule {
     if (isClassic(this.declared))
       return inspectable(protocol as unknown as Classic, this.#watch, this.#exposed()) as unknown as CustomProtocol;
     const start: CustomProtocol["start"] = (replica) => {
-      if (protocol.certificates !== undefined) this.#noteCalls(replica);
+      if (protocol.certificates !== undefined) {
+        this.#noteCalls(replica);
+        freezeInitialValues(replica);
+      }
       return (this.#instead ?? protocol.start)(replica);
     };
     const asLiar: Interruptible["asLiar"] = (run) => this.#watch.briefly(run);
@@ -267,4 +276,15 @@ function instrumented(name: string, built: string): Instrumented {
   } catch (error) {
     throw new RangeError(`${name} cannot be loaded: ${reasonOf(error)}`, { cause: error });
   }
+}
+
+/** A change in place would never reach the disk. The runtime itself freezes only the values that are assigned. */
+function freezeInitialValues(replica: Parameters<CustomProtocol["start"]>[0]): void {
+  const { remember, rememberEach } = replica;
+  const fixed = <T extends object>(initial: T) => {
+    for (const field in initial) frozen(initial[field]);
+    return initial;
+  };
+  replica.remember = (initial) => remember.call(replica, fixed(initial)) as never;
+  replica.rememberEach = (initial) => rememberEach.call(replica, fixed(initial)) as never;
 }

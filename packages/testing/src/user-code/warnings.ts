@@ -3,8 +3,8 @@ import { CliError } from "@bft/basics/cli-error";
 
 type Report = Readonly<{ warning: string } | { failure: string }>;
 
-/** Where the warnings about a module go. */
-export type OnWarning = (warning: string) => void;
+/** Where the warnings about a module go. `isWrong` means that a simulation would not test what the file says. */
+export type OnWarning = (warning: string, isWrong?: boolean) => void;
 
 const NAME = "bft: reports about users' code";
 
@@ -61,3 +61,5 @@ export function abandon(failure: string): never {
   }
   throw new RangeError(failure);
 }
+
+export const warnOrAbandon: OnWarning = (text, isWrong) => (isWrong ? abandon(text) : warn(text));

@@ -54,6 +54,21 @@ describe("what bft would ignore in a module", () => {
     expect([whyWith("accepts"), whyWith("accept", "this.accept();")]).to.deep.equal([null, null]);
   });
 
+  it("includes a write without effect, and is joined by what a replay can't repeat", () => {
+    for (const code of ["lockd = 1", "Math.random()", "Math.seen = 1"]) {
+      const refused: string[] = [];
+      const file = fileWith(protocolWith(TABLE, `replicas(f) { if (f < 0) ${code}; return 3 * f + 1; }`));
+      new SimulatedModule(file, (text, isWrong) => isWrong && refused.push(text));
+      expect(refused.join(), code).to.match(/mine\.js:3:\d+: /);
+    }
+  });
+
+  it("includes a change in place to the first value of a remembered list", () => {
+    const file = fileWith(`export default { ${TABLE} start(replica) {\n replica.remember({ list: [] }).list.push(1); } };`);
+    const start = () => new SimulatedModule(file).protocol().start({ remember: (initial: object) => initial } as never);
+    expect(start).to.throw(/not extensible/);
+  });
+
   it("includes a misspelt export of a service", async () => {
     const file = fileWith('export default () => "ok";\nexport function migrat() {}');
     expect(await buildUserService(file).catch(String)).to.match(/mine\.js:2:\d+: .*did you mean "migrate"/);

@@ -49,7 +49,7 @@ export default command({
     "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], fields: [{kind, field, changed, received}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
     "With --json, a program in another language adds program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
     "With --json, for a single-shot protocol: {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.",
-    "Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, if nothing was searched, if the exhaustive search has not finished, if the search was too short, or if a run got no verdict; 130 if you interrupted it.",
+    "Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, if nothing was searched, if the exhaustive search has not finished, if the search was too short, if a program is nondeterministic, or if a run got no verdict; 130 if you interrupted it.",
   ],
   examples: [
     "bft sim explore --protocol ./mine.js # search your own protocol for five minutes, on all cores",
@@ -121,6 +121,7 @@ export default command({
     output.warn(result.statistics.program?.different ?? null);
     if (found !== null) return 1;
     if (result.isInterrupted) return 130;
+    if (result.statistics.program?.different) return 2;
     if (flags["fail-if-short"] && (tooShort !== null || unjudged !== null)) return 2;
     // A program has no complete search, so all that it can do is to last for the budget.
     return result.isComplete || (program !== null && bound === null && hasSearched(result)) ? 0 : 2;

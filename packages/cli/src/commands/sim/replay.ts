@@ -36,7 +36,7 @@ export default command({
     "For a program, the report also quotes what the decisive replica has logged. --save-inputs writes that replica's inputs and answers to a file, for a debugger, go test or cargo test. It replaces only a file that it has written.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested, and with --save-inputs, savedInputs: {file, replica, start, starts, inputs, decisive}. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
-    "Exit codes: 0 if each run has passed; 1 for a violation; 2 for a usage error, if a transcript is stale, if a run is unconfirmed, if a folder has no transcripts, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
+    "Exit codes: 0 if each run has passed; 1 for a violation; 2 for a usage error, if a transcript is stale, if a run is unconfirmed, if a program is nondeterministic, if a folder has no transcripts, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -99,7 +99,7 @@ export default command({
     const explained = instance ? null : run.report.violation;
     // Beside the events, the verdict keeps their digests and times.
     const isAlone = explained !== null && !flags.events && out === undefined;
-    const plain = doubtLine(report, stale) ?? verdictLine(violation, undecided, missing);
+    const plain = doubtLine(report, stale) ?? verdictLine(violation, missing);
     const verdict = isAlone ? storyVerdictLine(verdictOf(plan, recording, explained)) : plain;
     // Explaining takes further runs, so the verdict comes first.
     if (!(classic && instance && first)) output.lines([[span("verdict: ", "strong"), ...verdict], ...panicLines(violation)]);
@@ -147,7 +147,7 @@ export default command({
     output.warn(first?.ignored ?? null);
     if (hasLeftScript(stale)) output.hint(STALE_HINT);
     if (violation !== null) return 1;
-    if (flags.strict && (undecided || outcomeOf({ report, stale }) !== "passed")) return 2;
+    if (flags.strict && (different !== null || outcomeOf({ report, stale }) !== "passed")) return 2;
     if (transcript !== null && isUnconfirmedStall(transcript, report)) return 2;
     return missing === null ? 0 : 2;
   },

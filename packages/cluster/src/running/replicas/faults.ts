@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { CliError } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
 import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
@@ -45,7 +46,13 @@ export function replicaFaults(cluster: Cluster, command: readonly string[]): Fau
     },
     pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
     resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id, links))),
-    byzantine: ({ replicas, behaviour }) => behave(cluster, replicas, behaviour).then(() => null),
+    async byzantine({ replicas, behaviour }) {
+      // Records that followed those omitted by amnesia would make the log unreadable.
+      if (behaviour !== "amnesia")
+        for (const id of await withAmnesia(cluster, replicas)) await restart(cluster, id, links, command, {});
+      await behave(cluster, replicas, behaviour);
+      return null;
+    },
     partition: (fault) => links.change(fault),
     link: (fault) => links.change(fault),
     heal: (fault) => links.change(fault),
@@ -122,6 +129,16 @@ async function resume(cluster: Cluster, id: number, links: ReplicaLinks): Promis
   refuseUnlessPaused(id, stateOf(cluster, id));
   if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
   await links.afterResume(id);
+}
+
+/** Those of the replicas that have this lie. @throws ClusterError if one of them can't be restarted from here */
+async function withAmnesia(cluster: Cluster, ids: readonly number[]): Promise<readonly number[]> {
+  for (const id of ids) if (isHere(cluster, id)) refuseIfPaused(cluster.dir, id, stateOf(cluster, id));
+  const answers = await Promise.all(ids.map((id) => AdminClient.use(cluster.dir, id, (admin) => admin.status())));
+  const found = ids.filter((_, index) => answers[index]?.status.behaviour === "amnesia");
+  const elsewhere = found.find((id) => !isHere(cluster, id));
+  if (elsewhere === undefined) return found;
+  throw new ClusterError("refused", `only a restart ends amnesia; restart replica ${elsewhere} on its host`);
 }
 
 /** If any of the replicas is down, paused or out of reach, none of them changes. */

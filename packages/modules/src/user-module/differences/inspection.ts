@@ -7,8 +7,11 @@ import { type Located, Script } from "./script.js";
 /** A function that the user's code calls while it runs. */
 export type Probe = (...args: never[]) => unknown;
 
-/** Shows a warning about a place. Null stands for the line of the user's files that is running. */
-export type Warn = (place: string | null, what: string) => void;
+/**
+ * Shows a warning about a place. Null stands for the line of the user's files that is running.
+ * The simulator refuses a module that `isWrong`.
+ */
+export type Warn = (place: string | null, what: string, isWrong?: boolean) => void;
 
 /** A built module under inspection. What only a run can show needs a probe, which must not change that run. */
 export class Inspection extends Script {

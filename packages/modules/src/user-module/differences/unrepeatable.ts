@@ -24,7 +24,7 @@ function warningOf(name: string): string {
 /** Warns of the first use of each such function in the user's own files. */
 export function findUnrepeatable(code: Inspection): void {
   const uses = unrepeatableUsesIn(code).filter((each) => code.sourceOf(each) !== undefined);
-  for (const use of uses) if (use === uses.find(({ name }) => name === use.name)) code.warn(use.place, warningOf(use.name));
+  for (const use of uses) if (use === uses.find(({ name }) => name === use.name)) code.warn(use.place, warningOf(use.name), true);
 }
 
 /** Most of a package never runs. So it warns only when it calls such a function, and names the user's line. */

@@ -56,6 +56,7 @@ export class ProgramTarget implements Target<Situation> {
   runs = 0;
   #latest: Run | null = null;
   #heights = 0;
+  #reportsVotes = false;
   #different: string | null = null;
   readonly #lies = new Map<string, number>();
   readonly #program: ProgramProtocol;
@@ -105,6 +106,7 @@ export class ProgramTarget implements Target<Situation> {
         heights: this.#heights,
         lies: Object.fromEntries(this.#lies),
         different: this.#different,
+        reportsVotes: this.#reportsVotes,
         fieldGaps: [...this.#inventor.gaps],
       },
     };
@@ -185,6 +187,7 @@ export class ProgramTarget implements Target<Situation> {
     const { twins, plan, tuning } = run.setting;
     this.#latest = run;
     this.#inventor.noteRun(run.journal);
+    this.#reportsVotes ||= run.journal.hasReportedVotes;
     this.#heights += run.sight.decisions;
     const lies = distinct(
       Object.entries(run.journal.effects.counts).flatMap(([name, times]) => (times > 0 ? familyOf(name) : [])),

@@ -41,7 +41,7 @@ export interface Scenario extends Staked {
 }
 
 type ParsedScenario =
-  | { readonly ok: true; readonly scenario: Scenario; readonly doubts: readonly Problem[] }
+  | { readonly ok: true; readonly scenario: Scenario }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 type Nodes = Readonly<{ title: string; tolerates: "lies" | "crashes" }>;
@@ -123,10 +123,10 @@ export function parseScenario(source: string, guest: ProtocolName | null = null,
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, size, nodes !== undefined);
     return { protocol: nodes?.title ?? protocol, steps: truthy<ScenarioStep>(range(steps).map(readStep)) };
   });
+  file.refuseCutValues();
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
   return {
     ok: true,
-    doubts: file.doubts,
     scenario: { name, about, question, faults, ...stakesField({ stakes }), service, ...(sim && { sim }), plays },
   };
 }

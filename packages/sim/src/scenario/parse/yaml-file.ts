@@ -66,19 +66,16 @@ export class YamlFile {
   }
 
   /** YAML takes the end of `set colour #ff0000` for a comment, although it looks like a part of the value. */
-  get doubts(): readonly Problem[] {
-    const doubts: Problem[] = [];
+  refuseCutValues(): void {
     visit(this.#document, {
       Scalar: (key, { range, type }) => {
         const end = range?.[1] ?? 0;
         const [, gap = "", word] = /^([ \t]*)(#[^\s#]\S{0,39})/.exec(this.#source.slice(end, end + INDENT_MAX)) ?? [];
         if (key === "key" || type !== "PLAIN" || word === undefined) return;
-        const { line, col: column } = this.#lines.linePos(end + gap.length);
         const advice = "if it belongs to the value, put the value in quotes; otherwise, add a space after the #";
-        doubts.push({ line, column, message: `${word} begins a comment; ${advice}` });
+        this.#add(end + gap.length, `${word} begins a comment; ${advice}`);
       },
     });
-    return doubts;
   }
 
   valueAt(path: Path): unknown {

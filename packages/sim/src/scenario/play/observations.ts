@@ -93,6 +93,7 @@ export interface Verdict extends Observation {
    * clearer.
    */
   readonly isFinal: boolean;
+  readonly isUnknown?: boolean;
 }
 
 export function judgeProperty(property: Property, wanted: "held" | "broken", judgement: Judgement): Verdict {
@@ -101,7 +102,7 @@ export function judgeProperty(property: Property, wanted: "held" | "broken", jud
   const divergence = divergenceOf(judgement);
   const isClear = divergence === null || isVisible(divergence);
   const isFinal = wanted === "held" || (holds && isClear);
-  return { holds, saw: `${property} ${saw}`, what, expected: `${property} ${wanted}`, isFinal };
+  return { holds, saw: `${property} ${saw}`, what, expected: `${property} ${wanted}`, isFinal, isUnknown: is === "unknown" };
 }
 
 export function propertyOf(property: Property, judgement: Judgement) {
@@ -118,13 +119,22 @@ export function propertyOf(property: Property, judgement: Judgement) {
     const details = visible && divergence ? divergence.sides.map(executedText).join(", ") : "";
     return { is: "broken", saw: `broken${place && ` (${place})`}${details && `: ${details}`}`, what } as const;
   }
-  if (property === "linearizability" && linearizable === null)
-    return { is: "unknown", saw: "unknown, because the search reached its limit", what: null } as const;
-  const open = judgement.nodes?.unknown.find(
-    ({ checker }) => checker === property || (property === "safety" && checker !== "liveness"),
+  const open = unknownIn(judgement).find(
+    ({ checker }) => checker === property || checker === "trace" || (property === "safety" && checker !== "liveness"),
   );
   if (open !== undefined) return { is: "unknown", saw: `unknown: ${open.why}`, what: null } as const;
+  if (property === "linearizability" && linearizable === null)
+    return { is: "unknown", saw: "unknown, because only histories of plain set and get are checked", what: null } as const;
   return { is: "held", saw: "held", what: null } as const;
+}
+
+/** The checks that have no verdict. */
+export function unknownIn({ nodes, unknown, linearizable }: Judgement): NonNullable<Judgement["unknown"]> {
+  return (
+    nodes?.unknown ??
+    unknown ??
+    (linearizable === null ? [{ checker: "linearizability", why: "the search reached its limit" }] : [])
+  );
 }
 
 export function judgeEvidence(accused: readonly number[], { events, nodes }: Judgement): Verdict {

@@ -7,6 +7,8 @@ import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
 import { WATCH } from "./watches.js";
 
+/** Stored logs depend on this number. `keys` has pages instead. */
+export const SCANNED_MAX = 100;
 const PAGE = 16;
 /** `keys` and `clear` stop once only this many steps are left, so that the request's other operations can still run. */
 const STEPS_LEFT = 500_000;
@@ -90,7 +92,7 @@ const BASIC: readonly Operation[] = [
     usage: "scan <prefix>",
     run(store, prefix, _, given) {
       if (/\s/.test(prefix)) return wrongUse("scan <prefix>", given);
-      const entries = visibleFrom(store, prefix, 100).filter(([key]) => key.startsWith(prefix));
+      const entries = visibleFrom(store, prefix, SCANNED_MAX).filter(([key]) => key.startsWith(prefix));
       return succeeded(entries.map(([key, value]) => `${key}=${value}`).join("\n"));
     },
   },
