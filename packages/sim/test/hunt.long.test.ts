@@ -30,7 +30,7 @@ describe("a hunt with many clients", () => {
 
   it(`finds no violation in ${hunted.length} runs`, () => {
     const sizes = { clients: 12, requests: 120, pipeline: 1, batch: 32, "batch-bytes": 8_192, steps: 0 };
-    const crowd = { ...sizes, trouble: 300, "delay-ms": 50, "timeout-ms": 600 };
+    const crowd = { ...sizes, trouble: 300, "delay-ms": 50, "timeout-ms": 600, "retry-ms": 2_000, reads: "ordered" };
     const pinned = Object.entries(crowd)
       .map(([name, value]) => `--set ${name}=${value}`)
       .join(" ");

@@ -102,8 +102,8 @@ export const ELECTIONS: CrashLies = {
 };
 
 /**
- * Whenever a view gets a candidate or a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it
- * stays silent.
+ * Whenever a view gets a candidate or a leader, asks for votes in a view higher than `above(view)`. If the liar wins,
+ * it stays silent.
  */
 function requestingVotes(liar: CrashLiar, above: (view: number) => number): Behaviour {
   const { messages } = liar;

@@ -37,7 +37,7 @@ export interface Tactics {
  */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
 
-/** Just within the backups' rule of fairness, just within their limit (pbft/hardening/view-change-timer.ts), or never. */
+/** Just within the backups' rule of fairness, or their limit (pbft/hardening/view-change-timer.ts), or never. */
 const LAST_MOMENTS = [0.65, 3.8, Number.POSITIVE_INFINITY];
 /** A backup counts the primary as idle only after two whole status intervals. */
 const RAREST_FILLERS = 1.8;

@@ -17,7 +17,7 @@ const LATEST_SHARE = 1 / 8;
 /** These zeros extend the file in advance, because a sync is faster if the file's length has not changed. */
 const ROOM = new Uint8Array(256 << 10);
 const SHORT_GROUP_BYTES_MAX = 32 << 10;
-/** Among long groups, the next one would overwrite the zeros at once. So they wait for this many short groups in a row. */
+/** A long group would overwrite the zeros at once. So they wait for this many short groups in a row. */
 const SHORT_GROUPS_MIN = 16;
 /** Larger writes are split into several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
