@@ -47,6 +47,17 @@ describe("bft test in a job of CI", function () {
     expect({ code, ...JSON.parse(stdout) }).to.deep.include({ code: 130, outcome: "interrupted", findings: [] });
   });
 
+  it("gets no pass from bft sim run for a program that acts differently when a run is repeated", async () => {
+    const run = async (code: number, value: string) => {
+      job.write("replica", singleReplica(`actions.append({"do": "send", "to": "all", "body": {"n": ${value}}})`));
+      return JSON.parse((await job.run(code, "sim", "run", "--protocol", "./replica", "--f", "0", "--seeds", "1", "--json")).stdout);
+    };
+    expect(await run(0, "7")).to.not.have.property("different");
+    expect(await run(2, "os.getpid()"))
+      .to.deep.include({ violations: [], unconfirmed: [], missing: null })
+      .and.have.property("different");
+  });
+
   it("reports what a killed shard has found, and saves a crash that doesn't repeat as unconfirmed", async () => {
     job.write("replica", singleReplica("first(None)"));
     await job.testUntilFinding("bft-test/replica/findings", ...ALONE, "--shard", "1/1");

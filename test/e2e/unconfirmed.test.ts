@@ -50,6 +50,12 @@ describe("a run for which waiting longer might help", () => {
     expect(code).to.equal(2);
   });
 
+  it("lets bft sim run exit with 2", async () => {
+    const { stdout } = await job.run(2, "sim", "run", "--protocol", "./mine.js", "--seeds", "1", "--liars", "0", "--json");
+    const { done, violations, unconfirmed } = JSON.parse(stdout);
+    expect([done, violations.length, unconfirmed.length]).to.deep.equal([1, 0, 1]);
+  });
+
   it("exits with 2 if it is a saved stall, and is no passed test in JUnit", async () => {
     job.write("bft-test/mine.js/findings/stall-0123abcd.txt", runOf("../../../mine.js", "liveness violated"));
     const { code, stdout } = await bft("test", "./mine.js", "--replay-only", "--junit", "report.xml");

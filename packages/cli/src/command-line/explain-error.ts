@@ -59,6 +59,8 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const [word, second = ""] = words;
   if (word === undefined) return `there is no flag ${argv[0]}${didYouMean(String(argv[0]), ["--help", "--version"])}${see}`;
   const inTopic = commands.flatMap((name) => (name.startsWith(`${word}:`) ? name.slice(word.length + 1) : []));
+  // As with `bft down now` below, oclif takes an argument too many for a part of the command's name.
+  if (inTopic.includes(second)) return unexpectedArgument(argv, second, see);
   if (inTopic.length > 0) return noCommand(`${word} ${words[1]}`, ownWord(second, inTopic, COMMANDS), `bft ${word}`);
   const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
   // `bft down` takes no arguments, so oclif mistakes `bft down now` for an unknown command.
@@ -75,6 +77,12 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const rest = argv.slice(argv.indexOf(word) + 1).map((each) => (/^[\w@.,:=/-]+$/.test(each) ? each : JSON.stringify(each)));
   const isSlip = similar !== null && synonym(word, known, COMMANDS) === null;
   return noCommand(word, isSlip ? [similar, ...rest].join(" ") : similar);
+}
+
+function unexpectedArgument(argv: readonly string[], command: string, see: string): string {
+  const argument = argv[argv.indexOf(command) + 1];
+  const meant = argv.includes("sim") ? "; name a protocol with --protocol" : "";
+  return `unexpected argument "${argument}"${meant}${see}`;
 }
 
 function noCommand(name: string, meant: string | null, bft = "bft"): string {

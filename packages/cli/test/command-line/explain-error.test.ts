@@ -68,6 +68,18 @@ describe("a failed command's error message", () => {
     ["--hlep", oclifError("command --hlep not found"), "there is no flag --hlep; did you mean --help; see: bft --help", 2],
     ["down now", oclifError("command down:now not found"), 'unexpected argument "now"; see: bft down --help', 2],
     [
+      "sim run ./mine.ts",
+      oclifError("command sim:run:./mine.ts not found"),
+      'unexpected argument "./mine.ts"; name a protocol with --protocol; see: bft sim run --help',
+      2,
+    ],
+    [
+      "scenario list all",
+      oclifError("command scenario:list:all not found"),
+      'unexpected argument "all"; see: bft scenario list --help',
+      2,
+    ],
+    [
       "sim rnu --f 1",
       oclifError("command sim:rnu:1 not found"),
       'there is no command "sim rnu"; did you mean bft sim run; see: bft sim --help',

@@ -26,17 +26,17 @@ function written(files: Files): string {
   return join(folder, Object.keys(files)[0] ?? "");
 }
 
-/** A protocol whose rule `accepts`, in the line after `top`, returns the value. */
-const answering = (top: string, value: string) => `${top}\nexport default { start: () => ({ accepts: () => ${value} }) };\n`;
+/** A protocol whose rule `restore`, in the line after `top`, returns the value. */
+const answering = (top: string, value: string) => `${top}\nexport default { start: () => ({ restore: () => ${value} }) };\n`;
 
 const LOADERS: Readonly<Record<string, (file: string) => CustomProtocol>> = {
   "the simulator": (file) => new SimulatedModule(file, () => undefined).protocol(),
   "a real cluster": (file) => defaultExportOf(builtModule(file), file) as CustomProtocol,
 };
 
-/** Starts a replica, and returns its rule `accepts`. */
+/** Starts a replica, and returns its rule `restore`. */
 function started(protocol: CustomProtocol): () => unknown {
-  return protocol.start(null as never).accepts as () => unknown;
+  return protocol.start(null as never).restore as () => unknown;
 }
 
 /** The error as text, without the folder of `file`. */
@@ -120,7 +120,8 @@ describe("A user's module", () => {
   });
 
   it("keeps the code by whose digest the experiments of release 0.5.0 know it", () => {
-    const { code } = splitOrigin(builtModule(written({ "mine.js": answering("", "import.meta.url") })));
+    const source = "\nexport default { start: () => ({ accepts: () => import.meta.url }) };\n";
+    const { code } = splitOrigin(builtModule(written({ "mine.js": source })));
     const withoutPaths = code.replace(/^\/\/ .*$/gm, "");
     expect(createHash("sha256").update(withoutPaths).digest("hex").slice(0, 16)).to.equal("48c432380eba95c2");
   });
@@ -139,7 +140,7 @@ describe("A user's module", () => {
         "Node's modules": { "mine.js": answering('import { basename } from "node:path";', 'Number(basename("a/7"))') },
         "Node's globals": { "mine.js": answering("", "globalThis.crypto.randomUUID()[14] * 1 + Buffer.from('abc').length") },
         CommonJS: {
-          "mine.cjs": 'module.exports = { start: () => ({ accepts: () => require("./n.cjs") }) };',
+          "mine.cjs": 'module.exports = { start: () => ({ restore: () => require("./n.cjs") }) };',
           "n.cjs": "module.exports = 7;",
         },
         "a shebang and CRLF": { "mine.js": answering("#!/usr/bin/env node\r\n// seven\r", "7") },
@@ -150,7 +151,7 @@ describe("A user's module", () => {
         },
         "frozen objects and classes": {
           "mine.js":
-            "class R { #n = 7; accepts() { return this.#n } } export default Object.freeze({ start: () => Object.freeze(new R()) });",
+            "class R { #n = 7; restore() { return this.#n } } export default Object.freeze({ start: () => Object.freeze(new R()) });",
         },
       };
       for (const [title, files] of Object.entries(working))
@@ -199,7 +200,11 @@ describe("A user's module", () => {
         ],
         [{ "mine.js": answering("\nawait 1;", "7") }, /^RangeError: mine\.js:2:1: top-level await is not supported/],
         [{ "mine.js": answering('import "./a.yaml";', "7"), "a.yaml": "" }, /mine\.js:1:8: .* but no "\.yaml" files$/],
-        [{ "mine.js": "export default { async start() {} };" }, /^start must not be async/],
+        [
+          { "mine.js": "export default { async start() {} };" },
+          // The simulator refuses the source, before any of it runs.
+          where === "the simulator" ? /^RangeError: mine\.js:1:24: .*remove async/ : /^start must not be async/,
+        ],
       ];
       for (const [files, says] of failing)
         it(`fails with ${says}`, () => {

@@ -5,6 +5,7 @@ import type { Fault, KillPoint } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import type { ToldLie } from "@bft/nodes";
 import { seriesOf } from "../folder/spared-text.js";
+import { liesOfBehaviour } from "../model/model.js";
 import type { FaultOf, RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";
@@ -65,6 +66,8 @@ export class Player {
   /** Whether the latest lie has left a cluster in which further faults would only hide the cause. */
   #hasLieHalted = false;
   readonly #caused: FaultName[] = [];
+  /** Those of our own replicas that are set to lie, but are not known to have lied since. */
+  readonly #untold = new Set<number>();
   /** The names of each power failure before which no request has got through. */
   readonly #idlePowerFailures: (readonly FaultName[])[] = [];
   readonly #cluster: RunningCluster;
@@ -285,9 +288,26 @@ export class Player {
     }
   }
 
+  /** A lie counts once it has changed what its replica does. Only the replica knows that, so ask before the lie ends. */
+  async #countToldLies(fault: Fault): Promise<void> {
+    if (!("replicas" in fault) || !fault.replicas.some((id) => this.#untold.has(id))) return;
+    for (const { id, status } of (await this.#cluster.look()).replicas)
+      if (status !== null && liesOfBehaviour(status) > 0 && this.#untold.delete(id)) {
+        this.#caused.push("lie");
+        this.refusals.delete("lie");
+      }
+  }
+
+  async #setLie(fault: FaultOf<"byzantine">): Promise<void> {
+    await this.#cluster.cause(fault);
+    for (const id of fault.replicas) this.#untold.add(id);
+    if (!this.#caused.includes("lie")) this.refusals.set("lie", "no liar had a chance to tell its lie");
+  }
+
   async #cause(fault: Fault): Promise<boolean> {
     const names = namesOf(fault, this.inEffect, this.#cluster.quorums.replicas);
     try {
+      await this.#countToldLies(fault);
       if (fault.kind === "kill" && fault.powerFailure) {
         for (const { discarded } of await this.#cluster.cause<"kill">(fault)) {
           this.discardedBytes += discarded?.bytes ?? 0;
@@ -302,6 +322,8 @@ export class Player {
         this.#caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
       } else if (fault.kind === "byzantine" && names.includes("app-lie")) {
         await this.#tellLie(fault);
+      } else if (fault.kind === "byzantine" && names.includes("lie") && !this.#cluster.facts.hasNodes) {
+        await this.#setLie(fault);
       } else {
         await this.#cluster.cause(fault);
         this.#caused.push(...names);

@@ -23,3 +23,32 @@ describe("a power failure before which no request has got through", () => {
     expect(player.caused).to.deep.equal(["power-failure"]);
   });
 });
+
+describe("a lie of one of our own replicas", () => {
+  /** The replica has told two lies under an earlier behaviour. */
+  async function played(liesTold: number, end: object): Promise<Player> {
+    let status = { liesTold: 2, earlierLies: 2 };
+    const cluster = {
+      quorums: { replicas: 4 },
+      facts: { hasNodes: false },
+      async cause({ behaviour }: { behaviour?: string }) {
+        status = behaviour ? { ...status, liesTold } : { liesTold: 0, earlierLies: 0 };
+      },
+      look: async () => ({ replicas: [{ id: 1, status }] }),
+    };
+    const player = new Player(cluster, {}, {}, new AbortController().signal);
+    await player.play([{ kind: "byzantine", replicas: [1], behaviour: "equivocate" }, end]);
+    return player;
+  }
+  const repair = { kind: "byzantine", replicas: [1], behaviour: null };
+
+  it("doesn't count if it was never told", async () => {
+    const { caused, refusals } = await played(2, repair);
+    expect([caused, [...refusals]]).to.deep.equal([[], [["lie", "no liar had a chance to tell its lie"]]]);
+  });
+
+  it("counts if it was told, even if a kill ends it", async () => {
+    const [repaired, killed] = [await played(3, repair), await played(3, { kind: "kill", replicas: [1] })];
+    expect([repaired.caused, killed.caused, killed.refusals.size]).to.deep.equal([["lie"], ["lie", "kill"], 0]);
+  });
+});
