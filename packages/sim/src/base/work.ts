@@ -17,6 +17,8 @@ const COSTS = {
   "message for a classic": 4,
   /** A power of two, so that sums stay exact. */
   "character of a snapshot": 1 / 8,
+  /** A call or a turn of a loop in a user's rules, beyond those that the step of a replica or node includes. */
+  "step of the rules": 1 / 16,
   /** Keeps a search from going on for ever without any of the above. */
   "step of a search": 20,
 };
@@ -32,9 +34,14 @@ let pending: CutShort | null = null;
  * @throws CutShort if a limit is reached
  */
 export function countWork(what: keyof typeof COSTS, times = 1): void {
-  microseconds += times * COSTS[what];
+  noteWork(what, times);
   for (const limit of limits) pending ??= limit();
   throwIfCut();
+}
+
+/** Counts work without enforcing a limit, for a caller that a user's code could keep from throwing. */
+export function noteWork(what: keyof typeof COSTS, times: number): void {
+  microseconds += times * COSTS[what];
 }
 
 /** All that this thread has counted, in microseconds. No run reads it, so a seed still gives one run. */

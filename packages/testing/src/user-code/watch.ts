@@ -2,6 +2,7 @@ import { getHeapStatistics } from "node:v8";
 import { distinct } from "@bft/core";
 import type { Roots } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
+import { noteWork } from "@bft/sim/work";
 import { abandon } from "./warnings.js";
 
 /** A rule usually takes microseconds. */
@@ -14,6 +15,8 @@ const MEMORY_EVERY_MS = 20;
 /** A process can be stopped, or wait at a breakpoint. So a single gap between two checks counts at most this much. */
 const GAP_MS_MAX = 500;
 const CALLS_PER_BEAT = 4_096;
+/** The cost of a replica's step in a budget of work includes so many steps in each call of its rules. */
+const USUAL_STEPS = 256;
 
 /**
  * Ends the command if one call into a user's module takes too much time or memory, and names the line.
@@ -31,6 +34,8 @@ export class CallWatch {
   roots: Roots | null = null;
   readonly #placesOf: (error: Error) => readonly string[];
   #calls = 0;
+  /** The fuel that the latest call has got so far. The moments of refuelling depend on the clock, but its use does not. */
+  #fuelGiven = STEPS_PER_CHECK;
   #checksLeft = Number.POSITIVE_INFINITY;
   /** The call that was running at the last check. */
   #checked = { call: -1, spentMs: 0, bytes: Number.POSITIVE_INFINITY };
@@ -44,14 +49,18 @@ export class CallWatch {
     this.ran = new Uint8Array(stretches);
   }
 
+  /** Call this before each call into the module. It charges the steps of the previous one to the budget of work. */
   enter(): void {
+    const steps = this.#fuelGiven - this.fuel;
+    this.#fuelGiven = this.fuel;
+    if (steps > USUAL_STEPS) noteWork("step of the rules", steps - USUAL_STEPS);
     if (++this.#calls % CALLS_PER_BEAT === 0) tellSupervisor({ kind: "progress" });
   }
 
   /** Throws a RangeError into `run` if it takes too many steps. */
   briefly<T>(run: () => T): T {
     this.#checksLeft = BRIEF_STEPS_MAX / STEPS_PER_CHECK;
-    this.fuel = STEPS_PER_CHECK;
+    this.#refuel(STEPS_PER_CHECK);
     try {
       return run();
     } finally {
@@ -66,12 +75,17 @@ export class CallWatch {
     this.#checkedAtMs = nowMs;
     // Slow steps might allocate much. But a brief call must end at the same step on a busy machine.
     const isBrief = Number.isFinite(this.#checksLeft);
-    this.fuel = gapMs > MEMORY_EVERY_MS && !isBrief ? 0 : STEPS_PER_CHECK;
+    this.#refuel(gapMs > MEMORY_EVERY_MS && !isBrief ? 0 : STEPS_PER_CHECK);
     if (this.#checked.call === this.#calls) this.#spend(Math.min(gapMs, GAP_MS_MAX));
     else this.#checked = { call: this.#calls, spentMs: 0, bytes: Number.POSITIVE_INFINITY };
     if (nowMs - this.#measuredAtMs < MEMORY_EVERY_MS) return;
     this.#measuredAtMs = nowMs;
     this.#measureMemory();
+  }
+
+  #refuel(fuel: number): void {
+    this.#fuelGiven += fuel - this.fuel;
+    this.fuel = fuel;
   }
 
   #spend(ms: number): void {
