@@ -15,6 +15,7 @@ import { Urgency } from "./driver/urgency.js";
 import { Yield } from "./driver/yield.js";
 import { CrashPoints } from "./samplers/crash-points.js";
 import { LongOutages } from "./samplers/long-outages.js";
+import { OneWayLinks } from "./samplers/one-way-links.js";
 import { RandomPlans } from "./samplers/random-plans.js";
 import { SlowLinks } from "./samplers/slow-links.js";
 import { Walks } from "./samplers/walk.js";
@@ -50,6 +51,7 @@ const ORIGINS = {
   "the search with crash points": "crash-points",
   "the search with slow links": "slow-links",
   "the search with long outages": "random-plans",
+  "the search with one-way links": "random-plans",
   "the exhaustive search": "complete",
 } as const satisfies Record<string, Found["by"]>;
 
@@ -141,6 +143,8 @@ export class Portfolio {
     // A DAG has no views, and an outage ends with replicas that stop.
     if (aloneMs === undefined && usesRuntime && hasLinks !== true && options.crashes !== 0)
       this.#add("the search with long outages", from(laterMs, tuning.longOutages), () => new LongOutages(plan, options));
+    if (aloneMs === undefined && usesRuntime && options.crashes !== 0)
+      this.#add("the search with one-way links", from(laterMs, tuning.oneWayLinks), () => new OneWayLinks(plan));
     const quickMs = usesRuntime && options.hasHelp === true ? tuning.quickMs.withHelp : tuning.quickMs.alone;
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);

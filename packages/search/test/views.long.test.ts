@@ -66,7 +66,7 @@ function overturned(setting: Setting, seed: number): Snapshot {
   const decided = rewound(next);
   return decided === null
     ? next
-    : new Overturn(decided, new Strategy(random), againstDecision(decided, random, TUNING.overturn)).play().next;
+    : new Overturn(decided, new Strategy(random), againstDecision(decided, random, TUNING)).play().next;
 }
 
 /** Returns how many batches the replicas have executed. */

@@ -7,6 +7,7 @@ export { shortLimitMs, withBriefLimit, withBriefProgramLimit, withShortLimit } f
 export { planOfAttack } from "./plan/classic.js";
 export { EVERY_TYPE, type Place } from "./plan/holds.js";
 export { type Move, type Occasion, RISING, type Rising, risingText, type TimedLie, turnAt } from "./plan/moves.js";
+export { oneWayReplicas, oneWayTexts } from "./plan/one-way.js";
 export * from "./plan/option-list.js";
 export {
   type Action,

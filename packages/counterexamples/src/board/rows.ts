@@ -1,4 +1,4 @@
-import { ascending, distinct, groupBy, range, truthy, viewName } from "@bft/core";
+import { ascending, distinct, groupBy, plural, range, truthy, viewName } from "@bft/core";
 import type { RecordedExecution } from "../recording/notes.js";
 import { announcementsIn } from "./announcements.js";
 import { BoardColumn } from "./cells.js";
@@ -30,7 +30,7 @@ export function viewsOf(run: BoardRun, chips: Chips): Pick<BoardPicture, "views"
   });
   const notes = truthy([
     run.hasOtherNumbers && `The board shows only what concerns ${protocol.words.seq} ${seq}.`,
-    all.length > VIEWS_MAX && `It ends after ${VIEWS_MAX} ${protocol.words.view}s.`,
+    all.length > VIEWS_MAX && `It ends after ${VIEWS_MAX} ${plural(protocol.words.view)}.`,
     all.length <= VIEWS_MAX && lasso === null && (run.isCut || !run.recording.isWhole) && "The run goes on after its last row.",
     lasso !== null && "It shows one turn of the loop, which then repeats for ever.",
   ]);

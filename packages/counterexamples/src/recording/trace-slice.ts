@@ -37,6 +37,9 @@ const ROUNDING_MS = 0.001;
 /** A report draws the messages about at most so many numbers after its own. */
 const NUMBERS_AHEAD = 4;
 
+/** Of a long series of alike messages, a report has so many from each end. */
+const REPEATS_KEPT = 16;
+
 /** The ids of findings depend on the messages of a slice, so a slice for an id selects them as it always has. */
 export type SlicePurpose = "report" | "id";
 
@@ -100,6 +103,8 @@ export class TraceSlice {
    * also include those about other numbers that have had a part in this one.
    */
   readonly messages: readonly SliceMessage[];
+  /** The kinds of which `messages` lacks some repetitions. */
+  readonly repeatedKinds = new Set<string>();
   /** The highest number about which a report draws messages, if replicas that work ahead have got further. */
   readonly drawnUpTo: number | null = null;
   /** The views with a proposal for any number. */
@@ -185,7 +190,7 @@ export class TraceSlice {
     const drawn = further.filter(({ seq }) => (seq ?? 0) <= this.seq + NUMBERS_AHEAD);
     if (drawn.length < further.length) this.drawnUpTo = this.seq + NUMBERS_AHEAD;
     const chosen = new Set([...usual, ...drawn]);
-    this.messages = this.#joined(placed.filter((each) => chosen.has(each)));
+    this.messages = this.#joined(this.#withoutRepeats(placed.filter((each) => chosen.has(each))));
     this.hasViews = protocol.usesRuntime !== true || placed.some(({ namesView }) => namesView);
     for (const { digest, requests } of executions)
       if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
@@ -299,7 +304,25 @@ export class TraceSlice {
     const isChain = found.some(({ seq }) => (seq ?? 0) > this.seq);
     const isDeciding = (each: SliceMessage) =>
       isElsewhere(each) && this.executions.some(({ reaction }) => reaction === each.reaction);
-    return isChain ? distinct([...found, ...all.filter(isDeciding)]) : found;
+    return distinct([...found, ...(isChain ? all.filter(isDeciding) : []), ...this.#behindLaterVotes(all)]);
+  }
+
+  /**
+   * In a protocol with a log, the votes for a later number also decide this one. These are all such votes, and the
+   * messages that they answer.
+   */
+  #behindLaterVotes(all: readonly SliceMessage[]): readonly SliceMessage[] {
+    const causesOf = (steps: readonly Readonly<{ reaction: RecordedReaction | null }>[]) => {
+      const causes = new Set(steps.flatMap(({ reaction }) => (reaction?.cause instanceof Object ? reaction.cause.signed : [])));
+      return all.filter(({ signed, seq }) => causes.has(signed) && (seq ?? 0) > this.seq);
+    };
+    const lastVotes = causesOf(this.executions).filter(({ phase }) => (phase ?? 0) > 0);
+    const votes = all.filter((each) =>
+      lastVotes.some(
+        ({ kind, view, seq, digest }) => each.kind === kind && each.view === view && each.seq === seq && each.digest === digest,
+      ),
+    );
+    return [...votes, ...causesOf(votes)];
   }
 
   /**
@@ -319,6 +342,15 @@ export class TraceSlice {
       if (seq === null) return tick >= first && view >= lowest;
       return seq === this.seq || (isChain && seq > this.seq && view > lowest);
     });
+  }
+
+  /** A stall can have thousands of heartbeats that differ only in a counter. A report keeps the first and the last ones. */
+  #withoutRepeats(all: readonly SliceMessage[]): readonly SliceMessage[] {
+    if (!this.#isOfFile || this.violation.checker !== "liveness") return all;
+    const series = groupBy(all, ({ from, kind, view, seq, digest }) => `${from} ${kind} ${view} ${seq} ${digest}`);
+    const omitted = new Set([...series.values()].flatMap((some) => some.slice(REPEATS_KEPT, -REPEATS_KEPT)));
+    for (const { kind } of omitted) this.repeatedKinds.add(kind);
+    return all.filter((each) => !omitted.has(each));
   }
 
   /** Joins each message with its evidence, and leaves out the relays. A step can still have either as its cause. */

@@ -1,7 +1,7 @@
 // The report of a fork in a program with chained blocks. Later blocks decide earlier ones there, so the votes of one
 // round explain nothing. The picture has a column for each branch, and a row for each round. The sentences state only
 // what was sent and decided, because a program doesn't declare its rules.
-import { ascending, distinct, groupBy, truthy } from "@bft/core";
+import { ascending, distinct, groupBy, plural, truthy } from "@bft/core";
 import type { ChainBranch, ForkedChain, ProposedBlock } from "../recording/forked-chain.js";
 import type { ProgramReports } from "../recording/program-reports.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
@@ -73,7 +73,7 @@ export class ChainReport {
   }
 
   #row(first: number, last: number): Row {
-    const label = first === last ? this.names.view(first) : `${this.#slice.protocol.words.view}s ${first}-${last}`;
+    const label = first === last ? this.names.view(first) : `${plural(this.#slice.protocol.words.view)} ${first}-${last}`;
     const cells = this.#chain.branches.map((branch): readonly Words[] => {
       const here = branch.blocks.filter(({ round }) => round >= first && round <= last);
       if (here.length === 0) return branch.blocks.some(({ round }) => round > last) ? [{ text: "|", tone: "aside" }] : [];

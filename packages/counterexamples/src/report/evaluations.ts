@@ -42,8 +42,8 @@ export interface Evaluation {
   readonly oldTimers: ReadonlyMap<string, number>;
   /** The fields of the memory that it changes, with their new values. */
   readonly written: ReadonlyMap<string, unknown>;
-  /** True if one of those changes clears a value, lowers a number, or drops the end of a list. */
-  readonly erases: boolean;
+  /** Those of them in which it clears a value, lowers a number, or drops the end of a list. */
+  readonly erased: ReadonlySet<string>;
   /** The ways in which it, its operands and its writes have gone. No other statement has the same strings. */
   readonly outcomes: ReadonlySet<string>;
   /** Its comparisons of numbers or digests, in the order of time. */

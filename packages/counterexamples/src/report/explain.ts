@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/core";
+import { distinct, getOrCreate, groupBy, plural, range, runsOf, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan, simulate } from "@bft/sim";
@@ -284,7 +284,9 @@ function shortened(
   const sceneOf = (run: readonly [ViewChapter, ...ViewChapter[]]): Drafted => {
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
-      first === last ? names.chapter(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
+      first === last
+        ? names.chapter(first.view)
+        : `${plural(slice.protocol.words.view)} ${viewName(first.view)}-${viewName(last.view)}`;
     const section = { kind: "views", label, view: first.view } as const;
     if (!folded.has(first)) return { ...section, drafts: first.drafts };
     const drafts = getOrCreate(summaries, label, () => summaryOf(slice, names, run));

@@ -1,4 +1,4 @@
-import { distinct, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/core";
+import { distinct, groupBy, plural, range, runsOf, sum, truthy, viewName } from "@bft/core";
 import { NIL } from "../recording/reading.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import type { Counterexample, Row, Tone, Words } from "./counterexample.js";
@@ -176,7 +176,9 @@ function shortened(
   return runsOf(chapters, ([first], each) => !shown.has(first) && !shown.has(each)).flatMap((run): readonly Step[] => {
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
-      first === last ? names.chapter(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
+      first === last
+        ? names.chapter(first.view)
+        : `${plural(slice.protocol.words.view)} ${viewName(first.view)}-${viewName(last.view)}`;
     const summary = () =>
       summaryOf(slice, names, run)
         .map(({ text }) => text)
@@ -207,7 +209,7 @@ function aroundLoop(
   const likeness = turn?.same ?? likenessText(slice, names, locks, loop);
   const [first = next] = views;
   return [
-    turn === undefined ? note(`Some ${slice.protocol.words.view}s after the faults:`) : note(ONE_TURN, "decision"),
+    turn === undefined ? note(`Some ${plural(slice.protocol.words.view)} after the faults:`) : note(ONE_TURN, "decision"),
     held(names.view(first), first),
     ...steps,
     held(names.view(next), next),

@@ -29,6 +29,8 @@ const NAME_MAX = 16;
 const IDS_MAX = 5;
 const SIGN_DIGITS = 4;
 const TEXT_MAX = 24;
+/** Of a longer log, a sentence names only the last entries. */
+const ENTRIES_MAX = 4;
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** Something that names a batch: a message, a certificate, or a part of a replica's memory. */
@@ -110,6 +112,7 @@ export class ReportNames {
   readonly #slice: TraceSlice;
   readonly #hasNil: boolean;
   readonly #claiming = new Map<string, readonly string[]>();
+  #logFields: ReadonlySet<string> | undefined;
 
   /** @param blocks if given, exactly these get letters */
   constructor(slice: TraceSlice, blocks?: readonly string[]) {
@@ -373,7 +376,33 @@ export class ReportNames {
     const parts = items.flatMap((item) => (isObject(item) ? [item, ...Object.values(item)] : []));
     const ours = parts.filter((part) => this.#mentionIn(part)?.seq === this.#slice.seq);
     const texts = distinct(ours.flatMap((part) => this.claims({ [name]: part })));
-    return texts.length > 0 && texts.length <= 2 && listed(texts);
+    return texts.length > 0 ? texts.length <= 2 && listed(texts) : this.#logText(name, items);
+  }
+
+  /** A list of batches without numbers is a log, and its content is what a replica adopts. Even an empty one can decide. */
+  #logText(name: string, items: readonly unknown[]): string | false {
+    this.#logFields ??= new Set(
+      this.#slice.messages.flatMap(({ details }) => Object.keys(details).filter((field) => this.#isLog(details[field]))),
+    );
+    if (!this.#logFields.has(name)) return false;
+    const entries = items.slice(-ENTRIES_MAX).map((item) => {
+      const view = isObject(item) ? this.#slice.reader.viewIn(item) : null;
+      const entry = this.#entryIn(item);
+      return `${entry === null ? "no batch" : this.batch(entry)}${view === null ? "" : ` of ${this.view(view)}`}`;
+    });
+    return `${name} = [${truthy([items.length > ENTRIES_MAX && "…", ...entries]).join(", ")}]`;
+  }
+
+  #isLog(value: unknown): boolean {
+    return Array.isArray(value) && value.some((item) => this.batches.has(this.#entryIn(item)?.digest ?? ""));
+  }
+
+  /** The batch in an item of a log, under whatever name. Votes, certificates and links are no such items. */
+  #entryIn(item: unknown): Mention | null {
+    if (isLink(item) || votesWithin(item) !== null) return null;
+    const parts = isObject(item) ? [item, ...Object.values(item)] : [item];
+    const [mention = null] = truthy(parts.map((part) => this.#mentionIn(part)));
+    return mention?.seq === null ? mention : null;
   }
 
   /** The views of the certificates and votes among these fields. */

@@ -1,5 +1,6 @@
 import { capital, distinct, epochOf, listed, range, runsOf, truthy, VIEWS_PER_EPOCH } from "@bft/core";
-import { ON_CUE } from "@bft/sim";
+import { harmOf } from "@bft/observe";
+import { ON_CUE, oneWayTexts } from "@bft/sim";
 import { pathsText, sizesText } from "../recording/certificates.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { definitionsText } from "./definitions.js";
@@ -37,10 +38,20 @@ export function opening(slice: TraceSlice, names: ReportNames, told: readonly Be
     draft(liarsText(slice), slice.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
     slice.plan.network.fastLiars && draft("The links of liars are faster than the others.", "lie", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
+    ...lastingFaultsOf(slice),
     ...definitionsOf(names, told),
     unknown.length > 0 && draft(`No message contains the batch of ${listed(unknown)}.`, "lie", WEIGHTS.vital, 0),
     notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
   ]);
+}
+
+/** The links that stay broken. Many papers promise progress only if faulty replicas stop, so the reader must judge. */
+function lastingFaultsOf({ plan, protocol, healed, violation }: TraceSlice): readonly BeatDraft[] {
+  const faults = healed === undefined ? [] : oneWayTexts(plan.heal);
+  if (faults.length === 0) return [];
+  const isBeyondCrashes = harmOf(violation.checker) === "stall" && !protocol.toleratesLies;
+  const caveat = isBeyondCrashes && "A protocol that tolerates only crashes need not survive that.";
+  return [draft(truthy(["One fault lasts.", ...faults, caveat]).join(" "), "fault", WEIGHTS.vital, 0)];
 }
 
 function liarsText({ plan, liars, letters }: TraceSlice): string {

@@ -63,10 +63,11 @@ type Version = Readonly<{ all: readonly [SliceMessage, ...SliceMessage[]]; note:
 /** The versions of correct replicas come first, so that a lie follows what it contradicts. */
 function versionsOf(slice: TraceSlice, names: ReportNames, messages: readonly SliceMessage[]): readonly Version[] {
   const contentOf = (each: SliceMessage) => `${names.kindFor(each)} ${extrasOf(slice, names, each)}`;
+  const bySender = [...groupBy(messages, ({ from }) => from)];
+  const consistent = bySender.flatMap(([from, own]) => (distinct(own.map(contentOf)).length === 1 ? from : []));
   const keyed = messages.map((message) => {
-    const own = messages.filter(({ from }) => from === message.from);
     // If a liar says several things, the sentence already shows that it lies.
-    const isSingle = distinct(own.map(contentOf)).length === 1;
+    const isSingle = consistent.includes(message.from);
     const note = (slice.lies(message.from) && isSingle && noteOn(slice, names, message, messages)) || "";
     const isApart = note !== "" || (slice.lies(message.from) && !isSingle && message.phase === null);
     return { message, note, isApart };
@@ -209,7 +210,8 @@ function saidText(slice: TraceSlice, names: ReportNames, versions: readonly Vers
     const isToLeader = phase === null && slice.lies(first.from) && first.taken.has(slice.leaderOf(view) ?? -1);
     return `${who}${content}${isSameTo || isToLeader ? "" : toText(version)}${version.note}`.trimStart();
   });
-  const more = versions.length > VERSIONS_MAX ? [`${countText(versions.length - VERSIONS_MAX)} more of these messages`] : [];
+  const rest = slice.repeatedKinds.has(kind) ? "many" : countText(versions.length - VERSIONS_MAX);
+  const more = versions.length > VERSIONS_MAX ? [`${rest} more of these messages`] : [];
   const what = isSameBatch ? names.kindFor(sample) : kind;
   return `${subject} ${what}${isSameTo ? toText(only) : ""}: ${[...parts, ...more].join("; ")}`;
 }

@@ -1,6 +1,6 @@
 // A report can't test each lie and each restart, so any of them might be one that the violation needs. Whatever the
 // picture and the sentences leave out is therefore named here, with one sentence for each liar and kind of message.
-import { ascending, capital, distinct, groupBy, listed, truthy } from "@bft/core";
+import { ascending, capital, distinct, groupBy, listed, plural, truthy } from "@bft/core";
 import type { Letter } from "../recording/notes.js";
 import type { TraceSlice } from "../recording/trace-slice.js";
 import { type BeatDraft, draft, type GridMark, WEIGHTS } from "./drafts.js";
@@ -99,6 +99,6 @@ function deedText(slice: TraceSlice, names: ReportNames, lies: readonly [Lie, ..
 function viewsText({ protocol }: TraceSlice, names: ReportNames, lies: readonly Lie[]): string {
   const views = ascending(distinct(lies.flatMap(({ view }) => view ?? []))).map((view) => names.viewNumber(view));
   if (views.length === 0) return "";
-  const noun = `${protocol.words.view}${views.length > 1 ? "s" : ""}`;
+  const noun = views.length > 1 ? plural(protocol.words.view) : protocol.words.view;
   return views.length > VIEWS_MAX ? ` in ${noun} between ${views[0]} and ${views.at(-1)}` : ` in ${noun} ${listed(views)}`;
 }

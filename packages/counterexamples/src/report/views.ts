@@ -1,4 +1,4 @@
-import { ascending, capital, distinct, getOrCreate, groupBy, isRuntimeTimer, listed, truthy } from "@bft/core";
+import { ascending, capital, distinct, getOrCreate, groupBy, isRuntimeTimer, listed, plural, truthy } from "@bft/core";
 import { certificatesIn, isEnough, isMadeOf, namedIn, sayingIn } from "../recording/certificates.js";
 import type { RecordedExecution } from "../recording/notes.js";
 import { NIL, UNKNOWN } from "../recording/reading.js";
@@ -252,7 +252,7 @@ function votesText(slice: TraceSlice, names: ReportNames, messages: readonly Sli
   const { kind, most } = counts.find((each) => each.most < neededIn(each.phase)) ?? {};
   const hasQuorum = slice.usesQuorum && counts.some((each) => each.most + Number(slice.isProposalVote) >= slice.quorum);
   if (most === undefined && hasQuorum)
-    return `In some of these ${slice.protocol.words.view}s, a quorum votes for the same batch.`;
+    return `In some of these ${plural(slice.protocol.words.view)}, a quorum votes for the same batch.`;
   if (most === undefined) return kindsText;
   if (slice.plan.stakes)
     return `In each ${slice.protocol.words.view}, the correct replicas that send the same ${kind} for a batch hold at most stake ${most}.`;

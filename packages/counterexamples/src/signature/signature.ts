@@ -1,6 +1,16 @@
 import { distinct, truthy, without } from "@bft/core";
+import { isOfUser } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
-import { type Action, isSteered, isWithinFaults, outlastsFaults, type Plan, simulateVariation, withBriefLimit } from "@bft/sim";
+import {
+  type Action,
+  isSteered,
+  isWithinFaults,
+  oneWayReplicas,
+  outlastsFaults,
+  type Plan,
+  simulateVariation,
+  withBriefLimit,
+} from "@bft/sim";
 import { NIL } from "../recording/reading.js";
 import { RunRecording } from "../recording/recording.js";
 import { isStillActive, type SliceMessage, type SlicePurpose, TraceSlice } from "../recording/trace-slice.js";
@@ -59,6 +69,11 @@ const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
     liars: plan.liars.map((liar) => (liar.behaviour === "on-cue" ? liar : { ...liar, behaviour: "silent" })),
     ...(plan.heal.moves && { heal: { ...plan.heal, moves: plan.heal.moves.filter(({ kind }) => kind !== "lie") } }),
   }),
+  // Only a user's protocol can leave this fault out of its promise, and so needs another id for such a stall.
+  "one-way links": (plan) => {
+    const { deaf: _deaf, mute: _mute, ...heal } = plan.heal;
+    return isOfUser(plan.protocol) && oneWayReplicas(plan.heal).length > 0 ? { ...plan, heal } : plan;
+  },
 };
 
 /** Every value that `needs` can have. */

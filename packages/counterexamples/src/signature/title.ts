@@ -1,4 +1,4 @@
-import { distinct, listed, truthy } from "@bft/core";
+import { distinct, listed, plural, truthy } from "@bft/core";
 import { type CertificateVotes, namedIn, sayingIn } from "../recording/certificates.js";
 import { NIL } from "../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
@@ -25,7 +25,7 @@ export function forkTitle(slice: TraceSlice): string {
   if (!slice.hasViews) return `correct replicas send ${kind} for both batches`;
   const { view } = slice.protocol.words;
   if (!one.some((each) => other.some((vote) => vote.view === each.view)))
-    return `correct replicas send ${kind} for both batches, in different ${view}s`;
+    return `correct replicas send ${kind} for both batches, in different ${plural(view)}`;
   const isDouble = one.some((each) => other.some((vote) => vote.view === each.view && vote.from === each.from));
   if (isDouble) return `a correct replica sends ${kind} for both batches, in the same ${view}`;
   return `the correct replicas are split in one ${view}: some send ${kind} for one batch, and some for the other`;
@@ -42,7 +42,8 @@ function proofsTitle(slice: TraceSlice, digests: readonly string[]): string | nu
   const by = listed(distinct([one, other].map(({ name }) => `"${name}"`)).toSorted());
   const [first, second] = [one, other].map((votes) => sayingIn(slice, votes).view);
   const { view } = slice.protocol.words;
-  const when = first === null || second === null ? "" : `, of ${first === second ? `the same ${view}` : `different ${view}s`}`;
+  const when =
+    first === null || second === null ? "" : `, of ${first === second ? `the same ${view}` : `different ${plural(view)}`}`;
   return `both batches are decided by certificates ${by}${when}`;
 }
 
@@ -53,12 +54,12 @@ function kindsText(messages: readonly SliceMessage[]): string {
 /** @param messages those of the stuck replicas in the last views */
 export function turningTitle(slice: TraceSlice, messages: readonly SliceMessage[]): string {
   const kinds = kindsText(messages.filter((each) => isStep(slice, each)));
-  return truthy([`${slice.protocol.words.view}s go on`, kinds]).join(" with ");
+  return truthy([`${plural(slice.protocol.words.view)} go on`, kinds]).join(" with ");
 }
 
 export function waitingTitle(slice: TraceSlice, core: readonly number[]): string {
   const lasts = core.flatMap((id) => lastStepOf(slice, id) ?? []);
   if (lasts.length === 0) return "replicas make no progress";
   const views = distinct(lasts.filter(({ namesView }) => namesView).map(({ view }) => view));
-  return `replicas are stuck after ${kindsText(lasts)}${views.length > 1 ? `, of different ${slice.protocol.words.view}s` : ""}`;
+  return `replicas are stuck after ${kindsText(lasts)}${views.length > 1 ? `, of different ${plural(slice.protocol.words.view)}` : ""}`;
 }

@@ -1,4 +1,4 @@
-import { type CertifiedBlock, listed, stakeOf, viewName } from "@bft/core";
+import { type CertifiedBlock, listed, plural, stakeOf, viewName } from "@bft/core";
 import { type Account, correctExecutions } from "./account.js";
 
 /** The blocks with which a replica has proved its decision, in a protocol such as HotStuff. */
@@ -29,6 +29,6 @@ export function chainText({ rules }: Account, { inRow }: Chain): string {
   const proof =
     inRow.length === 1
       ? `${seq} ${numbers} got ${got} in ${view} ${views}`
-      : `${seq}s ${numbers} each got ${got}, in the consecutive ${view}s ${views}`;
+      : `${plural(seq)} ${numbers} each got ${got}, in the consecutive ${plural(view)} ${views}`;
   return `The votes for a later block committed this one: ${proof}.`;
 }

@@ -1,4 +1,4 @@
-import { type ExecutedRequest, getOrCreate, listed, sameItems, sameResults, stakeOf, truthy, viewName } from "@bft/core";
+import { type ExecutedRequest, getOrCreate, listed, plural, sameItems, sameResults, stakeOf, truthy, viewName } from "@bft/core";
 import { type Checker, checkerOf, type Executed, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 import { signersSeenBy } from "./votes.js";
@@ -72,7 +72,7 @@ function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): 
   const [groups, votes] = areProven ? ["deciding certificates", "votes"] : ["quorums", "commits"];
   const [view, otherView] = [decidingView(one), decidingView(other)];
   const word = areProven ? knowledge.viewWord : "view";
-  const views = view === otherView ? "" : ` (${votes} of ${word}s ${viewName(view)} and ${viewName(otherView)})`;
+  const views = view === otherView ? "" : ` (${votes} of ${plural(word)} ${viewName(view)} and ${viewName(otherView)})`;
   return `The ${groups} ${setOf(first)} and ${setOf(second)}${views} ${intersection(knowledge, first, second)}`;
 }
 

@@ -1,5 +1,5 @@
 import { truthy } from "@bft/core";
-import { isSteered, lyingReplicas, type Plan } from "@bft/sim";
+import { isSteered, lyingReplicas, oneWayReplicas, type Plan } from "@bft/sim";
 
 /**
  * What the fault model allows an adversary, besides losing and delaying messages and firing timers early. Each search
@@ -8,6 +8,7 @@ import { isSteered, lyingReplicas, type Plan } from "@bft/sim";
 export const FREEDOMS = {
   liars: "liars",
   "stops-for-good": "replicas that stop for good",
+  "one-way-links": "replicas that stay deaf or mute",
   "timely-order": "an adversary that orders timely messages",
   "liars-together": "liars that work together",
   "uneven-stakes": "uneven stakes",
@@ -34,6 +35,9 @@ export type Freedoms = Readonly<Record<Freedom, "drawn" | { readonly never: stri
 /** The reason of all targets for what needs many requests. */
 export const ONLY_IN_WHOLE_RUNS = { never: "its runs have a few requests of correct clients, and no operator" };
 
+/** The reason of all targets for a fault that outlasts the others. */
+export const ALL_LINKS_HEAL = { never: "all its links work again when the faults end" };
+
 /** The reason of the targets that run only the rules of a protocol. */
 export const NO_DISKS = { never: "it runs the rules without the runtime, which keeps the disk and the checkpoints" };
 
@@ -45,11 +49,13 @@ export function freedomsIn(plan: Plan, executed: number): readonly Freedom[] {
   const { actions, heal, replicas, settings, lyingClients } = plan;
   const kinds = new Set(actions.map(({ kind }) => kind));
   const liars = lyingReplicas(plan).length;
+  const oneWay = heal.core.length === 0 ? 0 : oneWayReplicas(heal).length;
   const isWithinStep = actions.some((each) => each.kind === "ambush" || ("effects" in each && each.effects > 0));
   return truthy<Freedom>([
     liars > 0 && "liars",
     liars > 1 && "liars-together",
-    heal.core.length > 0 && heal.core.length + liars + (heal.deaf?.length ?? 0) < replicas && "stops-for-good",
+    heal.core.length > 0 && heal.core.length + liars + oneWay < replicas && "stops-for-good",
+    oneWay > 0 && "one-way-links",
     new Set(plan.stakes).size > 1 && "uneven-stakes",
     isSteered(plan) && "timely-order",
     kinds.has("restart") && "restarts",

@@ -102,7 +102,7 @@ export class CrashPoints extends Sampler {
     const writes = range(random.pick(requests)).flatMap((i) => at(anyTime(), ask(i % CLIENTS, `set x ${i}`)));
     const change = { kind: "replace", replica: random.below(plan.replicas) } as const;
     // A replica that loses files is faulty, so no other one may stop for good.
-    const heal = { ...plan.heal, core: range(plan.replicas), deaf: [] };
+    const heal = { ...plan.heal, core: range(plan.replicas), deaf: [], mute: [] };
     return withActions({ ...plan, heal }, [
       ...writes,
       ...(this.#hasOperator && random.chance(replace) ? at(anyTime(), change) : []),

@@ -62,7 +62,8 @@ export class RandomPlans extends Sampler {
     const size = new Random(seed, "size").chance(TUNING.portfolio.smallPlan) ? "small" : "full";
     try {
       const plan = drawPlan(seed, { ...this.#pins, size, ...(like !== null && { like }) });
-      return this.#hasStops || !freedomsIn(plan, 0).includes("stops-for-good") ? plan : null;
+      const losesReplica = freedomsIn(plan, 0).some((fault) => fault === "stops-for-good" || fault === "one-way-links");
+      return this.#hasStops || !losesReplica ? plan : null;
     } catch (error) {
       if (error instanceof RangeError) return null;
       throw error;

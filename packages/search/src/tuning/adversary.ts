@@ -19,10 +19,12 @@ export const network = {
   firstReceiver: ANY,
 };
 
-/** driver/restarts.ts, for DAGs and machines. Overturn uses only `between`. */
+/** driver/restarts.ts, for DAGs and machines. Plain nodes use only `between` and `interrupt`. */
 export const restarts = {
   /** That replicas restart between two views. Each restart loses the votes that a replica has heard. */
   between: RARE,
+  /** That a try restarts replicas instead of firing their short timers, and that it does so with each such timer. */
+  interrupt: { tries: 0.4, timers: HIGH },
   /** That they restart within a view. */
   within: RARE,
   /** That they then do so just after they have said something, and not after any step. */

@@ -18,6 +18,8 @@ export const portfolio = {
   halfLifeMs: 1_000,
   /** The long outages end after a few runs, and only the last of these can find anything. */
   longOutages: 1,
+  /** These end after three short runs for each replica. */
+  oneWayLinks: 0.5,
   /** A whole run that looks like a stall. It needs a hundred views to show that, and is the best lead that there is. */
   stalling: 1,
   /** A DAG has no complete search, and only whole runs reach its epochs. So mixed plans get this many shares. */

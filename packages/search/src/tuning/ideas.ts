@@ -75,7 +75,7 @@ export const IDEAS = {
     programs: { round: { laggard: 0 }, moves: { earlyTimeout: 0 } },
   },
   crashes: {
-    restarts: { between: 0, within: 0 },
+    restarts: { between: 0, within: 0, interrupt: { tries: 0 } },
     smallSteps: { restart: { usually: 0 } },
     variants: { restarting: 0 },
     machines: { restart: 0, crash: 0, loseDisk: 0 },

@@ -125,6 +125,7 @@ export const overturn = {
   disclose: LOW,
   /** That the replica that has decided still takes part. With uneven stakes, a quorum can need it. */
   deciderStays: LOW,
+  deciderStaysIfInterrupting: HIGH,
   /** That it hides only the batch. Few mistakes need that, and they then show at once. */
   hideOnlyBatch: 0.12,
   /** That replicas in a swing time out before each vote that they would still cast afterwards. */

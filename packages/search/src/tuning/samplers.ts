@@ -57,3 +57,10 @@ export const longOutages = {
   /** The length of an outage. The next one aims at `surplus` times the wanted views, because views often get slower. */
   timeouts: { first: 100, most: 50_000, growthMax: 16, surplus: 1.3 },
 };
+
+/** one-way-links.ts: after how many timeouts a replica's links break. After five, a leader has usually settled in. */
+export const oneWayLinks = [
+  { becomes: "deaf", timeouts: 5 },
+  { becomes: "deaf", timeouts: 0 },
+  { becomes: "mute", timeouts: 5 },
+] as const;

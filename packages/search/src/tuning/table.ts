@@ -9,7 +9,7 @@ import { machines } from "./machines.js";
 import { adversaries, falseFields, overturn, score, smallSteps, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
-import { crashPoints, longOutages, walks } from "./samplers.js";
+import { crashPoints, longOutages, oneWayLinks, walks } from "./samplers.js";
 
 export const TABLE = {
   portfolio,
@@ -37,6 +37,7 @@ export const TABLE = {
   programs,
   crashPoints,
   longOutages,
+  oneWayLinks,
   walks,
 };
 

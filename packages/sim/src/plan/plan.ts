@@ -93,10 +93,10 @@ export interface Heal {
   readonly moves?: readonly Move[];
   /** By default, each client submits one or a few more requests. `busy` clients always have an open request. */
   readonly clients?: "idle" | "busy";
-  /**
-   * Replicas outside the core that keep running, but receive nothing. The other correct replicas outside the core stop.
-   */
+  /** Replicas outside the core that keep running, but receive nothing. */
   readonly deaf?: Ids;
+  /** Those that keep running, but whose messages are all lost. The other correct replicas outside the core stop. */
+  readonly mute?: Ids;
   /**
    * Further faults.
    * Each happens once the core has recovered from the previous one, and has its own limit of `withinMs`.

@@ -107,6 +107,17 @@ export function randomPlan(seed: number, pins: Pins): Plan {
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
+/** That replicas outside the core run on with broken links, and that a user's are then mute instead of deaf. */
+const ONE_WAY = { chance: 0.3, mute: 0.25 };
+
+/** A user's protocol promises nothing beyond f, so these replicas must fit in beside the other faulty ones. */
+function oneWayLinksOf({ seed, system, correct, faulty, core }: Draft): Pick<Heal, "deaf" | "mute"> {
+  const random = new Random(seed, "healing");
+  const ids = fittingIn(system, without(correct, ...core, ...faulty), system.faults - stakeOf(system, faulty));
+  if (ids.length === 0 || !random.chance(ONE_WAY.chance)) return {};
+  return random.chance(ONE_WAY.mute) ? { mute: ids } : { deaf: ids };
+}
+
 function healOf(draft: Draft): Heal {
   const { seed, protocol, system, clients, correct, faulty, core } = draft;
   const isTooBusy = draft.healed === "busy" && clients > BUSY_CLIENTS_MAX && draft["answer-bytes"] < SMALL_ANSWER_BYTES;
@@ -120,9 +131,10 @@ function healOf(draft: Draft): Heal {
     ...(healed !== "few" && { clients: healed }),
     ...(canStayBehind && { answersOnly: true }),
   };
-  if (core.length === 0 || isOfUser(protocol)) return usual;
+  if (core.length === 0 || canStayBehind) return usual;
+  if (isOfUser(protocol)) return { ...usual, ...oneWayLinksOf(draft) };
   const random = new Random(seed, "healing");
-  const deaf = random.chance(0.3) ? without(correct, ...core) : [];
+  const deaf = random.chance(ONE_WAY.chance) ? without(correct, ...core) : [];
   // Wiped replicas outside the core never join again, so they stay faulty.
   // A trial may wipe another one only if f allows that.
   const mayWipe = (id: number) => stakeOf(system, [id, ...without(faulty, ...core)]) <= system.faults;

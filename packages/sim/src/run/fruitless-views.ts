@@ -1,4 +1,4 @@
-import { promisesProgress, type TraceEvent } from "@bft/core";
+import { plural, promisesProgress, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { World } from "../world/world.js";
@@ -96,7 +96,7 @@ export class FruitlessViews implements LivenessJudge {
     // The checker for liveness has already counted the rounds of a program.
     if (hasSecretViews && !this.isHopeless) return found;
     const word = hasSecretViews ? "round" : words.view;
-    const none = `no decision in ${count} ${word}s`;
+    const none = `no decision in ${count} ${plural(word)}`;
     if (!this.isHopeless)
       return found !== null && count >= this.#plan.replicas
         ? { ...found, what: `${none}: ${found.what}`, fruitlessViews: count }

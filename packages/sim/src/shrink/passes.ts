@@ -150,7 +150,7 @@ function* eachSetting(best: Best, some: Partial<Plan["settings"]>): Pass {
 function* plainerHeal(best: Best): Pass {
   const withTrials = (trials: readonly Trial[]) => ({ heal: { ...best.plan.heal, trials } });
   yield* withoutSome(() => best.plan.heal.trials ?? [], withTrials);
-  for (const name of ["clients", "deaf", "resends"] as const) {
+  for (const name of ["clients", "deaf", "mute", "resends"] as const) {
     const { [name]: dropped, trials = [], ...heal } = best.plan.heal;
     if (dropped !== undefined) yield { heal: { ...heal, ...(trials.length > 0 && { trials }) } };
   }
@@ -269,7 +269,7 @@ function withoutProcesses(plan: Plan, gone: Ids): Plan {
   const move = (ids: Ids) => renumbered(ids, stay);
   const moved = <T extends object>(items: readonly T[]) => renumberedIn(items, REPLICA_FIELDS, stay);
   const replicas = stay.filter((process) => process < plan.replicas);
-  const { core, deaf, trials, moves: allMoves = [], ...heal } = plan.heal;
+  const { core, deaf, mute, trials, moves: allMoves = [], ...heal } = plan.heal;
   const moves = allMoves.flatMap((each) => renumberedMove(each, stay) ?? []);
   const smaller: Plan = {
     ...plan,
@@ -282,6 +282,7 @@ function withoutProcesses(plan: Plan, gone: Ids): Plan {
       ...heal,
       core: move(core),
       ...(deaf && { deaf: move(deaf) }),
+      ...(mute && { mute: move(mute) }),
       ...(trials && { trials: moved(trials) }),
       ...(moves.length > 0 && { moves }),
     },

@@ -221,12 +221,13 @@ function refuseLine(text: string, whyNoFault: string): never {
   );
 }
 
-export function writeHeal({ core, withinMs, clients, deaf = [], trials = [], answersOnly, resends }: Heal): string {
+export function writeHeal({ core, withinMs, clients, deaf = [], mute = [], trials = [], answersOnly, resends }: Heal): string {
   const further = trials.map((trial) => ("replica" in trial ? `${trial.kind} ${trial.replica}` : trial.kind)).join(", ");
   return truthy([
     `end of faults; ${idList(core)} must finish${withinMs === undefined ? "" : ` within ${withinMs} ms`}`,
     clients && `clients are ${clients}`,
     deaf.length > 0 && `${idList(deaf)} receive nothing`,
+    mute.length > 0 && `${idList(mute)} send nothing`,
     trials.length > 0 && `then ${further}`,
     answersOnly && "replicas can stay behind",
     resends && "replicas resend at once",
@@ -234,7 +235,7 @@ export function writeHeal({ core, withinMs, clients, deaf = [], trials = [], ans
 }
 
 const END =
-  /^end of faults(?:; (none|\d[\d, ]*) must finish(?: within ([^\s;]+) ms)?)?(?:; clients are (idle|busy))?(?:; (\d[\d, ]*) receive nothing)?(?:; then ((?:(?:(?:wipe|kill) \d+|blackout)(?:, )?)+))?(; replicas can stay behind)?(; replicas resend at once)?$/;
+  /^end of faults(?:; (none|\d[\d, ]*) must finish(?: within ([^\s;]+) ms)?)?(?:; clients are (idle|busy))?(?:; (\d[\d, ]*) receive nothing)?(?:; (\d[\d, ]*) send nothing)?(?:; then ((?:(?:(?:wipe|kill) \d+|blackout)(?:, )?)+))?(; replicas can stay behind)?(; replicas resend at once)?$/;
 
 function readTrials(text: string): readonly Trial[] {
   return text.split(", ").map((trial) => {
@@ -249,7 +250,7 @@ export const END_OF_RUN = "end of the run";
 /** @param correct the replicas that must finish if the line names none */
 export function readHeal(at: number, text: string, correct: Heal["core"]): Heal | null {
   if (text === END_OF_RUN) return { at, core: [], withinMs: 0 };
-  const [whole, core, withinMs, clients, deaf, trials, canStayBehind, resends] = END.exec(text) ?? [];
+  const [whole, core, withinMs, clients, deaf, mute, trials, canStayBehind, resends] = END.exec(text) ?? [];
   if (whole === undefined) return null;
   return {
     at,
@@ -257,6 +258,7 @@ export function readHeal(at: number, text: string, correct: Heal["core"]): Heal 
     ...(withinMs !== undefined && { withinMs: readNumber(withinMs, "the time to finish") }),
     ...(clients !== undefined && { clients: clients as NonNullable<Heal["clients"]> }),
     ...(deaf !== undefined && { deaf: readIds(deaf) }),
+    ...(mute !== undefined && { mute: readIds(mute) }),
     ...(trials !== undefined && { trials: readTrials(trials) }),
     ...(canStayBehind !== undefined && { answersOnly: true }),
     ...(resends !== undefined && { resends: true }),

@@ -280,8 +280,8 @@ function readScript(
     if (at < before && !isSteered)
       throw new Unreadable(`the script must be in order of time, but the previous line is at ${before} ms`);
     if (heal !== null) {
-      const { core, deaf = [], trials = [] } = heal;
-      checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
+      const { core, deaf = [], mute = [], trials = [] } = heal;
+      checkIds("replica", [...core, ...deaf, ...mute, ...trials.flatMap(processesOf)], processes);
       return { actions, heal, clients, scriptLines: [...scriptLines, lines.number], endsBeforeStart: isBeforeStart };
     }
     for (const untimed of readUntimedActions(withUsualWord(text, plan.protocol), replicas, partitions)) {

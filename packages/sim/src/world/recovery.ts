@@ -17,19 +17,22 @@ const BUSY_WITHOUT_ONE_MS = 4_000;
 /** Ends the faults, and runs the trials (`Heal` in plan/plan.ts). */
 export function recover(world: World): void {
   const { plan, network, replicas, clients } = world;
-  const { deaf = [], trials = [] } = plan.heal;
+  const { deaf = [], mute = [], trials = [] } = plan.heal;
   if (plan.heal.core.length === 0) return world.end();
   // A replica can have failed while the checker `broke` is left out. If it can't restart, the core can't be judged.
   // A script that itself stops a replica has asked for its restart.
   const isScripted = (id: number) => plan.actions.some((action) => "replica" in action && action.replica === id);
   const hasFailed = (id: number) => replicas[id]?.up === false && !isScripted(id);
-  if (world.protocol.program?.forbidsRestarts && [...plan.heal.core, ...deaf].some(hasFailed)) return world.end();
-  const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
+  if (world.protocol.program?.forbidsRestarts && [...plan.heal.core, ...deaf, ...mute].some(hasFailed)) return world.end();
+  const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf, ...mute];
   world.ambushes.length = 0;
   world.strikes.clear();
   network.heal();
   world.gates.heal();
-  for (const { process } of [...replicas, ...clients]) network.cut([process], deaf);
+  for (const { process } of [...replicas, ...clients]) {
+    network.cut([process], deaf);
+    network.cut(mute, [process]);
+  }
   for (const replica of replicas) {
     replica.steady();
     if (running.includes(replica.id) || replica.joined !== world.clusters.first) world.start(replica);

@@ -18,5 +18,5 @@ const SEEDS = [1, 2];
 export function faultlessPlans(fixed: Pins): readonly Plan[] {
   const plans = SEEDS.map((seed) => drawPlan(seed, { ...FAULTLESS, ...fixed }));
   // Even a calm plan can end with only a quorum of the replicas.
-  return plans.map((plan) => ({ ...plan, heal: { ...plan.heal, core: range(plan.replicas), deaf: [] } }));
+  return plans.map((plan) => ({ ...plan, heal: { ...plan.heal, core: range(plan.replicas), deaf: [], mute: [] } }));
 }

@@ -24,7 +24,7 @@ interface Running extends Evaluation {
   readonly tests: Running[];
   value: unknown;
   isTimed: boolean;
-  erases: boolean;
+  erased: Set<string>;
 }
 
 /** The last change of a field. `view` is that of the replica after the step that has made the change. */
@@ -101,7 +101,7 @@ export class Slicer {
       value: undefined,
       isTimed: false,
       comparisons: [],
-      erases: false,
+      erased: new Set(),
       source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
     });
   }
@@ -309,7 +309,7 @@ export class Slicer {
     if (before === value || by === undefined) return null;
     const erases = isErasure(before, value);
     by.written.set(field, value);
-    by.erases ||= erases;
+    if (erases) by.erased.add(field);
     by.outcomes.add(`${by.index} ${erases ? "erases" : "sets"} ${field}`);
     this.calls.push({ did: "write", name: field, stack: this.#stack.toReversed() });
     const write = { by, view: Number.POSITIVE_INFINITY };

@@ -1,4 +1,4 @@
-import { groupBy, viewInEpoch, viewName } from "@bft/core";
+import { groupBy, plural, viewInEpoch, viewName } from "@bft/core";
 import type { Letter, RecordedReaction } from "../../recording/notes.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.js";
@@ -45,7 +45,9 @@ export function skipsOf(slice: TraceSlice, names: ReportNames, departures: reado
     const [{ view, next }] = all;
     const replicas = all.map(({ replica }) => replica);
     const skipped =
-      next === view + 2 ? names.view(view + 1) : `${slice.protocol.words.view}s ${viewName(view + 1)} to ${viewName(next - 1)}`;
+      next === view + 2
+        ? names.view(view + 1)
+        : `${plural(slice.protocol.words.view)} ${viewName(view + 1)} to ${viewName(next - 1)}`;
     const cause = causeText(slice, names, all[0]);
     const why = cause === null ? "" : `: ${cause} takes ${replicas.length > 1 ? "them" : "it"} to ${names.view(next)}`;
     const tick = Math.max(...all.map((each) => each.tick));

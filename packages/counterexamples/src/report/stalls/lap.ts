@@ -1,4 +1,4 @@
-import { capital, groupBy, listed, range, truthy } from "@bft/core";
+import { capital, groupBy, listed, plural, range, truthy } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { draft, type LeaderLoop, WEIGHTS } from "../drafts.js";
 import type { Locks } from "../locks.js";
@@ -45,7 +45,7 @@ function overlookedText(slice: TraceSlice, core: readonly number[], { first, nex
   }) as [Contents, Contents];
   const hasNewHashes = [...after.hashes].some((hash) => !before.hashes.has(hash));
   const parts = [
-    `the numbers of ${slice.protocol.words.view}s`,
+    `the numbers of ${plural(slice.protocol.words.view)}`,
     hasNewHashes && "new batches or hashes",
     after.items > before.items && "longer lists",
   ];

@@ -1,4 +1,4 @@
-import { capital, distinct, listed, range } from "@bft/core";
+import { capital, distinct, listed, plural, range } from "@bft/core";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import type { LeaderLoop } from "../drafts.js";
 import type { Locks } from "../locks.js";
@@ -72,7 +72,7 @@ export function likenessText(
   if (likeness === null) return null;
   const fields = listed(distinct(core.flatMap((id) => names.claimsIn(locks.before(id, next)).map(({ name }) => name))));
   if (fields === "") return null;
-  const later = `${countText(views.length)} ${protocol.words.view}s later`;
+  const later = `${countText(views.length)} ${plural(protocol.words.view)} later`;
   const what = {
     same: `the same values of ${fields}`,
     shifted: `the same pattern of ${fields}, only ${later}`,

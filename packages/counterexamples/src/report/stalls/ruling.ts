@@ -1,6 +1,6 @@
-import { capital, distinct, listed, truthy } from "@bft/core";
+import { capital, distinct, listed, plural, truthy } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
-import { HORIZON_MS, limitsOf, ONLY_REPEATS, shortTimeoutText, timeText } from "@bft/sim";
+import { HORIZON_MS, limitsOf, ONLY_REPEATS, oneWayReplicas, shortTimeoutText, timeText } from "@bft/sim";
 import type { RunRecording } from "../../recording/recording.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
@@ -15,18 +15,19 @@ const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
 export function witnessText(slice: TraceSlice, witness: Witness): string {
   const { plan, protocol, violation } = slice;
   const { view } = protocol.words;
+  const arriving = oneWayReplicas(plan.heal).length > 0 ? "the other replicas' messages" : "all messages";
   const news = witness.kind === "dead-end" ? lateKindsOf(slice, slice.correct) : [];
   // The replicas might count rounds of their own, which the judge doesn't see.
   if (news.length > 0)
-    return `It is a dead end: all messages arrive, and replicas go on sending new ${listed(news)} messages, but none executes a batch or changes replica.view.`;
-  if (witness.kind === "dead-end") return "It is a dead end: all messages arrive and the timers fire, but no replica advances.";
+    return `It is a dead end: ${arriving} arrive, and replicas go on sending new ${listed(news)} messages, but none executes a batch or changes replica.view.`;
+  if (witness.kind === "dead-end") return `It is a dead end: ${arriving} arrive and the timers fire, but no replica advances.`;
   if (witness.kind === "none") {
     const first = capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "");
     return witness.isDeciding === true ? first : `${first} ${ONLY_REPEATS}`;
   }
   if (witness.views === 0) return `It is a loop within one ${view}: messages restart a timer again and again.`;
   const { length } = turnIn(plan, witness);
-  return `It is a loop of ${countText(length)} ${view}${length > 1 ? "s, none of which decides" : ", which doesn't decide"}.`;
+  return `It is a loop of ${countText(length)} ${length > 1 ? `${plural(view)}, none of which decides` : `${view}, which doesn't decide`}.`;
 }
 
 /** So many new messages show that their senders have not come to rest. */

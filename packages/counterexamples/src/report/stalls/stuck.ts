@@ -1,4 +1,4 @@
-import { distinct, listed, truthy, without } from "@bft/core";
+import { distinct, listed, plural, truthy, without } from "@bft/core";
 import { isSteered } from "@bft/sim";
 import type { MessageFields } from "../../recording/notes.js";
 import { isStillActive, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.js";
@@ -103,7 +103,7 @@ function turning(
     likeness !== null && draft(likeness, "fatal", WEIGHTS.vital, slice.end),
     isSteered(slice.plan) &&
       draft(`The network loses nothing now, but an adversary orders the messages${liars}.`, "fault", WEIGHTS.vital, slice.end),
-    draft(`The ${slice.protocol.words.view}s go on, up to ${names.view(highest)}.`, "fatal", WEIGHTS.vital, slice.end),
+    draft(`The ${plural(slice.protocol.words.view)} go on, up to ${names.view(highest)}.`, "fatal", WEIGHTS.vital, slice.end),
   ]);
   const views = core.flatMap((id) => dated(id).map(({ view }) => view)).filter((view) => view < loop.next && !isRenewed);
   const kindsIn = (view: number) => distinct(since.flatMap((each) => (each.view === view ? each.kind : []))).length;

@@ -1,4 +1,4 @@
-import { capital, groupBy, truthy, without } from "@bft/core";
+import { capital, groupBy, plural, truthy, without } from "@bft/core";
 import { hasCertificate, isEnough, thresholdOf } from "../../recording/certificates.js";
 import { NIL } from "../../recording/reading.js";
 import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
@@ -148,6 +148,6 @@ export function streakOf(slice: TraceSlice, names: ReportNames): BeatDraft | nul
   const vote = slice.messages.find(hasQuorum);
   if (most <= 1 || !hasEnded || vote === undefined) return null;
   const votes = thresholdOf(slice, vote)?.isQuorum === true ? "a quorum of votes" : "enough votes";
-  const text = `Before ${names.view(lastView - 1)}, at most ${countText(most)} ${slice.protocol.words.view}s in a row bring ${votes} to a correct replica.`;
+  const text = `Before ${names.view(lastView - 1)}, at most ${countText(most)} ${plural(slice.protocol.words.view)} in a row bring ${votes} to a correct replica.`;
   return draft(text, "fatal", WEIGHTS.vital, slice.end);
 }

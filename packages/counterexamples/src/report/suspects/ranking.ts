@@ -71,8 +71,8 @@ export function candidatesOf(names: ReportNames, inquiry: Inquiry, followsWrites
     });
   });
   // If a restart is the cause, and the step reads a variable that it has reset, nothing else matters.
-  const isForgetful = ({ role, inputs, erases }: Evaluation) =>
-    erases || [{ role }, ...inputs].some((each) => each.role === "volatile");
+  const isForgetful = ({ role, inputs, erased }: Evaluation) =>
+    erased.size > 0 || [{ role }, ...inputs].some((each) => each.role === "volatile");
   const forgetful = all.filter(({ question, evaluation }) => question.isAfterRestart === true && isForgetful(evaluation));
   const hasForgotten = forgetful.some(({ evaluation }) => evaluation.role === "volatile");
   return (hasForgotten ? forgetful : all).sort((a, b) => b.score - a.score);
@@ -90,10 +90,10 @@ function scoreOf(
   { questions, habits, isStall }: Inquiry,
 ): number {
   const { origin, isAfterRestart = false } = question;
-  const { role, value, written, outcomes, erases, isTimed, oldTimers, comparisons } = evaluation;
+  const { role, value, written, outcomes, erased, isTimed, oldTimers, comparisons } = evaluation;
   const rarity = habits.rarityOf(evaluation);
   const allowsLateVote = origin === "late vote" && field === null && distance <= LATE_VOTE_REACH;
-  const isErased = erases && field !== null && rarity === 1;
+  const isErased = field !== null && erased.has(field) && rarity === 1;
   const strengths: Record<keyof typeof POINTS, number | boolean> = {
     distance,
     blamed: origin === "report",

@@ -23,7 +23,7 @@ function partOf(suspect: Candidate): string {
   if (evaluation.role === "volatile" && question.isAfterRestart) return "It reads this variable, which its restart has reset.";
   if (isParting) return "The two sides of the fork get different values here.";
   if (field !== null && evaluation.written.has(field))
-    return `It reads ${field}, which this line has ${evaluation.erases ? "reset" : "set"}.`;
+    return `It reads ${field}, which this line has ${evaluation.erased.has(field) ? "reset" : "set"}.`;
   if (field !== null) return `It reads the field ${field}. This line has led to that field's last change.`;
   if (link === null) return ownPartOf(suspect);
   if (link === "caller") return `This line calls ${linesText(suspect)}.`;

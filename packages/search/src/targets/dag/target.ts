@@ -4,7 +4,7 @@ import { type Pins, sampleLiars, sampleWithin } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { mergedFields } from "../../driver/field-counts.js";
 import { type Confirmation, type Finding, failing, findingIn } from "../../driver/finding.js";
-import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { ALL_LINKS_HEAL, type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { breaking, favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
 import { judged } from "../../driver/referee.js";
@@ -26,6 +26,7 @@ const NO_VIEWS = { never: "a DAG has no view that a liar could keep or end" };
 const FREEDOMS: Freedoms = {
   liars: "drawn",
   "stops-for-good": "drawn",
+  "one-way-links": ALL_LINKS_HEAL,
   "timely-order": "drawn",
   "liars-together": "drawn",
   "uneven-stakes": "drawn",

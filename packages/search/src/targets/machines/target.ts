@@ -4,7 +4,7 @@ import { isOfUser } from "@bft/core/protocols";
 import { type Pins, type Plan, unlessCut } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
-import { type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { ALL_LINKS_HEAL, type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import type { Allowed } from "../../driver/options.js";
 import { DELAY_MS_MAX, planFor, TIMERS_MAX, withTimeLimit } from "../../driver/plan.js";
 import { Strategy } from "../../driver/strategy.js";
@@ -21,6 +21,7 @@ function freedomsOf(protocol: string): Freedoms {
   return {
     liars: "drawn",
     "stops-for-good": "drawn",
+    "one-way-links": ALL_LINKS_HEAL,
     "timely-order": "drawn",
     "liars-together": "drawn",
     "uneven-stakes": { never: "the protocol accepts no stakes" },

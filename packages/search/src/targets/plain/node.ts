@@ -315,6 +315,7 @@ export class PlainNode
     const round = this.timers.running.get(name)?.round;
     if (effect.kind === "start-timer")
       timers.push({ name, round, ms: effect.delayMs, due: this.#now + effect.delayMs, fired: false });
+    if (effect.kind === "start-timer") this.#setting.shortestTimerMs = Math.min(this.#setting.shortestTimerMs, effect.delayMs);
     this.state.timers = timers;
   }
 

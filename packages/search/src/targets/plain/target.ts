@@ -13,7 +13,7 @@ import type { Pins } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { FieldCounts } from "../../driver/field-counts.js";
 import type { Finding } from "../../driver/finding.js";
-import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { ALL_LINKS_HEAL, type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import type { Allowed } from "../../driver/options.js";
 import type { Survey } from "../../driver/survey.js";
 import type { Shares } from "../../tuning/driver.js";
@@ -32,6 +32,7 @@ import { type Clusters, variantsOf } from "./variants.js";
 const FREEDOMS: Freedoms = {
   liars: "drawn",
   "stops-for-good": "drawn",
+  "one-way-links": ALL_LINKS_HEAL,
   "timely-order": "drawn",
   "liars-together": "drawn",
   "uneven-stakes": "drawn",

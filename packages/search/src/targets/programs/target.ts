@@ -6,7 +6,7 @@ import { familyOf, type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import { doing } from "../../driver/activity.js";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
-import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { ALL_LINKS_HEAL, type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { withoutRecovery } from "../../driver/plan.js";
 import { judged, workingOn } from "../../driver/referee.js";
 import { Strategy } from "../../driver/strategy.js";
@@ -27,6 +27,7 @@ function freedomsOf(program: ProgramProtocol, pins: Pins): Freedoms {
   return {
     liars: "drawn",
     "stops-for-good": "drawn",
+    "one-way-links": ALL_LINKS_HEAL,
     "timely-order": { never: "it orders messages only until the faults end" },
     "liars-together": "drawn",
     "uneven-stakes": declared?.stakes === true ? "drawn" : { never: "the program declares no stakes" },

@@ -68,11 +68,12 @@ export class IdleTime {
     return this.#judge.world.scheduler.now;
   }
 
-  /** The running timers of the correct replicas. */
+  /** The running timers of the correct replicas. Those of a deaf one count, because it might still give up the lead. */
   timers(): readonly CoreTimer[] {
     const { world, core } = this.#judge;
     const timersOf = (replica: number) => world.replicas[replica]?.timers.all() ?? [];
-    return core.flatMap((replica) => timersOf(replica).map(({ name, due, ms }) => ({ replica, name, due, ms })));
+    const audible = [...core, ...(world.plan.heal.deaf ?? [])];
+    return audible.flatMap((replica) => timersOf(replica).map(({ name, due, ms }) => ({ replica, name, due, ms })));
   }
 
   /** Fires the timer, or holds it. */

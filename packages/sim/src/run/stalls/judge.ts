@@ -1,5 +1,6 @@
-import { capital, type Effect, isRuntimeTimer, STATUS_TIMER, type TraceEvent, timerKind, viewInEpoch } from "@bft/core";
+import { capital, type Effect, isRuntimeTimer, plural, STATUS_TIMER, type TraceEvent, timerKind, viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
+import { oneWayTexts } from "../../plan/one-way.js";
 import { lyingReplicas, type Plan } from "../../plan/plan.js";
 import type { Step } from "../../world/environment.js";
 import { kindOf } from "../../world/limits.js";
@@ -92,7 +93,7 @@ export class StallJudge implements LivenessJudge, Watched {
     if (found?.checker !== "liveness") return found;
     if (this.#stall === null) return null;
     const { what, ...facts } = this.#stall;
-    return { ...found, ...facts, what: `${what} ${found.what}` };
+    return { ...found, ...facts, what: [what, ...oneWayTexts(this.world.plan.heal), found.what].join(" ") };
   }
 
   watch(world: World): void {
@@ -322,7 +323,7 @@ export class StallJudge implements LivenessJudge, Watched {
   }
 
   #endStandstill(): void {
-    const timers = this.#idle.timers();
+    const timers = this.#idle.timers().filter(({ replica }) => this.core.includes(replica));
     const { standstill: still, ticksMax } = this.wait;
     const ticking = timers.filter(({ replica, name }) => still.of(replica, timerKind(name)).ticks >= ticksMax);
     const namesOf = (id: number) => ticking.flatMap(({ replica, name }) => (replica === id ? name : []));
@@ -375,7 +376,7 @@ export class StallJudge implements LivenessJudge, Watched {
   #giveUp(reason: string): void {
     const { wait } = this;
     if (hasFailedEnoughViews(wait, this.#limits)) return this.#rule(fruitlessViews(wait, this.#words, this.#limits));
-    const waited = `${wait.count} ${this.#words.view}${wait.count === 1 ? "" : "s"}`;
+    const waited = `${wait.count} ${wait.count === 1 ? this.#words.view : plural(this.#words.view)}`;
     this.#whyUnconfirmed = `No decision in ${waited}, but waiting longer might help. ${capital(reason)}.`;
     this.world.end();
   }

@@ -1,4 +1,4 @@
-import { truthy, viewName } from "@bft/core";
+import { plural, truthy, viewName } from "@bft/core";
 import type { Witness } from "@bft/observe";
 import { timeText } from "../../base/time-text.js";
 import type { Limits } from "./limits.js";
@@ -88,11 +88,11 @@ export function fruitlessViews(wait: Wait, words: Words, limits: Limits): Stall 
   const moments = wait.views.flatMap(({ moment }) => moment ?? []);
   // A timer that was fired early can have changed the order of messages.
   const loop = loopIn(moments, words.seq) ?? loopIn(moments.slice(0, moments.length >> 1), words.seq);
-  const none = `no decision in ${count} ${words.view}s, although the faults have ended.`;
+  const none = `no decision in ${count} ${plural(words.view)}, although the faults have ended.`;
   if (loop === null)
     return { witness: { kind: "none", ...short }, what: truthy([none, times, ONLY_REPEATS]).join(" "), fruitlessViews: count };
   const [first, again] = [loop.from, loop.from + loop.views].map(viewName);
-  const same = `In ${words.view} ${again}, the replicas remember the same as in ${words.view} ${first}, apart from the numbers of the latest ${words.view}s, and so on for ${loop.turns} turns.`;
+  const same = `In ${words.view} ${again}, the replicas remember the same as in ${words.view} ${first}, apart from the numbers of the latest ${plural(words.view)}, and so on for ${loop.turns} turns.`;
   return { witness: { ...loop, ...short }, what: truthy([`livelock: ${none}`, same, times]).join(" "), fruitlessViews: count };
 }
 

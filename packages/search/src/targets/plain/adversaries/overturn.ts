@@ -42,7 +42,7 @@ export function keepDecision(end: Snapshot, attempt: PlainTry): Snapshot | null 
 
 export function playAgainstDecision(from: Snapshot, duel: Duel): Finding | null {
   const { attempt } = duel;
-  return playFor(againstDecision(from, attempt.random, attempt.tuning().overturn), from, duel, () => null);
+  return playFor(againstDecision(from, attempt.random, attempt.tuning()), from, duel, () => null);
 }
 
 /** @param afterWin goes on if the goal is reached without a violation */

@@ -97,6 +97,15 @@ export class Censor {
     return best;
   }
 
+  /** Gives up the first of the held messages that `isWanted`. */
+  concedeIf(isWanted: (delivery: Delivery) => boolean): Delivery | undefined {
+    for (const waiting of [this.#waiting["before timeouts"], this.#waiting["last resort"]]) {
+      const index = waiting.findIndex(isWanted);
+      if (index >= 0) return waiting.splice(index, 1)[0];
+    }
+    return undefined;
+  }
+
   /** A replica believes a sender's latest message. So waiting ones of that kind and view would undo the lie. */
   withdrawRivalsOf({ from, message, view, content }: Envelope): void {
     const isKept = ({ envelope }: Delivery) =>

@@ -7,6 +7,7 @@ import { executedIn, type Snapshot } from "../cluster.js";
 import type { Ballot } from "../envelopes.js";
 import type { NodeState } from "../node-state.js";
 import type { Roles } from "../setting.js";
+import { hasShortTimers } from "../short-timers.js";
 import { Stances } from "./stance.js";
 
 /** What `Overturn` plays against, and with whom. */
@@ -18,16 +19,22 @@ export interface Goal {
   readonly quorums: number;
   /** If true, replicas get every proof, but not the batch itself. The liars offer another one under its name. */
   readonly hidesOnlyBatch: boolean;
+  /** If true, replicas restart instead of finishing what a short timer stands for (../short-timers.ts). */
+  readonly interrupts?: boolean;
 }
 
 /** In the snapshot, some correct replica must have executed more than another. */
-export function againstDecision({ roles, nodes }: Snapshot, random: Random, tuning: Tuning["overturn"]): Goal {
+export function againstDecision({ roles, nodes }: Snapshot, random: Random, { overturn: tuning, restarts }: Tuning): Goal {
   const executedBy = (id: number) => (nodes[id] as NodeState).executed;
   const [longest = [], second = []] = roles.correct.map(executedBy).sort((a, b) => b.length - a.length);
   const seq = random.pick([longest.length, Math.min(longest.length, second.length + 1)]);
+  const interrupts = hasShortTimers(roles.setting) && random.chance(restarts.interrupt.tries);
+  // The others often include one that knows the decision, so a quorum for a rival can need the decider.
+  const deciderStays = random.chance(interrupts ? tuning.deciderStaysIfInterrupting : tuning.deciderStays);
   return {
-    stances: new Stances(roles.setting, longest.slice(0, seq)),
-    present: random.chance(tuning.deciderStays) ? roles.correct : roles.correct.filter((id) => executedBy(id).length < seq),
+    interrupts,
+    stances: new Stances(roles.setting, longest.slice(0, seq), interrupts ? "for" : "against"),
+    present: deciderStays ? roles.correct : roles.correct.filter((id) => executedBy(id).length < seq),
     quorums: Number.POSITIVE_INFINITY,
     hidesOnlyBatch: roles.liars.length > 0 && random.chance(tuning.hideOnlyBatch),
   };

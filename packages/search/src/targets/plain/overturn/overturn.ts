@@ -6,6 +6,8 @@ import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../clust
 import type { Envelope, Post } from "../envelopes.js";
 import { Forger } from "../forgery/forger.js";
 import type { PlainNode } from "../node.js";
+import { isShort } from "../short-timers.js";
+import type { Timer } from "../node-state.js";
 import { Accomplices } from "./accomplices.js";
 import { Censor, type Delivery } from "./censor.js";
 import type { Goal } from "./goal.js";
@@ -71,6 +73,9 @@ export class Overturn {
   readonly #fired = new Set<string>();
   /** The keys of the ballots that have a vote of a correct replica. */
   readonly #ballots = new Set<string>();
+  /** The correct replicas whose short timer might belong to the decision, and those that have restarted instead. */
+  readonly #learning = new Set<number>();
+  readonly #interrupted = new Set<number>();
   #view = 0;
   #views = 0;
   #viewsMax: number;
@@ -130,6 +135,7 @@ export class Overturn {
     for (const to of this.#undecided) {
       if (this.#restarts) this.#restart(to);
       this.#apply({ kind: "requests", to, at: 0 });
+      this.#learning.add(to);
     }
     for (const liar of liars) this.#accomplices.imitate(liar, cluster.node(this.#random.pick(this.#undecided)));
     for (const id of this.#goal.hidesOnlyBatch ? [] : [...liars, ...this.#undecided])
@@ -152,10 +158,24 @@ export class Overturn {
       this.#temptations = 0;
       this.#hasNews = true;
     }
-    if (this.#lie(nodes, foremost) || this.#concede("before timeouts", this.#everybody)) return true;
+    if (this.#lie(nodes, foremost) || this.#beginWork() || this.#concede("before timeouts", this.#everybody)) return true;
     // A timeout would waste the view, unless the slower replicas have had their chance to reach it.
     const slower = nodes.filter(({ view }) => view < foremost.view).map(({ id }) => id);
     return [slower, this.#everybody].some((ids) => this.#fireTimer(ids) || this.#concede("last resort", ids)) || this.#disclose();
+  }
+
+  /** Concedes a message that would set a replica to work for a short time, so that a restart can interrupt that work. */
+  #beginWork(): boolean {
+    if (this.#goal.interrupts !== true) return false;
+    const { setting } = this.#cluster.roles;
+    const delivery = this.#censor.concedeIf(({ envelope, to }) => {
+      if (!this.#undecided.includes(to) || this.#interrupted.has(to) || envelope.view < this.#view) return false;
+      const node = this.#cluster.node(to);
+      const isNew = (timer: Timer) => isShort(setting, timer) && !node.state.timers.some(({ name }) => name === timer.name);
+      return node.tryOut([envelope], 0)?.node.state.timers.some(isNew) === true;
+    });
+    if (delivery !== undefined) this.#learning.add(delivery.to);
+    return this.#deliver(delivery);
   }
 
   /** Lets one more replica learn of the decision, so that as many as possible stay ignorant. */
@@ -210,8 +230,19 @@ export class Overturn {
     }
     if (next === null) return false;
     this.#fired.add(next.key);
-    for (const step of this.#cluster.firingsOf(this.#cluster.node(next.to), next.timer)) this.#apply(step);
+    if (this.#interrupts(next)) {
+      this.#interrupted.add(next.to);
+      this.#extend();
+      this.#restart(next.to);
+      this.#apply({ kind: "requests", to: next.to, at: 0 });
+    } else for (const step of this.#cluster.firingsOf(this.#cluster.node(next.to), next.timer)) this.#apply(step);
     return true;
+  }
+
+  /** A replica that restarts while it learns of the decision might keep the claim to know it, but not the batch. */
+  #interrupts({ to, ms }: Readonly<{ to: number; ms: number }>): boolean {
+    if (this.#goal.interrupts !== true || !isShort(this.#cluster.roles.setting, { ms })) return false;
+    return this.#learning.delete(to) && this.#random.chance(this.#strategy.tuning.restarts.interrupt.timers);
   }
 
   /** The twins hear whatever a correct replica hears, and so stay in step. */
@@ -223,6 +254,8 @@ export class Overturn {
       for (const liar of this.#cluster.roles.liars)
         if (!this.#cluster.node(liar).hasHeard(envelope)) this.#apply({ kind: "message", envelope, to: liar, at: 0 });
     }
+    // The same message again would let the replica finish its work after all.
+    if (this.#interrupted.has(to) && this.#stances.of(envelope) === "for") return true;
     if (!this.#cluster.isCorrect(to) || this.#latecomers?.holdsBack(delivery)) return true;
     if (this.#isImpatient) this.#timeOutBefore(envelope, to);
     this.#apply({ kind: "message", envelope, to, at: 0 });
@@ -236,6 +269,12 @@ export class Overturn {
     const said = isUseful ? timeOutBefore(this.#cluster, envelope, to, this.#restarts) : null;
     for (const post of said ?? []) this.#post(post, true);
     if (said !== null && this.#restarts) this.#restart(to);
+  }
+
+  /** After a success, each replica gets another turn as the leader. */
+  #extend(): void {
+    const { replicas } = this.#cluster.roles.setting.plan;
+    this.#viewsMax = Math.min(VIEWS_MAX, Math.max(this.#viewsMax, this.#views + replicas));
   }
 
   #restart(to: number): void {
@@ -263,14 +302,16 @@ export class Overturn {
     const { message, from, view } = envelope;
     const isCorrect = cluster.isCorrect(author);
     const stance = this.#stances.of(envelope);
-    const addressed = this.#everybody.filter((id) => to === null || to === id);
+    // A replica that has decided would learn that the others have moved on, and would then refuse the restarted one.
+    const isKeptBehind = (id: number) =>
+      this.#goal.interrupts === true && stance === "for" && cluster.isCorrect(id) && !this.#undecided.includes(id);
+    const addressed = this.#everybody.filter((id) => (to === null || to === id) && !isKeptBehind(id));
     if (!cluster.isAccepted(envelope)) return;
     if (isCorrect) this.#hasNews = true;
     const ballot = isCorrect ? ballotOf(setting, envelope) : null;
     if (ballot !== null) this.#ballots.add(ballot.key);
     if (ballot !== null && stance === "against") {
-      const { replicas } = setting.plan;
-      this.#viewsMax = Math.min(VIEWS_MAX, Math.max(this.#viewsMax, this.#views + replicas));
+      this.#extend();
       this.#hasWon ||= Number.isFinite(this.#quorumsMax) && countOf(cluster).full.length >= this.#quorumsMax;
     }
     if (!isCorrect && stance !== "for") this.#noteLie(envelope);

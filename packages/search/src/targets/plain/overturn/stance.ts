@@ -6,7 +6,7 @@ import { preimageOf } from "../forgery/hashes.js";
 import type { NodeState } from "../node-state.js";
 import type { Setting } from "../setting.js";
 
-/** What a message or a remembered value says about a decision. If it has both sides, it is `against`. */
+/** What a message or a remembered value says about a decision. */
 export type Stance = "for" | "neutral" | "against";
 
 /**
@@ -17,13 +17,18 @@ export class Stances {
   /** The number and the batch of the decision. */
   readonly seq: number;
   readonly batch: Batch;
+  readonly #ofBoth: Stance;
   readonly #setting: Setting;
   readonly #earlier: readonly Batch[];
   readonly #known = new Map<object, Stance>();
   readonly #proofs = new Map<object, number>();
 
-  /** @param executed ends with the decision */
-  constructor(setting: Setting, executed: readonly Batch[]) {
+  /**
+   * @param executed ends with the decision
+   * @param ofBoth the stance of a value that has both sides, such as a log in which a rival follows the decision
+   */
+  constructor(setting: Setting, executed: readonly Batch[], ofBoth: Stance = "against") {
+    this.#ofBoth = ofBoth;
     this.seq = executed.length;
     this.batch = executed.at(-1) as Batch;
     this.#setting = setting;
@@ -85,9 +90,9 @@ export class Stances {
       const part = record[field];
       const batch = this.#batchNamed(part);
       hasHash ||= preimageOf(this.#setting, part) !== undefined;
-      if (batch === undefined) ofParts = stronger(ofParts, this.of(part));
+      if (batch === undefined) ofParts = stronger(ofParts, this.of(part), this.#ofBoth);
       else if (seq === this.seq) own = stronger(own, batch === this.batch ? "for" : "against");
-      else if (seq === undefined) own = stronger(own, this.of(batch));
+      else if (seq === undefined) own = stronger(own, this.of(batch), this.#ofBoth);
     }
     // A block with an id, but without a digest, executes the empty batch.
     if (seq === this.seq && record["digest"] === null && hasHash)
@@ -103,6 +108,6 @@ export class Stances {
   }
 }
 
-export function stronger(a: Stance, b: Stance): Stance {
-  return a === "neutral" || b === "against" ? b : a;
+export function stronger(a: Stance, b: Stance, ofBoth: Stance = "against"): Stance {
+  return a === "neutral" || b === ofBoth ? b : a;
 }

@@ -6,6 +6,7 @@ import { Cluster, executedIn, NOBODY, type Snapshot } from "../cluster.js";
 import { drawFalseMemory } from "../false-memory.js";
 import { Repertoire } from "../forgery/repertoire.js";
 import type { PlainNode } from "../node.js";
+import { isShort } from "../short-timers.js";
 import { type InputRules, Inputs } from "./inputs.js";
 import { Split, type Stage } from "./split.js";
 import { isPast, type Topic, Topics } from "./topics.js";
@@ -45,6 +46,8 @@ export class SmallSteps {
   /** The order in which the correct replicas join the camps of a split. */
   #order: readonly number[];
   #repertoire: Repertoire | null = null;
+  /** This is drawn at the first short timer. */
+  #isInterrupting: boolean | undefined;
 
   constructor(from: Snapshot, random: Random, tuning: Tuning) {
     const { setting, correct, liars, restarts } = from.roles;
@@ -238,9 +241,20 @@ export class SmallSteps {
     const chosen = this.#isDisturbed() ? this.#someOf(ids) : ids;
     for (const { id, name, key } of due) {
       this.#fired.add(key);
-      if (chosen.includes(id)) this.#inputs.fire(cluster.node(id), name);
+      if (!chosen.includes(id)) continue;
+      if (this.#interrupts(id, shortestMs)) this.#restart(id);
+      else this.#inputs.fire(cluster.node(id), name);
     }
     return due.length > 0;
+  }
+
+  /** Whether the replica restarts just before a timer of this length would fire. */
+  #interrupts(id: number, ms: number): boolean {
+    const { cluster } = this;
+    if (this.#isCalm || !cluster.isCorrect(id) || !isShort(cluster.roles.setting, { ms })) return false;
+    const { tries, timers } = this.#tuning.restarts.interrupt;
+    this.#isInterrupting ??= this.#random.chance(tries);
+    return this.#isInterrupting && this.#random.chance(timers);
   }
 
   #fireAny(ids: readonly number[]): boolean {
