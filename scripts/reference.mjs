@@ -15,20 +15,6 @@ const NOTICE = "<!-- `npm run reference` writes this page from the code. Don't e
 /** @param {string} text @param {string | undefined} page within docs */
 const link = (text, page = "") => `[${text}](${posix.relative("reference", page)})`;
 
-/** @param {Readonly<Record<string, string>>} pages */
-function addressesPage(pages) {
-  const rows = Object.entries(pages)
-    .filter(([name, page]) => posix.basename(page, ".md") !== name)
-    // These pages came after release 0.9.0, so no copied file cites them.
-    .filter(([name]) => !/-(?:results|reference)$|^app-lies|^two-hosts$/.test(name))
-    .map(([name, page]) => `| \`${name}.md\` | ${link(page, page)} |`);
-  return [
-    "# Earlier names of pages",
-    "An adapter or template that you copied from release 0.9.0 or earlier can cite a page directly in `docs`. Most such pages have the same name in one of its folders. These have another name:",
-    ["| cited as | page |", "|---|---|", ...rows.sort()].join("\n"),
-  ].join("\n\n");
-}
-
 /** Returns the text of each generated page, by its path in the repository. */
 export async function referencePages() {
   const pages = await manualPages();
@@ -41,7 +27,6 @@ export async function referencePages() {
     "service-types": typesPage("service", "services", link("the page on services", pages.services)),
     "node-types": typesPage("node", "nodes", link("the page on your own node", pages["node-files"])),
     "client-types": typesPage("client", "clients", link("the page on the client", pages.client)),
-    addresses: addressesPage(pages),
   };
   const generated = new Map(
     Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]),

@@ -7,7 +7,7 @@ import { run } from "./lib/child.mjs";
 import { installIn } from "./lib/install.mjs";
 import { inRoot } from "./lib/paths.mjs";
 import { runMain, UserError } from "./lib/say.mjs";
-import { redirects, sitePages } from "./site/pages.mjs";
+import { sitePages } from "./site/pages.mjs";
 
 const site = inRoot("site");
 /** `srcDir` in site/.vitepress/config.mjs. */
@@ -23,7 +23,6 @@ async function writeSource() {
   // VitePress copies this folder as it is.
   const files = path.join(source, "public");
   cpSync(inRoot("docs", "examples"), path.join(files, "docs", "examples"), { recursive: true });
-  for (const [file, html] of await redirects()) writeFileSync(path.join(files, file), html);
   cpSync(inRoot("packages", "cli", "bundle", "play.html"), path.join(files, "play.html"));
   const packing = await run("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", files], { capture: true });
   if (packing.code !== 0) throw new UserError(`npm could not pack bft:\n${packing.output}`);

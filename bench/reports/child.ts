@@ -34,9 +34,8 @@ const sim = await load<typeof import("@bft/sim")>("sim/dist/index.js");
 const reports = await load<typeof import("@bft/counterexamples")>("counterexamples/dist/index.js");
 const code = await load<typeof import("@bft/testing/user-code/custom-code")>("testing/dist/user-code/custom-code.js");
 const { storyLines } = await load<typeof import("../../packages/cli/src/sim/story.js")>("cli/dist/sim/story.js");
-const files = await load<Partial<typeof import("@bft/testing/base/bundled")>>("testing/dist/base/bundled.js");
-// Up to release 0.11.0, the package finds these files by itself.
-files.findFilesWith?.((file) => join(checkout, "packages", "cli", "bundle", file));
+const files = await load<typeof import("@bft/testing/base/bundled")>("testing/dist/base/bundled.js");
+files.findFilesWith((file) => join(checkout, "packages", "cli", "bundle", file));
 
 /** The quote of a statement goes on into its further lines. */
 function isFaulty(quote: Quote): boolean {

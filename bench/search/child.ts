@@ -1,6 +1,5 @@
 // Searches one case with one seed, and prints the result. Each search has a new process, as it has for a user.
 
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FLAWED as PUBLISHED } from "@bft/core/flaws";
@@ -9,11 +8,7 @@ import { isLead } from "@bft/observe";
 import type { Finding, Found, SearchOptions } from "@bft/search";
 import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
-import { compileLess } from "@bft/testing/base/compiler";
 import { stopwatch } from "@bft/testing/runner/clock";
-import * as ownLoop from "@bft/testing/runner/loop";
-import { UNFINISHED_STALL, type UnconfirmedRun } from "@bft/testing/runner/unconfirmed";
-import * as ownSearches from "@bft/testing/simulated/searches";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import type { Simulator } from "../../test/regression/mutants/modules.js";
 import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
@@ -25,13 +20,10 @@ function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(join(contender.checkout, file)).href);
 }
 
-/** Up to release 0.9.0, a checkout has no package `testing`. Its search then runs in the code of this checkout. */
-const TESTING = "packages/testing/dist";
-const hasTesting = existsSync(join(contender.checkout, TESTING));
-const { SearchLoop } = hasTesting ? await load<typeof ownLoop>(`${TESTING}/runner/loop.js`) : ownLoop;
-const { campaignOf, explorationOf, USUAL_BOUND } = hasTesting
-  ? await load<typeof ownSearches>(`${TESTING}/simulated/searches.js`)
-  : ownSearches;
+const { SearchLoop } = await load<typeof import("@bft/testing/runner/loop")>("packages/testing/dist/runner/loop.js");
+const { campaignOf, explorationOf, USUAL_BOUND } = await load<typeof import("@bft/testing/simulated/searches")>(
+  "packages/testing/dist/simulated/searches.js",
+);
 
 /**
  * Runs the search of `bft test --jobs 1`, or of `bft sim explore --jobs 1`, with the classes of this simulator.
@@ -54,13 +46,8 @@ function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>
   const order = { fixed: { f: 1, ...pins }, options: { seed, bound: USUAL_BOUND, withoutIdeas: contender.without, ...limits } };
   const stepped = explores ? explorationOf(order, thread, simulator) : campaignOf(order, thread, simulator);
   const slices = [...loop.slices<unknown>({ ...stepped, isOver })];
-  const isUnconfirmed = slices.some(({ unconfirmed }) => unconfirmed.some(hasNoVerdict));
+  const isUnconfirmed = slices.some(({ unconfirmed }) => unconfirmed.some(({ unjudged }) => unjudged !== undefined));
   return { ...result, overrunMs: Math.max(0, usedMs() - limitMs), isUnconfirmed: result.found === null && isUnconfirmed };
-}
-
-/** Up to release 0.9.0, only the text tells that the time was up. */
-function hasNoVerdict({ unjudged, suspicion }: UnconfirmedRun): boolean {
-  return unjudged !== undefined || suspicion === UNFINISHED_STALL;
 }
 
 async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchOptions>): Promise<Result> {
@@ -92,11 +79,9 @@ function searchPublished(): Promise<Result> {
 
 /** Ignores the options that test/regression/mutants pins for some bugs. Returns null if the checkout lacks this bug. */
 async function searchPlanted(): Promise<Result | null> {
-  // Up to release 0.10.0, a checkout has the planted bugs in the second folder.
-  const folder = ["test/regression/mutants", "test/mutants"].find((each) => existsSync(join(contender.checkout, each)));
-  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>(`build/test/${folder}/modules.js`);
+  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>("build/test/test/regression/mutants/modules.js");
   const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.js")>(
-    `build/test/${folder}/catalogue/index.js`,
+    "build/test/test/regression/mutants/catalogue/index.js",
   );
   const mutant = MUTANTS.find(({ name }) => name === subject.name);
   if (mutant === undefined) return null;
@@ -111,8 +96,7 @@ function searchFlawed(): Promise<Result> {
 }
 
 // V8 gets the flags that the checkout's own command gives it.
-const command = join(contender.checkout, "packages/cli/src/explore/searching.ts");
-if (hasTesting || readFileSync(command, "utf8").includes("compileLess()")) compileLess();
+(await load<typeof import("@bft/testing/base/compiler")>("packages/testing/dist/base/compiler.js")).compileLess();
 const searches: Partial<Record<Case["kind"], () => Promise<Result | null>>> = {
   published: searchPublished,
   programs: searchProgram,

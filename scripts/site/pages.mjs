@@ -3,7 +3,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { address, fence, packageFile } from "../address.mjs";
-import { manualPages } from "../lib/compiled.mjs";
 import { lessons } from "../lib/lessons.mjs";
 import { filesIn, inRoot } from "../lib/paths.mjs";
 
@@ -78,23 +77,6 @@ function placeInPlay(code) {
   const [, chapter, name] = /^`bft play (?:--chapter (\d)|([a-z-]+))`$/.exec(code) ?? [];
   if (chapter !== undefined) return `#chapter=${chapter}`;
   return name !== undefined && LESSONS.includes(name) ? `#board=${name}` : null;
-}
-
-/** Returns a file of HTML for the earlier address of each page. It leads to the page, and keeps the anchor. */
-export async function redirects() {
-  const pages = Object.entries(await manualPages());
-  return new Map(pages.map(([name, page]) => [`docs/${name}.html`, redirectTo(page.replace(/\.md$/, ".html"))]));
-}
-
-/** @param {string} target */
-function redirectTo(target) {
-  return `<!doctype html>
-<meta charset="utf-8">
-<title>This page has moved</title>
-<link rel="canonical" href="${target}">
-<script>location.replace("${target}" + location.hash)</script>
-<a href="${target}">This page has moved.</a>
-`;
 }
 
 function homePage() {

@@ -6,11 +6,10 @@ import { inProject } from "../support/project.js";
 interface Site {
   sitePages(): Promise<ReadonlyMap<string, string>>;
   sidebar(): readonly { readonly items: readonly { readonly link: string }[] }[];
-  redirects(): Promise<ReadonlyMap<string, string>>;
   anchorOf(heading: string): string;
 }
 
-const { sitePages, sidebar, redirects, anchorOf } = (await import(
+const { sitePages, sidebar, anchorOf } = (await import(
   pathToFileURL(inProject("scripts", "site", "pages.mjs")).href
 )) as Site;
 
@@ -52,12 +51,6 @@ describe("the pages of the website", () => {
     expect(text).to.contain('<a href="../../play.html#chapter=2" target="_self">`bft play --chapter 2`</a>');
     expect(text).to.contain('<a href="../../play.html#board=three-replicas" target="_self">`bft play three-replicas`</a>');
     expect(pages.get("docs/learn/board.md")).to.contain("bft play simplex").and.not.contain("#board=simplex");
-  });
-
-  it("are reached from their earlier addresses", async () => {
-    const targets = new Map(Array.from(await redirects(), ([file, html]) => [file, /replace\("(.*?)\.html"/.exec(html)?.[1]]));
-    expect(targets.get("docs/test.html")).to.equal("testing/ci");
-    expect([...targets.values()].filter((target) => !pages.has(`docs/${target}.md`))).to.deep.equal([]);
   });
 
   it("have nothing outside code that VitePress would take for an unknown tag or for a formula", () => {

@@ -57,7 +57,7 @@ describe("bft bench", () => {
       "kill 3 @200ms",
       "--csv",
       csv,
-      "--svg",
+      "--plot",
       svg,
     ];
     const report = await measured(...args);

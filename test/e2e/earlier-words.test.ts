@@ -29,15 +29,15 @@ describe("what people wrote for an earlier release", () => {
           expect(verdict, `${protocol}\n${JSON.stringify(entries, null, 1)}`).to.equal("held");
         }
       });
-
-    it(`all commands, arguments and flags of format ${release} are accepted`, () => {
-      const known = new Set(commandWords());
-      const words = readFileSync(join(folder, "commands.txt"), "utf8").trim().split("\n");
-      // A flag with a list of values can later accept other values, too.
-      const isKnown = (each: string) => known.has(each) || known.has(each.replace(/\S+$/, "<value>"));
-      expect(words.filter((each) => !isKnown(each))).to.deep.equal([]);
-    });
   }
+
+  it("all commands, arguments and flags that the last release documents are accepted", () => {
+    const known = new Set(commandWords());
+    const words = readFileSync(join(RELEASES, "commands.txt"), "utf8").trim().split("\n");
+    // A flag with a list of values can later accept other values, too.
+    const isKnown = (each: string) => known.has(each) || known.has(each.replace(/\S+$/, "<value>"));
+    expect(words.filter((each) => !isKnown(each))).to.deep.equal([]);
+  });
 
   describe("modules", () => {
     let lab: Lab;

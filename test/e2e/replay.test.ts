@@ -188,7 +188,7 @@ describe("bft replay", () => {
     middle[20] = (middle[20] ?? 0) ^ 0xff;
     writeFileSync(join(recording, second), middle);
     expect(await replay(1), "a damaged beginning").to.deep.include({ code: 2, verdict: "unknown", unreadable: 1 });
-    const one = await lab.run("replay", "1", "--json", "--life", first.slice(0, 6).replace(/^0+(?=\d)/, ""));
+    const one = await lab.run("replay", "1", "--json", "--run", first.slice(0, 6).replace(/^0+(?=\d)/, ""));
     expect(one.code, one.stderr).to.equal(2);
     expect(JSON.parse(one.stdout)).to.deep.include({ verdict: "unknown", unreadable: 1 });
     rmSync(recording, { recursive: true });

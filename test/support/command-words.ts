@@ -5,7 +5,7 @@ import { inProject } from "./project.js";
 interface Word {
   readonly name: string;
   readonly char?: string;
-  readonly aliases?: readonly string[];
+  readonly hidden?: boolean;
   readonly type?: "boolean" | "option";
   readonly allowNo?: boolean;
   readonly options?: readonly string[];
@@ -13,27 +13,30 @@ interface Word {
 
 interface Command {
   readonly id: string;
+  readonly hidden?: boolean;
   readonly aliases: readonly string[];
   readonly args: Readonly<Record<string, Word>>;
   readonly flags: Readonly<Record<string, Word>>;
 }
 
-/** Returns all commands, arguments and flags that this version accepts, in lines such as `bft up --reads fast`. */
-export function commandWords(): readonly string[] {
-  const manifest = readFileSync(inProject("packages", "cli", "oclif.manifest.json"), "utf8");
+/** Returns all commands, arguments and flags that the manual documents, in lines such as `bft up --reads fast`. */
+export function commandWords(file = inProject("packages", "cli", "oclif.manifest.json")): readonly string[] {
+  const manifest = readFileSync(file, "utf8");
   const { commands } = JSON.parse(manifest) as { readonly commands: Readonly<Record<string, Command>> };
-  return Object.values(commands).flatMap(({ id, aliases, args, flags }) => {
+  return Object.values(commands).filter(isDocumented).flatMap(({ id, aliases, args, flags }) => {
     const rest = [
       "",
       ...Object.values(args).flatMap((arg, index) => valuesOf(arg).map((value) => ` ${index + 1}:${value}`)),
-      ...Object.values(flags).flatMap(flagWords).sort(),
+      ...Object.values(flags).filter(isDocumented).flatMap(flagWords).sort(),
     ];
     return [id, ...aliases].flatMap((name) => rest.map((words) => `bft ${name.replaceAll(":", " ")}${words}`));
   });
 }
 
+const isDocumented = ({ hidden }: Command | Word) => hidden !== true;
+
 function flagWords(flag: Word): readonly string[] {
-  const names = [flag.name, ...(flag.aliases ?? [])].map((name) => ` --${name}`);
+  const names = [` --${flag.name}`];
   if (flag.char !== undefined) names.push(` -${flag.char}`);
   if (flag.allowNo) names.push(` --no-${flag.name}`);
   return flag.type === "boolean" ? names : names.flatMap((name) => valuesOf(flag).map((value) => `${name} ${value}`));
@@ -44,4 +47,4 @@ function valuesOf({ options }: Word): readonly string[] {
 }
 
 // Prints the list for a new release (docs/maintainers/release.md).
-if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(commandWords().join("\n"));
+if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(commandWords(process.argv[2]).join("\n"));

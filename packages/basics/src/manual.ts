@@ -1,7 +1,4 @@
-/**
- * Where each page of the manual is, within `docs`. A page keeps its name when it moves. Files that people have copied
- * from earlier releases cite `docs/<name>.md`, so the website redirects that address, and a page lists the new places.
- */
+/** Where each page of the manual is, within `docs`. A page keeps its name when it moves. */
 export const PAGES = {
   why: "start/why.md",
   "which-test": "start/which-test.md",
@@ -89,7 +86,6 @@ export const PAGES = {
   "cluster-directory": "reference/cluster-directory.md",
   metrics: "reference/metrics.md",
   "earlier-releases": "reference/earlier-releases.md",
-  addresses: "reference/addresses.md",
   commands: "reference/commands.md",
   lies: "reference/lies.md",
   refused: "reference/refused.md",

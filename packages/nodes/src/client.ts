@@ -36,7 +36,7 @@ export async function askNodes<Name extends keyof Requests>(
   const socket = await connected({ path: new ClusterPaths(dir).supervisorSocket });
   const stopped = new ClusterError("not-running", `the cluster in ${dir} is not running; start it with: ${bft`up`}${at}`);
   if (socket === null) throw stopped;
-  const reply = await new Promise<Reply>((resolve, reject) => {
+  const reply = await new Promise<Reply | null>((resolve, reject) => {
     const silent = `the supervisor of the nodes does not answer; stop it with: ${bft`down`}${at}`;
     socket.setTimeout(silentMs).on("timeout", async () => {
       // After this process was suspended, the timer fires before the socket is read.
@@ -44,12 +44,21 @@ export async function askNodes<Name extends keyof Requests>(
       await setImmediate();
       if (socket.bytesRead === bytesRead) reject(new ClusterError("no-answer", silent));
     });
-    for (const end of ["error", "close"]) socket.on(end, () => reject(stopped));
+    for (const end of ["error", "close"]) socket.on(end, () => resolve(null));
     readJsonLines(socket, (line) => "ok" in Object(line) && resolve(line as Reply));
     writeJsonLine(socket, { command, asked });
   }).finally(() => socket.destroy());
+  if (reply === null) throw command !== "look" && (await answersLook(dir)) ? unknownRequest(dir) : stopped;
   if (!reply.ok) throw new ClusterError(reply.code, reply.message);
   return reply.answer as never;
+}
+
+const answersLook = (dir: string) => askNodes(dir, "look", null, LOOK_MS).then(Boolean, () => false);
+
+/** A supervisor closes the connection on a request that it doesn't know. */
+function unknownRequest(dir: string): ClusterError {
+  const at = dirFlag(dir);
+  return new ClusterError("refused", `another release of bft has started these nodes; first: ${bft`down`}${at}, and ${bft`up`}${at}`);
 }
 
 /** Resolves when at least a quorum takes part. Otherwise, it leaves nothing running. */

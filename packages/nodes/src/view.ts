@@ -112,7 +112,7 @@ export interface ProbeResult {
   readonly hasOperations: boolean;
 }
 
-/** What `bft check` judges. A running supervisor of 0.7.0 sends none of the optional fields. */
+/** What `bft check` judges. */
 export interface NodesReading {
   readonly view: NodesView;
   readonly failures: readonly Fact<"failure">[];

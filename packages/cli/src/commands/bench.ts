@@ -81,8 +81,6 @@ export default folderCommand({
     ...flagsFor("saving the results", {
       csv: fileFlag("save throughput and latency over time to this file"),
       plot: fileFlag("save a plot to this file: .svg, .png, or .json for its Vega-Lite specification"),
-      // Scripts for earlier releases use this flag. Unlike `--plot`, it accepts any file name.
-      svg: fileFlag("save a plot as SVG", { hidden: true, exclusive: ["plot"] }),
       width: pictureWidthFlag(COLUMN_MM),
     }),
     ...flagsFor("comparisons", {
@@ -142,7 +140,7 @@ export default folderCommand({
         output.hint(`saved ${file}`);
       };
       if (flags.csv !== undefined) save(flags.csv, "--csv", benchCsv(report));
-      const { plot = flags.svg, width } = flags;
+      const { plot, width } = flags;
       if (plot !== undefined) save(plot, "--plot", await plotFile(benchPlot(report, width), plotFormat, width));
       return benchExitCode(report);
     } finally {

@@ -42,7 +42,7 @@ export default folderCommand({
   flags: {
     page: choiceFlag(pages, "page to show first", { default: "overview" }),
     replica: textFlag("replica to select first, such as 2 or primary (default: 0)", "<id>"),
-    seq: numberFlag("sequence number to select first (default: the newest)", 1, NUMBER_MAX, { aliases: ["slot"] }),
+    seq: numberFlag("sequence number to select first (default: the newest)", 1, NUMBER_MAX),
     protocol: textFlag("the program that the transcript names, to say that you trust it; or the path of its module", "<program>"),
     svg: fileFlag("watch for a moment, save one frame to this file as an SVG picture, and exit"),
     columns: numberFlag("width of the picture (default: 120)", 20, 400, { helpValue: "<20-400>" }),

@@ -28,9 +28,7 @@ export default clusterCommand({
   ],
   args: { replica: replicaArg },
   flags: {
-    run: numberFlag("replay only this run (default: all runs; with --to or --list, the last run)", 0, NUMBER_MAX, {
-      aliases: ["life"],
-    }),
+    run: numberFlag("replay only this run (default: all runs; with --to or --list, the last run)", 0, NUMBER_MAX),
     to: numberFlag("stop after this input, and show its effects and the state", 1, NUMBER_MAX, { exclusive: ["list"] }),
     list: switchFlag("list the inputs without replaying them"),
     from: numberFlag("number of the first input to list (default: list the last inputs)", 1, NUMBER_MAX, { dependsOn: ["list"] }),

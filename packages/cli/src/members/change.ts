@@ -62,8 +62,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: ${bft`client list`}${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
-    // A replica whose release lacks `refusesForGood` would still serve the revoked client.
-    const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
+    const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present));
     refuseTakenByChange(dir, config, plan);
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
@@ -110,7 +109,7 @@ export async function withOtherMembers(
 async function changeHere(cluster: Cluster, change: MemberChange): Promise<ClusterConfig> {
   const { dir, config } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];
-  const plan = await planChange(dir, config, change, await presentIn(cluster, "canChangeMembers", leaving));
+  const plan = await planChange(dir, config, change, await presentIn(cluster, leaving));
   refuseTakenByChange(dir, config, plan);
   refuseOtherUser(dir);
   requireThreads(Math.max(0, plan.replicas.length - config.replicas.length));
@@ -153,8 +152,7 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = idsOf(config.replicas).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([
-    // A replica whose release lacks `refusesForGood` would still accept the clients' old keys.
-    presentIn(cluster, "refusesForGood", leaving),
+    presentIn(cluster, leaving),
     // Copy the files of the leaving replicas now, because nobody can ask for them after the change.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),
   ]);

@@ -1,11 +1,11 @@
+import { refuseEarlierRelease } from "@bft/cluster/look/release";
 import { setTimeout } from "node:timers/promises";
-import { CliError } from "@bft/basics/cli-error";
 import { idsOf, replicasThat } from "@bft/basics/format";
 import { type Cluster, newMembers } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { currentPrimary } from "@bft/cluster/model/model";
 import { without } from "@bft/core";
-import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
+import type { ClusterConfig } from "@bft/replica";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 
@@ -14,23 +14,11 @@ const LOOKS_MAX = 12;
 
 export type Notes = Pick<Output, "note">;
 
-type Ability = "canChangeMembers" | "refusesForGood";
-
-type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
-
-/** Skips the `leaving` replicas, or a liar could prevent its own replacement. */
-export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving: readonly number[]): void {
-  const old = replicas.find(({ id, status }) => status !== null && status[ability] !== true && !leaving.includes(id));
-  if (old === undefined) return;
-  const next = "restart it with this release first, or replace it";
-  const what = `replica ${old.id} runs an earlier release of bft, which does not support this change`;
-  throw new CliError("earlier-release", `${what}; ${next}`);
-}
-
-export async function presentIn(cluster: Cluster, ability: Ability, leaving: readonly number[] = []) {
+/** The `leaving` replicas can be of any release, or a liar could prevent its own replacement. */
+export async function presentIn(cluster: Cluster, leaving: readonly number[] = []) {
   for (let looks = 1; ; looks++) {
     const { replicas } = await lookAt(cluster, BRIEFLY_MS);
-    refuseIfOld(replicas, ability, leaving);
+    refuseEarlierRelease(cluster.dir, replicas.filter(({ id }) => !leaving.includes(id)));
     const up = idsOf(replicas.filter(({ status }) => status !== null));
     // Replicas are silent for a moment after a change of the members.
     const running = idsOf(replicas.filter(({ process }) => process === "running" || process === "starting"));

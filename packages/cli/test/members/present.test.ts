@@ -1,14 +1,8 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { haveData, refuseIfOld } from "../../src/members/present.js";
+import { haveData } from "../../src/members/present.js";
 
 describe("a lying replica cannot prevent a change of the members", () => {
-  it("by saying that it runs an earlier release, if it is the one to replace", () => {
-    const replicas = [0, 1, 2, 3].map((id) => ({ id, status: { canChangeMembers: id !== 2, refusesForGood: true } }));
-    refuseIfOld(replicas, "canChangeMembers", [2]);
-    expect(() => refuseIfOld(replicas, "canChangeMembers", [3])).to.throw(/^replica 2 runs an earlier release .* or replace it$/);
-  });
-
   it("by saying that it still has no data", () => {
     const withKeys = (...keys: string[]) =>
       ({ faults: 1, start: { seq: 9 }, replicas: keys.map((publicKey, id) => ({ id, publicKey })) }) as unknown as ClusterConfig;

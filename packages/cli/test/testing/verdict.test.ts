@@ -77,10 +77,10 @@ describe("the verdict of bft test", () => {
     expect(verdictJson(judged({ unconfirmedRuns: [run] })).inconclusive).to.equal(false);
   });
 
-  it("is inconclusive if an episode on real processes has no verdict, also in a shard of release 0.11.0", () => {
+  it("is inconclusive if an episode on real processes has no verdict", () => {
     const counts = { episodes: 30, withDown: 0, requests: 99, failedRequests: 0, queries: 0, discardedBytes: 0 };
     const clean = { ...CLEAN, live: { ...counts, faults: { restart: 30 }, whyNot: {}, scenarioFlags: "" } };
-    const run = { file: "unconfirmed-10000000.yaml", suspicion: "a block is pruned", transcript: "" };
+    const run = { file: "unconfirmed-10000000.yaml", suspicion: "a block is pruned", unjudged: "run" as const, transcript: "" };
     const unjudged = { ...clean, tried: { ...NOTHING, runs: 2, unconfirmed: 1 }, unconfirmedRuns: [run] };
     const gathered = { reports: [clean, unjudged].map(fromStored), missing: [] };
     const verdict = verdictOf(gathered, new Map(), "folder");

@@ -1,7 +1,7 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
 import { directionsOf, planPartition } from "../../src/running/links.js";
-import { refuseEarlierRelease } from "../../src/running/replicas/links.js";
+import { refuseEarlierRelease } from "../../src/look/release.js";
 
 /** The part of a cluster's configuration that a plan needs. */
 const config = { replicas: [0, 1, 2, 3].map((id) => ({ id })) } as unknown as ClusterConfig;
@@ -10,18 +10,13 @@ function cuts(groups: readonly string[], oneWay = false): string[] {
   return planPartition(groups, oneWay, config).cuts.map(({ from, to }) => `${from}>${to}`);
 }
 
-describe("a link fault for some kinds of message", () => {
-  it("is refused if a sender's release would misread it, with the restart that helps", () => {
-    const senders = [
-      { id: 0, status: { filtersKinds: true, filtersKindLists: true } },
-      { id: 1, status: { filtersKinds: true } },
-      { id: 2, status: null },
-    ];
-    expect(() => refuseEarlierRelease("lab", senders, ["commit"])).not.to.throw();
-    expect(() => refuseEarlierRelease("lab", senders, ["prepare", "commit"])).to.throw(
-      "replica 1 runs an earlier release of bft, which takes no list for --kind; try: bft restart 1 --dir lab",
+describe("an order to replicas", () => {
+  it("is refused if one of them is too old, with the step that helps", () => {
+    const replicas = [{ id: 0, status: { filtersKindLists: true } }, { id: 2, status: null }];
+    refuseEarlierRelease("lab", replicas);
+    expect(() => refuseEarlierRelease("lab", [...replicas, { id: 1, status: {} }])).to.throw(
+      "replica 1 runs a release of bft before 0.13.0; first: bft down --dir lab, and bft up --dir lab",
     );
-    expect(() => refuseEarlierRelease("lab", [{ id: 3, status: {} }], ["commit"])).to.throw("which has no --kind");
   });
 });
 

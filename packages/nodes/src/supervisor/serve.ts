@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/basics/errors";
-import type { KillOptions, NodePart, RestartOptions } from "@bft/basics/faults";
+import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { truthy } from "@bft/core";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
 import type { Turn } from "../interface.js";
@@ -36,25 +36,19 @@ function questionsTo(cluster: Supervisor, signal: AbortSignal) {
 
 type Order<Options> = Readonly<{ replica: number; options: Options }>;
 
-/**
- * The requests that start or end a fault. A running supervisor of 0.7.0 lacks `killAt` and `restartWith`.
- * One of 0.8.0 would ignore `--only` and `--track-writes` in those, so these flags have their own requests.
- */
+/** The requests that start or end a fault. */
 function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
-  const kill = (replica: number, only?: NodePart) => endCopies(cluster, replica, "SIGKILL", only);
-  async function killWith({ replica, options }: Order<KillOptions>) {
-    if (options.at === undefined) await cluster.beforeAnyEnds();
-    return killAt({ ...cluster.replica(replica).victim, kill: () => kill(replica, options.only) }, options, signal);
-  }
-  const restartWith = ({ replica, options }: Order<RestartOptions>) => restart(cluster, replica, options, signal);
   return {
-    kill: (replica: number) => cluster.beforeAnyEnds().then(() => kill(replica)),
-    killAt: killWith,
-    restart: (replica: number) => restart(cluster, replica, {}, signal),
-    restartWith,
-    restartTracked: restartWith,
-    killPart: (order: Order<KillOptions>) => requireParts(cluster.replica(order.replica)).then(() => killWith(order)),
-    restartPart: (order: Order<RestartOptions>) => requireParts(cluster.replica(order.replica)).then(() => restartWith(order)),
+    async killReplica({ replica, options }: Order<KillOptions>) {
+      if (options.only !== undefined) await requireParts(cluster.replica(replica));
+      if (options.at === undefined) await cluster.beforeAnyEnds();
+      const kill = () => endCopies(cluster, replica, "SIGKILL", options.only);
+      return killAt({ ...cluster.replica(replica).victim, kill }, options, signal);
+    },
+    async restartReplica({ replica, options }: Order<RestartOptions>) {
+      if (options.only !== undefined) await requireParts(cluster.replica(replica));
+      return restart(cluster, replica, options, signal);
+    },
     pause({ replica, isPaused }: { replica: number; isPaused: boolean }) {
       for (const node of cluster.copiesOf(replica)) node.setPaused(isPaused);
       if (isPaused) cluster.tell(`replica ${replica} is paused`, "warn", { kind: "paused", replica });
@@ -68,8 +62,8 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
     },
     twins: (request: TwinsRequest) => signTwice(cluster, request, signal),
     lie: (request: LieRequest) => tellLie(cluster, request, signal),
-    /** Ends lies of both kinds. It has the name by which a running supervisor of 0.12.0 knows it. */
-    async endTwins(replicas: readonly number[]) {
+    /** Ends lies of both kinds. */
+    async endLies(replicas: readonly number[]) {
       const twins = replicas.flatMap((id) => cluster.copiesOf(id)).filter(({ isTwin }) => isTwin);
       await Promise.all(twins.map((twin) => twin.end("SIGKILL")));
       for (const id of replicas) await endLie(cluster, cluster.replica(id), signal);

@@ -109,16 +109,7 @@ const status = v.object({
   lied: v.exactOptional(v.object({ afterSeq: number, clusterId: word })),
   /** True while the replica asks the others whether it has voted before (core/src/runtime/start-up/first-start.ts). */
   asks: v.optional(v.boolean(), false),
-  /** False in earlier releases, which would treat the order to change the members as an operation of the service. */
-  canChangeMembers: v.optional(v.boolean(), false),
-  /**
-   * False in earlier releases, where a refused upgrade could still take effect later, and revoked clients kept their
-   * rights.
-   */
-  refusesForGood: v.optional(v.boolean(), false),
-  /** Missing in earlier releases, which would apply a link fault with a `kind` to all messages. */
-  filtersKinds: v.exactOptional(v.boolean()),
-  /** Missing in earlier releases, which would take a list in `kind` for one name, and so affect no message. */
+  /** Marks a replica that understands all of today's orders (cluster/src/look/release.ts). */
   filtersKindLists: v.exactOptional(v.boolean()),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
-import { comparableCode, portableCode } from "@bft/modules";
+import { portableCode } from "@bft/modules";
 import { namesFile, wordsIn } from "./places.js";
 
 const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;
@@ -38,15 +38,8 @@ function hashOfFile(file: string): string {
 /** The hash to compare with that of a shard. Null unless all files that the shard had are here. */
 export function codeToCompare(
   protocol: string,
-  { code, title }: Readonly<{ code: string | null; title?: string | undefined }>,
+  { code }: Readonly<{ code: string | null }>,
 ): string | null {
-  const here = title === undefined ? formerCodeOf(protocol) : codeOf(protocol);
+  const here = codeOf(protocol);
   return here?.split(" ").length === code?.split(" ").length ? here : null;
-}
-
-/** As in the reports of release 0.7.0. */
-function formerCodeOf(protocol: string): string | null {
-  if (isModule(protocol)) return orNull(() => sha256(comparableCode(protocol)));
-  const files = filesOf(protocol);
-  return files.length === 0 ? null : sha256(files.map((file) => sha256(readFileSync(file))).join());
 }

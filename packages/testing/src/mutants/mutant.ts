@@ -24,8 +24,8 @@ export type Mutant = v.InferOutput<typeof MUTANT>;
 /** A new expression for a part of a text. `needsSemicolon` if it would continue the statement before it. */
 export type SourceEdit = Readonly<{ start: number; end: number; text: string; needsSemicolon?: boolean }>;
 
-/** A mutant, and how to make it. `skipped` is the reason in the user's comment. `aliases` are its ids in 0.8.0. */
-export type Recipe = Readonly<{ mutant: Mutant; edit: SourceEdit; skipped: string | null; aliases: readonly string[] }>;
+/** A mutant, and how to make it. `skipped` is the reason in the user's comment. */
+export type Recipe = Readonly<{ mutant: Mutant; edit: SourceEdit; skipped: string | null }>;
 
 /** The global function through which a mutant tells its search that the changed code has run. */
 export const PROBE = "bftReached";

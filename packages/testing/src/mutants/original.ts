@@ -66,8 +66,8 @@ export function chosenIn({ protocol, recipes }: OriginalFile, only: string | und
   throw misuse(`"${unused}" is not the id, line or kind (${KINDS.join(", ")}) of any mutant; to see them all: ${list}`);
 }
 
-function isNamedBy(word: string, { mutant: { id, kind, location }, aliases }: Recipe): boolean {
+function isNamedBy(word: string, { mutant: { id, kind, location } }: Recipe): boolean {
   const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(word) ?? [];
-  if (from === undefined) return word === id || word === kind || aliases.includes(word);
+  if (from === undefined) return word === id || word === kind;
   return location.start.line <= Number(to) && location.end.line >= Number(from);
 }

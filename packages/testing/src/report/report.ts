@@ -15,7 +15,7 @@ export interface ReportedFinding extends FindingSignature {
   readonly formerIds: readonly string[];
   /** The violation that users see, such as "fork". Null if the run only breaks an invariant or a limit. */
   readonly harm: string | null;
-  /** What people read in place of the symptom. Reports of release 0.7.0 have none. */
+  /** What people read in place of the symptom. */
   readonly title?: string | undefined;
   readonly what: string;
   /** The invariants that its runs break on their way. */
@@ -26,11 +26,10 @@ export interface ReportedFinding extends FindingSignature {
   readonly file: string;
   /** Whether the file was there before the test. */
   readonly isReplayed: boolean;
-  /** The content of the file, because the checkout of a merge might not have it. Release 0.7.0 can lack it. */
+  /** The content of the file, because the checkout of a merge might not have it. */
   readonly text: string | undefined;
   /** Empty if nobody has needed it, or if there was no time for it. */
   readonly counterexample: CounterexampleLines;
-  /** Missing in the reports of release 0.10.0 and before. */
   readonly suspects?: readonly Suspect[] | undefined;
   /** Set if the test had no time to finish shrinking it. */
   readonly unshrunk?: boolean | undefined;
@@ -53,8 +52,8 @@ export interface ReplayResult {
 /** Which test a report is about. Shards belong together only if all but `protocol` is the same. */
 export interface TestIdentity {
   readonly protocol: string;
-  /** What the protocol is called in every folder. Reports of release 0.7.0 have none. */
-  readonly title?: string | undefined;
+  /** What the protocol is called in every folder. */
+  readonly title: string;
   readonly budgetMs?: number | undefined;
   readonly workMs?: number | undefined;
   /** A hash of the user's files. Null if there are none. */

@@ -5,9 +5,8 @@ import { UNCONFIRMED_NAME } from "../folder/files.js";
 import type { TestCoverage } from "./coverage.js";
 import type { ReportedFinding, TestReport } from "./report.js";
 
-// The file of a shard has had the same fields since release 0.7.0, which knew only protocols with a log. Other subjects
-// use those fields for their own counts, and add a section such as `live`. Only this file knows that: the rest of the
-// program works with a `TestReport`.
+// The file of a shard names its counts as a protocol with a log has them. Other subjects use those fields for their own
+// counts, and add a section such as `live`. Only this file knows that: the rest of the program works with a `TestReport`.
 
 const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 const text = v.string();
@@ -58,16 +57,14 @@ const CLASSIC = v.object({
   hasAllInputs: v.boolean(),
   phases: v.nullable(natural),
   obstacle: v.nullable(text),
-  /** Missing in the reports of release 0.8.0. */
-  untested: v.optional(list(text)),
+  untested: list(text),
   holds: list(text),
   covered: list(text),
 });
 
 const LIVE = v.object({
   ...v.entriesFromList(["episodes", "withDown", "requests", "failedRequests", "queries"], natural),
-  /** Missing in the reports of release 0.8.0. */
-  discardedBytes: v.optional(natural, 0),
+  discardedBytes: natural,
   faults: v.record(text, natural),
   whyNot: v.record(text, text),
   requested: v.optional(list(text)),
@@ -76,11 +73,10 @@ const LIVE = v.object({
   scenarioFlags: text,
 });
 
-/** The optional fields are missing in the reports of release 0.7.0. */
 export const STORED_REPORT = v.object({
   test: v.object({
     protocol: text,
-    title: v.optional(text),
+    title: text,
     budgetMs: v.optional(v.number()),
     workMs: v.optional(v.number()),
     code: v.nullable(text),
@@ -112,7 +108,6 @@ export const STORED_REPORT = v.object({
   classic: v.optional(CLASSIC),
   notes: v.optional(list(text)),
   notTried: list(text),
-  /** Missing in the reports of release 0.10.0. */
   fields: v.optional(list(v.object({ kind: text, field: text, changed: natural, received: natural }))),
   notTested: list(text),
   unused: list(v.object({ messages: list(text), stretches: list(boundedStretch), hasExecuted: v.optional(v.boolean()) })),
@@ -177,8 +172,7 @@ export function fromStored(stored: StoredReport): TestReport {
     replays: stored.replays,
     notReplayed: stored.notReplayed ?? [],
     findings: stored.findings.map(findingIn),
-    // Release 0.11.0 did not mark the episodes of real processes.
-    unconfirmedRuns: (stored.unconfirmedRuns ?? []).map((run) => (stored.live === undefined ? run : { ...run, unjudged: "run" })),
+    unconfirmedRuns: stored.unconfirmedRuns ?? [],
     coverage: coverageIn(stored),
   };
 }
@@ -204,11 +198,5 @@ function coverageIn(stored: StoredReport): TestCoverage {
   };
   if (live !== undefined) return { ...common, tried: { clusters: runs }, live, hasFailed: obstacles.length > 0 };
   if (classic === undefined) return { ...common, tried: { views, runs } };
-
-  const tried = { states: views, samples: runs };
-  const { untested } = classic;
-  if (untested !== undefined) return { ...common, tried, singleShot: { ...classic, untested } };
-  // Release 0.8.0 said that a property holds even if no run had put it to the test.
-  const doubt = `bft ${stored.test.release} has not checked whether any run tests the properties; to see which hold, run the shards again`;
-  return { ...common, tried, singleShot: { ...classic, untested: [], holds: [] }, notes: [...notes, doubt] };
+  return { ...common, tried: { states: views, samples: runs }, singleShot: classic };
 }

@@ -157,11 +157,10 @@ function hasNeverExecuted(threads: readonly UnusedCode[]): boolean {
   return threads.length > 0 && threads.every(({ hasExecuted }) => hasExecuted === false);
 }
 
-function neverRanOfAll([first, ...others]: readonly UnusedCode[], { title, protocol }: TestIdentity): NeverRan | null {
+function neverRanOfAll([first, ...others]: readonly UnusedCode[], { protocol }: TestIdentity): NeverRan | null {
   if (first === undefined) return null;
   const { messages, lines } = neverRanIn([first, ...others]);
-  // In a report of release 0.7.0, the files are relative to the current folder.
-  const base = title === undefined ? "." : path.dirname(protocol);
+  const base = path.dirname(protocol);
   return { messages, lines: lines.map((each) => ({ ...each, file: path.join(base, each.file) })) };
 }
 

@@ -97,8 +97,7 @@ export function campaignOf(
   const leads = stale.flatMap(({ route }) => route ?? []);
   const plans = stale.map(({ plan }) => plan);
   const campaign = refusingMisuse(() => new classes.Campaign(fixed, { ...options, leads, onUnconfirmed }, plans, now));
-  // The campaign of an earlier release, which the benchmark can pass, has no such share.
-  const { stalls = { dropped: 0, spentMs: 0, hurriedMs: 0 } } = campaign;
+  const { stalls } = campaign;
   let hasFoundStall = false;
   function onFinding(finding: Finding): void {
     hasFoundStall ||= harmOf(finding.violation.checker) === "stall";

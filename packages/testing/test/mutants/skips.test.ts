@@ -1,53 +1,10 @@
 import { expect } from "chai";
 import { recipesFor } from "../../src/mutants/changes/recipes.js";
-import { chosenIn } from "../../src/mutants/original.js";
 
 const read = (source: string) => recipesFor(source, { isTypeScript: true, hasStakes: false });
 const skippedIn = (source: string) => read(source).recipes.flatMap(({ mutant, skipped }) => (skipped === null ? [] : mutant));
 
-const SOURCE = `export default { start(replica) {
-  const my = replica.remember({ lock: null as string | null });
-  return { advance() {
-    if (my.step === 'vote' && (a) > b) go();
-    if (my.step === 'vote') replica.tell({ kind: 'vote', });
-    const isValid = a === b && c === d;
-    if (isValid && e < f) go();
-    const isFree = g < h || i < j;
-    if (isFree) go();
-  } };
-} };`;
-
-/** An id that release 0.8.0 has printed for this source, its line, and the lines and columns of its copies today. */
-const FORMER_IDS = [
-  ["memory-7cea", 2, ["2:33"]],
-  ["check-9ead", 4, ["4:9"]],
-  ["check-c658", 4, ["4:31"]],
-  ["check-ea15", 5, ["5:9"]],
-  ["message-5c5a", 5, ["5:29"]],
-  ["check-0cb9", 6, ["6:21"]],
-  ["check-ac50", 7, ["6:21", "6:32"]],
-  ["check-4484", 9, ["9:9"]],
-] as const;
-
-function withSkip(id: string, line: number): string {
-  return SOURCE.split("\n")
-    .toSpliced(line - 1, 1, `${SOURCE.split("\n")[line - 1]} // bft-mutants skip ${id}`)
-    .join("\n");
-}
-
 describe("a skip comment", () => {
-  for (const [id, line, places] of FORMER_IDS)
-    it(`takes the id ${id} of release 0.8.0, as --only does`, () => {
-      const skipped = skippedIn(withSkip(id, line));
-      expect(skipped.map(({ location: { start } }) => `${start.line}:${start.column}`)).to.deep.equal(places);
-      const chosen = chosenIn({ ...read(SOURCE), protocol: "./mine.ts", source: SOURCE }, id);
-      expect(chosen.map(({ mutant }) => mutant)).to.deep.equal(skipped);
-    });
-
-  it("for a stricter copy of release 0.8.0 doesn't skip the weaker one", () => {
-    expect(skippedIn(withSkip("check-92bd", 8))).to.deep.equal([]);
-  });
-
   for (const [source, kinds] of Object.entries({
     "if (n > faults) tell(m); // bft-mutants skip threshold: the check is enough": ["threshold"],
     "if (n > faults) tell(m); // bft-mutants skip checks, message": ["check", "message"],

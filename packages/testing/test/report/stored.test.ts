@@ -48,10 +48,4 @@ describe("the file of a shard", () => {
     ]);
     expect(asFile(toStored(report)).findings).to.deep.equal(findings);
   });
-
-  it("is not believed if release 0.8.0 has said that a property holds", () => {
-    const { singleShot, notes } = fromStored({ ...CLEAN, classic: SINGLE_SHOT }).coverage;
-    expect(singleShot?.holds).to.deep.equal([]);
-    expect(notes?.join()).to.include("run the shards again");
-  });
 });

@@ -23,7 +23,7 @@ export default clusterCommand({
     refuseIfStopped(cluster);
     const built = await inspectedService(args.module);
     const { version, seq, isNew, isSkipped } = await changeAlone(cluster, async (present) => {
-      await presentIn(present, "refusesForGood");
+      await presentIn(present);
       return changeServiceCode(present.dir, built, flags.migrate);
     });
     const file = fromHere(args.module);

@@ -73,8 +73,6 @@ export default command({
     ...flagsFor("the exhaustive search", {
       views: numberFlag("try everything within this many views, with the first one, and then end", 1, 10),
       timeouts: numberFlag("within the bound, let timers fire only in this many views (default: in all)", 0, 10),
-      // Scripts for earlier versions use this flag, which has no effect.
-      restarts: Flags.integer({ hidden: true }),
     }),
   },
   async run({ flags, output, signals }) {

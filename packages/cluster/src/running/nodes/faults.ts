@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
-import { bft } from "@bft/basics/commands";
-import { ClusterError, dirFlag } from "@bft/basics/errors";
-import { type KillOptions, optionWords, type RestartOptions } from "@bft/basics/faults";
+import { ClusterError } from "@bft/basics/errors";
+import { type KillOptions, type RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
 import { askNodes, homeOfNode, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";
@@ -31,12 +30,9 @@ export function nodeFaultHandlers(cluster: NodeCluster): FaultHandlers {
 }
 
 async function kill({ dir }: NodeCluster, replica: number, options: KillOptions): Promise<Killed> {
-  if (options.only !== undefined) return { replica, moment: await askNodes(dir, "killPart", { replica, options }) };
-  // The supervisor itself looks at the state, because the moment might pass during a look at all nodes.
-  if (options.at !== undefined) return { replica, moment: await askNodes(dir, "killAt", { replica, options }) };
-  await stateOf(dir, replica);
-  await askNodes(dir, "kill", replica);
-  return { replica, moment: null };
+  // Otherwise, the supervisor itself looks at the state, because the moment might pass during a look at all nodes.
+  if (options.only === undefined && options.at === undefined) await stateOf(dir, replica);
+  return { replica, moment: await askNodes(dir, "killReplica", { replica, options }) };
 }
 
 async function killWithPower(cluster: NodeCluster, replicas: readonly number[], options: KillOptions) {
@@ -50,16 +46,14 @@ async function killWithPower(cluster: NodeCluster, replicas: readonly number[], 
       return nodes[id]?.tracksWrites === true;
     },
     // Unlike `kill`, this looks at no node again, so that the kills come together.
-    kill: async (replica) => ({ replica, moment: await askNodes(dir, "killAt", { replica, options }) }),
+    kill: async (replica) => ({ replica, moment: await askNodes(dir, "killReplica", { replica, options }) }),
     discard: (id) => discardUnsynced(diskOfNode(dir, homeOfNode(dir, id))),
   });
 }
 
 async function restart({ dir }: NodeCluster, replica: number, given: RestartOptions): Promise<Restarted> {
-  if (optionWords(given).length === 0) return { replica, ...(await askNodes(dir, "restart", replica)) };
   const options = given.program?.includes("/") ? { ...given, program: resolve(given.program) } : given;
-  const whole = given.tracksWrites ? "restartTracked" : "restartWith";
-  return { replica, ...(await askNodes(dir, given.only === undefined ? whole : "restartPart", { replica, options })) };
+  return { replica, ...(await askNodes(dir, "restartReplica", { replica, options })) };
 }
 
 async function pause({ dir }: NodeCluster, replica: number): Promise<void> {
@@ -75,15 +69,10 @@ async function resume({ dir }: NodeCluster, replica: number): Promise<void> {
 /** Makes the replicas lie, and returns what they have achieved. A `behaviour` of null ends their lies. */
 async function changeLies({ dir }: NodeCluster, fault: FaultOf<"byzantine">): Promise<FaultOutcomes["byzantine"]> {
   const { replicas, behaviour, seed = null } = fault;
-  if (behaviour === null) return askNodes(dir, "endTwins", replicas).then(() => null);
+  if (behaviour === null) return askNodes(dir, "endLies", replicas).then(() => null);
   for (const id of replicas) refuseIfPaused(dir, id, await stateOf(dir, id));
   if (!isAppLie(behaviour))
     return askNodes(dir, "twins", { replicas, colludes: behaviour === "collude", withinMs: SIGNS_TWICE_WITHIN_MS });
-  if ((await askNodes(dir, "look", null)).appLies === undefined)
-    throw new ClusterError(
-      "refused",
-      `an earlier release has started these nodes; first: ${bft`down`}${dirFlag(dir)}, and ${bft`up`}${dirFlag(dir)}`,
-    );
   const file = isCustomModule(behaviour) ? resolve(behaviour) : null;
   const lies: LieOutcome[] = [];
   // A liar begins with a restart, and the others need a quorum meanwhile.

@@ -1,14 +1,13 @@
+import { refuseEarlierRelease } from "../../look/release.js";
 import { CliError } from "@bft/basics/cli-error";
-import { bft } from "@bft/basics/commands";
-import { ClusterError, dirFlag } from "@bft/basics/errors";
+import { ClusterError } from "@bft/basics/errors";
 import { kindsOf } from "@bft/basics/faults";
-import { idsOf, replicasThat } from "@bft/basics/format";
+import { idsOf } from "@bft/basics/format";
 import {
   AdminClient,
   accessTo,
   type LinkChange,
   NotOperatorError,
-  type ReplicaStatus,
   replicaProcess,
   UnreachableError,
 } from "@bft/replica";
@@ -41,7 +40,7 @@ export class ReplicaLinks {
     if (kinds !== null) {
       const { replicas } = await lookAt(this.#cluster);
       const senders = replicas.filter(({ id }) => plan.changes.some(({ from }) => from === id));
-      refuseEarlierRelease(dir, senders, kinds);
+      refuseEarlierRelease(dir, senders);
     }
     if (fault.kind === "heal") this.#changes.clear();
     for (const { from, change } of plan.changes) this.#remember(from, change);
@@ -77,19 +76,6 @@ export class ReplicaLinks {
   }
 }
 
-/** A replica that is to apply a link fault. `status` is null if the replica has not answered. */
-type Sender = Readonly<{ id: number; status: Pick<ReplicaStatus, "filtersKinds" | "filtersKindLists"> | null }>;
-
-/** @throws CliError if a sender would accept a fault for these kinds of message, and then misread it */
-export function refuseEarlierRelease(dir: string, senders: readonly Sender[], kinds: readonly string[]): void {
-  const isList = kinds.length > 1;
-  const earlier = senders.filter(({ status }) => status !== null && !(isList ? status.filtersKindLists : status.filtersKinds));
-  if (earlier.length === 0) return;
-  const lack = isList ? "which takes no list for --kind" : "which has no --kind";
-  const why = `${replicasThat(earlier, "runs", "run")} an earlier release of bft, ${lack}`;
-  throw new CliError("refused", `${why}; try: ${bft`restart ${idsOf(earlier).join()}`}${dirFlag(dir)}`);
-}
-
 type Outcome = Readonly<{ replica: number; state: Unreachable | null }>;
 
 function resultOf({ links, isRepair }: LinkPlan, outcomes: readonly Outcome[]): LinkChangeResult {
@@ -109,7 +95,7 @@ async function tell(dir: string, id: number, change: LinkChange): Promise<Unreac
   try {
     await AdminClient.use(dir, id, async (admin) => {
       // The replica might have been too busy to answer when all senders were checked.
-      if (kinds !== null) refuseEarlierRelease(dir, [{ id, status: (await admin.status()).status }], kinds);
+      if (kinds !== null) refuseEarlierRelease(dir, [{ id, status: (await admin.status()).status }]);
       await admin.ask("link", { change });
     });
     return null;

@@ -195,7 +195,7 @@ function merged(each: readonly Removals[]): Removals {
 /** A mutant replaces the largest expression that its change settles. */
 function movedTo(node: Node, value: boolean, { whole, parts }: Removals): Removals {
   const operands: readonly Node[] = node.type === "LogicalExpression" ? [node.left, node.right] : [];
-  // Release 0.8.0 gave the operands of such a chain the opposite value, so their ids must not skip these mutants.
+  // A comment beside one operand is not about a mutant of the whole chain.
   const isKept = (place: Node) => !operands.includes(place);
   if (whole !== null) return { whole: { node, value, alsoAt: placesOf(whole).filter(isKept) }, parts };
   const isConjunction = node.type === "LogicalExpression" && value === (node.operator === "&&");

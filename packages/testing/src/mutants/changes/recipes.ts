@@ -4,7 +4,7 @@ import type { Mutant, Recipe, SourceEdit } from "../mutant.js";
 import { certificatesIn } from "./certificates.js";
 import { checksIn } from "./checks.js";
 import { dutiesIn } from "./duties.js";
-import { formerIds, freeId } from "./ids.js";
+import { freeId } from "./ids.js";
 import { memoryIn } from "./memory.js";
 import { messagesIn } from "./messages.js";
 import { CodeRoles } from "./roles.js";
@@ -49,7 +49,6 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
     syntax,
   );
   const { reasons, warnings } = skipsIn(syntax, source, changes);
-  const taken = new Set(changes.map(({ id }) => id));
   const recipes = changes.map((each): Recipe => {
     const { id, kind, node, replacement, change } = each;
     const mutant = {
@@ -60,11 +59,7 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
       replacement,
       change: inOneLine(change),
     };
-    const former = formerIds(kind, node, syntax).find((alias) => alias === id || !taken.has(alias)) ?? id;
-    taken.add(former);
-    const moved = (each.alsoAt ?? []).flatMap((place) => formerIds(kind, place, syntax).slice(0, 1));
-    const aliases = [former, ...moved.filter((alias) => !taken.has(alias))];
-    return { mutant, edit: separated(editOf(each), syntax), skipped: reasons.get(each) ?? null, aliases };
+    return { mutant, edit: separated(editOf(each), syntax), skipped: reasons.get(each) ?? null };
   });
   return { recipes, notChanged: distinct(found.flatMap((each) => ("what" in each ? inOneLine(each.what) : []))), warnings };
 }

@@ -1,6 +1,6 @@
 import type { Comment, Node } from "@babel/types";
 import { KINDS } from "../mutant.js";
-import { formerIds, ID_DIGITS } from "./ids.js";
+import { ID_DIGITS } from "./ids.js";
 import { isWithin, lineOf, rangeOf, type Syntax, type Weakening } from "./syntax.js";
 
 /** A change with its id. */
@@ -42,7 +42,7 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly NamedW
       .replace(HEAD, "")
       .replace(/\s*\n[\s*]*/g, " ")
       .replace(/^[\s,:;–—-]+|\s+$/g, "");
-    const { skipped, problems } = effectOf(text, changes, scopesOf(comment, syntax, source), syntax);
+    const { skipped, problems } = effectOf(text, changes, scopesOf(comment, syntax, source));
     for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
     warnings.push(...problems.map((problem) => `${subject} ${problem}`));
   }
@@ -50,7 +50,7 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly NamedW
 }
 
 /** @param text what follows `skip` */
-function effectOf(text: string, changes: readonly NamedWeakening[], scopes: readonly Scope[], syntax: Syntax): Effect {
+function effectOf(text: string, changes: readonly NamedWeakening[], scopes: readonly Scope[]): Effect {
   const listed: readonly string[] = HEAD.exec(text)?.[0].match(/[\w-]+/g) ?? [];
   const words = new Set([...listed, ...(text.match(IDS) ?? [])]);
   if (words.size === 0) return effectOnAll(text, ofKind(null, changes, scopes));
@@ -58,8 +58,8 @@ function effectOf(text: string, changes: readonly NamedWeakening[], scopes: read
   const skipped: NamedWeakening[] = [];
   const problems: string[] = [];
   for (const word of words) {
-    const near = word.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
-    // A formatter can move a comment away from its code. An id in the reason counts only nearby, as in release 0.8.0.
+    const near = word.includes("-") ? withId(word, changes, scopes) : ofKind(word, changes, scopes);
+    // A formatter can move a comment away from its code. An id in the reason counts only nearby.
     const found = firstFound([near, changes.filter(({ id }) => id === word && listed.includes(id))]);
     const isRemark = listed.length > 0 && !listed.includes(word) && !beforeColon.includes(word);
     if (isRemark && found.some((change) => !skipped.includes(change)))
@@ -88,19 +88,8 @@ function ofKind(word: string | null, changes: readonly NamedWeakening[], scopes:
   ]);
 }
 
-function withId(
-  id: string,
-  changes: readonly NamedWeakening[],
-  scopes: readonly Scope[],
-  syntax: Syntax,
-): readonly NamedWeakening[] {
-  const isMeant = (node: Node) => scopes.some((scope) => scope(node));
-  const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax).includes(id);
-  return firstFound([
-    changes.filter((change) => change.id === id && isMeant(change.node)),
-    changes.filter(({ kind, node }) => hadId(kind, node)),
-    changes.filter(({ kind, alsoAt = [] }) => alsoAt.some((node) => hadId(kind, node))),
-  ]);
+function withId(id: string, changes: readonly NamedWeakening[], scopes: readonly Scope[]): readonly NamedWeakening[] {
+  return changes.filter((change) => change.id === id && scopes.some((isMeant) => isMeant(change.node)));
 }
 
 function firstFound(lists: readonly (readonly NamedWeakening[])[]): readonly NamedWeakening[] {
