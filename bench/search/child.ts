@@ -9,6 +9,7 @@ import type { Finding, Found, SearchOptions } from "@bft/search";
 import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
 import { stopwatch } from "@bft/testing/runner/clock";
+import type * as Searches from "@bft/testing/simulated/searches";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import type { Simulator } from "../../test/regression/mutants/modules.js";
 import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
@@ -21,9 +22,7 @@ function load<Module>(file: string): Promise<Module> {
 }
 
 const { SearchLoop } = await load<typeof import("@bft/testing/runner/loop")>("packages/testing/dist/runner/loop.js");
-const { campaignOf, explorationOf, USUAL_BOUND } = await load<typeof import("@bft/testing/simulated/searches")>(
-  "packages/testing/dist/simulated/searches.js",
-);
+const { campaignOf, explorationOf, USUAL_BOUND } = await load<typeof Searches>("packages/testing/dist/simulated/searches.js");
 
 /**
  * Runs the search of `bft test --jobs 1`, or of `bft sim explore --jobs 1`, with the classes of this simulator.
@@ -79,7 +78,9 @@ function searchPublished(): Promise<Result> {
 
 /** Ignores the options that test/regression/mutants pins for some bugs. Returns null if the checkout lacks this bug. */
 async function searchPlanted(): Promise<Result | null> {
-  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>("build/test/test/regression/mutants/modules.js");
+  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>(
+    "build/test/test/regression/mutants/modules.js",
+  );
   const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.js")>(
     "build/test/test/regression/mutants/catalogue/index.js",
   );

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { inProject } from "../../test/support/project.js";
 import { Contender, type Load, type Turn } from "../contender.js";
@@ -10,8 +9,7 @@ import { changeText, inTurns, medianOf } from "../turns.js";
 const SCHEDULE = { warmUpMs: 1_500, rounds: 6, turnMs: 350 };
 const QUICK = { warmUpMs: 300, rounds: 3, turnMs: 200 };
 
-/** The file in this clone, and in those of releases up to 0.4.0. */
-const PAGE_FILES = ["packages/core/src/protocols/one-file/pbft.ts", "packages/core/src/pbft/pbft.js"];
+const PAGE_FILE = "packages/core/src/protocols/one-file/pbft.ts";
 const PAGE = "page";
 
 const PROTOCOLS: Readonly<Record<string, string>> = {
@@ -42,8 +40,7 @@ export async function protocols({ before, isQuick, progress }: Settings): Promis
   const say = (what: string) => progress(++step, steps, what);
   const contenders: Contender[] = [];
   const start = async (title: string, name: string, clone: string) => {
-    const protocol = name === PAGE ? PAGE_FILES.map((file) => join(clone, file)).find(existsSync) : name;
-    if (protocol === undefined) return null;
+    const protocol = name === PAGE ? join(clone, PAGE_FILE) : name;
     const contender = new Contender(title, await ownCluster(clone, protocol, Math.max(...LOADS.map(({ clients }) => clients))));
     contenders.push(contender);
     return contender;

@@ -50,7 +50,9 @@ describe("bft test in a job of CI", function () {
   it("gets no pass from bft sim run for a program that acts differently when a run is repeated", async () => {
     const run = async (code: number, value: string) => {
       job.write("replica", singleReplica(`actions.append({"do": "send", "to": "all", "body": {"n": ${value}}})`));
-      return JSON.parse((await job.run(code, "sim", "run", "--protocol", "./replica", "--f", "0", "--seeds", "1", "--json")).stdout);
+      return JSON.parse(
+        (await job.run(code, "sim", "run", "--protocol", "./replica", "--f", "0", "--seeds", "1", "--json")).stdout,
+      );
     };
     expect(await run(0, "7")).to.not.have.property("different");
     expect(await run(2, "os.getpid()"))

@@ -23,14 +23,16 @@ interface Command {
 export function commandWords(file = inProject("packages", "cli", "oclif.manifest.json")): readonly string[] {
   const manifest = readFileSync(file, "utf8");
   const { commands } = JSON.parse(manifest) as { readonly commands: Readonly<Record<string, Command>> };
-  return Object.values(commands).filter(isDocumented).flatMap(({ id, aliases, args, flags }) => {
-    const rest = [
-      "",
-      ...Object.values(args).flatMap((arg, index) => valuesOf(arg).map((value) => ` ${index + 1}:${value}`)),
-      ...Object.values(flags).filter(isDocumented).flatMap(flagWords).sort(),
-    ];
-    return [id, ...aliases].flatMap((name) => rest.map((words) => `bft ${name.replaceAll(":", " ")}${words}`));
-  });
+  return Object.values(commands)
+    .filter(isDocumented)
+    .flatMap(({ id, aliases, args, flags }) => {
+      const rest = [
+        "",
+        ...Object.values(args).flatMap((arg, index) => valuesOf(arg).map((value) => ` ${index + 1}:${value}`)),
+        ...Object.values(flags).filter(isDocumented).flatMap(flagWords).sort(),
+      ];
+      return [id, ...aliases].flatMap((name) => rest.map((words) => `bft ${name.replaceAll(":", " ")}${words}`));
+    });
 }
 
 const isDocumented = ({ hidden }: Command | Word) => hidden !== true;

@@ -101,7 +101,8 @@ export function primaryBackup(mistake: Mistake): CustomProtocol {
     title: "Primary and backups",
     clientsAsk: "all",
     phases: ["append", "ack"],
-    certificates: {}, records: { entry: { batch: "batch" } },
+    certificates: {},
+    records: { entry: { batch: "batch" } },
     messages,
     start,
   } as CustomProtocol;

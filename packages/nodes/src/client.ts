@@ -58,7 +58,10 @@ const answersLook = (dir: string) => askNodes(dir, "look", null, LOOK_MS).then(B
 /** A supervisor closes the connection on a request that it doesn't know. */
 function unknownRequest(dir: string): ClusterError {
   const at = dirFlag(dir);
-  return new ClusterError("refused", `another release of bft has started these nodes; first: ${bft`down`}${at}, and ${bft`up`}${at}`);
+  return new ClusterError(
+    "refused",
+    `another release of bft has started these nodes; first: ${bft`down`}${at}, and ${bft`up`}${at}`,
+  );
 }
 
 /** Resolves when at least a quorum takes part. Otherwise, it leaves nothing running. */

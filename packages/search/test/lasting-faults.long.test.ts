@@ -42,10 +42,10 @@ describe("a replica that stays deaf or mute", () => {
     for (const { heal } of drawn) expect([oneWayReplicas(heal).length, heal.core.length]).to.deep.equal([1, 2]);
     for (const direction of ["deaf", "mute"] as const) {
       const plan = drawn.find(({ heal }) => heal[direction] !== undefined);
-      expect(plan && parseTranscript(writeTranscript({ purpose: direction, plan, violated: null, trace: null })), direction).to.have.deep.nested.property(
-        `transcript.plan.heal.${direction}`,
-        plan?.heal[direction],
-      );
+      expect(
+        plan && parseTranscript(writeTranscript({ purpose: direction, plan, violated: null, trace: null })),
+        direction,
+      ).to.have.deep.nested.property(`transcript.plan.heal.${direction}`, plan?.heal[direction]);
     }
   });
 });

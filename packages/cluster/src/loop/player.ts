@@ -288,7 +288,7 @@ export class Player {
     }
   }
 
-  /** A lie counts once it has changed what its replica does. Only the replica knows that, so ask before the lie ends. */
+  /** A lie counts once it has changed what its replica does. Only the replica knows, so ask before the lie ends. */
   async #countToldLies(fault: Fault): Promise<void> {
     if (!("replicas" in fault) || !fault.replicas.some((id) => this.#untold.has(id))) return;
     for (const { id, status } of (await this.#cluster.look()).replicas)

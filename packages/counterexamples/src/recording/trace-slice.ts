@@ -344,7 +344,7 @@ export class TraceSlice {
     });
   }
 
-  /** A stall can have thousands of heartbeats that differ only in a counter. A report keeps the first and the last ones. */
+  /** A stall can have thousands of heartbeats that differ only in a counter. A report keeps the first and last ones. */
   #withoutRepeats(all: readonly SliceMessage[]): readonly SliceMessage[] {
     if (!this.#isOfFile || this.violation.checker !== "liveness") return all;
     const series = groupBy(all, ({ from, kind, view, seq, digest }) => `${from} ${kind} ${view} ${seq} ${digest}`);

@@ -379,7 +379,7 @@ export class ReportNames {
     return texts.length > 0 ? texts.length <= 2 && listed(texts) : this.#logText(name, items);
   }
 
-  /** A list of batches without numbers is a log, and its content is what a replica adopts. Even an empty one can decide. */
+  /** A list of batches without numbers is a log, whose content a replica adopts. Even an empty one can decide. */
   #logText(name: string, items: readonly unknown[]): string | false {
     this.#logFields ??= new Set(
       this.#slice.messages.flatMap(({ details }) => Object.keys(details).filter((field) => this.#isLog(details[field]))),

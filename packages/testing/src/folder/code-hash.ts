@@ -36,10 +36,7 @@ function hashOfFile(file: string): string {
 }
 
 /** The hash to compare with that of a shard. Null unless all files that the shard had are here. */
-export function codeToCompare(
-  protocol: string,
-  { code }: Readonly<{ code: string | null }>,
-): string | null {
+export function codeToCompare(protocol: string, { code }: Readonly<{ code: string | null }>): string | null {
   const here = codeOf(protocol);
   return here?.split(" ").length === code?.split(" ").length ? here : null;
 }

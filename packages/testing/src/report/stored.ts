@@ -6,7 +6,7 @@ import type { TestCoverage } from "./coverage.js";
 import type { ReportedFinding, TestReport } from "./report.js";
 
 // The file of a shard names its counts as a protocol with a log has them. Other subjects use those fields for their own
-// counts, and add a section such as `live`. Only this file knows that: the rest of the program works with a `TestReport`.
+// counts, and add a section such as `live`. Only this file knows that: all others work with a `TestReport`.
 
 const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 const text = v.string();

@@ -34,7 +34,7 @@ export class CallWatch {
   roots: Roots | null = null;
   readonly #placesOf: (error: Error) => readonly string[];
   #calls = 0;
-  /** The fuel that the latest call has got so far. The moments of refuelling depend on the clock, but its use does not. */
+  /** The fuel that the latest call has got so far. Refuelling depends on the clock, but the fuel used does not. */
   #fuelGiven = STEPS_PER_CHECK;
   #checksLeft = Number.POSITIVE_INFINITY;
   /** The call that was running at the last check. */

@@ -19,7 +19,7 @@ export const STALL: StoredFinding = {
 };
 export const NOTHING = { views: 0, runs: 0, unconfirmed: 0, unexamined: 0 };
 export const CLEAN: StoredReport = {
-  test: { protocol: "pbft", code: null, release: "1", options: "", seed: 7 },
+  test: { protocol: "pbft", title: "pbft", code: null, release: "1", options: "", seed: 7 },
   shard: null,
   isProgram: false,
   seed: 7,

@@ -10,7 +10,6 @@ import { deadlineFor } from "@bft/testing/runner/search";
 import { unjudgedText } from "@bft/testing/runner/unconfirmed";
 import { notTriedIn } from "@bft/testing/simulated/gaps";
 import { programNamed } from "@bft/testing/user-code/custom-code";
-import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { durationFlag, flagsFor, numberFlag } from "../../command-line/flags.js";
 import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
-import { type KillOptions, type RestartOptions } from "@bft/basics/faults";
+import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
 import { askNodes, homeOfNode, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";

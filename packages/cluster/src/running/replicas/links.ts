@@ -1,18 +1,11 @@
-import { refuseEarlierRelease } from "../../look/release.js";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import { kindsOf } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
-import {
-  AdminClient,
-  accessTo,
-  type LinkChange,
-  NotOperatorError,
-  replicaProcess,
-  UnreachableError,
-} from "@bft/replica";
+import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
 import { lookAt } from "../../look/look.js";
+import { refuseEarlierRelease } from "../../look/release.js";
 import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";
 
 /**

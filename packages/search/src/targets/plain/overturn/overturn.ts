@@ -6,8 +6,8 @@ import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../clust
 import type { Envelope, Post } from "../envelopes.js";
 import { Forger } from "../forgery/forger.js";
 import type { PlainNode } from "../node.js";
-import { isShort } from "../short-timers.js";
 import type { Timer } from "../node-state.js";
+import { isShort } from "../short-timers.js";
 import { Accomplices } from "./accomplices.js";
 import { Censor, type Delivery } from "./censor.js";
 import type { Goal } from "./goal.js";
@@ -164,7 +164,7 @@ export class Overturn {
     return [slower, this.#everybody].some((ids) => this.#fireTimer(ids) || this.#concede("last resort", ids)) || this.#disclose();
   }
 
-  /** Concedes a message that would set a replica to work for a short time, so that a restart can interrupt that work. */
+  /** Concedes a message that would set a replica to work for a short time, so that a restart can interrupt it. */
   #beginWork(): boolean {
     if (this.#goal.interrupts !== true) return false;
     const { setting } = this.#cluster.roles;
