@@ -10,6 +10,8 @@ import { SEEDS, scaled } from "../../../test/support/profile.js";
 import bullshark from "../../core/src/protocols/one-file/bullshark.js";
 import mysticeti from "../../core/src/protocols/one-file/mysticeti.js";
 import { added } from "../../sim/test/flaws/play.js";
+import { DagSetting } from "../src/targets/dag/setting.js";
+import { TUNING } from "../src/tuning/table.js";
 
 function searched(pins: Pins, tries: number, seed = 1) {
   const search = viewSearchFor({ f: 1, without: ["same-leaders"], ...pins }, { seed });
@@ -30,6 +32,12 @@ describe("the search round by round", () => {
       for (const { found } of all) expect(found).to.equal(null);
       expect(all.flatMap(({ search }) => [...search.used])).to.include.members(["liars", "restarts", "timely-order"]);
     });
+
+  it("has a request for each block of two twins, up to the last round", () => {
+    const last = 2 * TUNING.dag.tries.roundsMax;
+    const work = new DagSetting({ protocol: "mysticeti", f: 1 }).workOf(3, last - 1);
+    expect(work?.signed.message).to.deep.include({ operations: [`set x 3.${last}`] });
+  });
 
   it("finds the fork of aleo-commit, its transcript repeats it, and the repair survives it", () => {
     const { found } = searched({ protocol: added("aleo-commit", false), replicas: 4 }, 5_000);

@@ -22,6 +22,8 @@ export interface Environment {
   readonly isSpread: boolean;
   /** The highest sequence number that a correct replica has executed. */
   readonly executed: number;
+  /** True once the faults have ended. */
+  readonly hasHealed: boolean;
   readonly onStep: ((step: Step) => void) | undefined;
   /** A story uses this to see how the run ends if a replica never gets an input. */
   readonly withholds: ((replica: number, input: Input) => boolean) | undefined;

@@ -171,10 +171,18 @@ export class SimClient {
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
   }
 
+  /**
+   * While the network loses everything, a script says when each request arrives. The pace must not hold a request back
+   * then, because the script can't deliver the answers that would make room for it.
+   */
+  get #isTimedByScript(): boolean {
+    return this.#world.plan.network.drop === 1 && !this.#world.hasHealed;
+  }
+
   #submitWaiting(): void {
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
-      if (this.#pace?.hasRoom === false) {
+      if (this.#pace?.hasRoom === false && !this.#isTimedByScript) {
         const room = this.#world.plan.settings.clientWindow - this.#open.size;
         return this.#pace.hold(this.#waiting.slice(0, room), this.#world.scheduler.now);
       }

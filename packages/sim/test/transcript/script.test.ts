@@ -1,3 +1,4 @@
+import { range } from "@bft/core";
 import { replayOf } from "@bft/sim";
 import { expect } from "chai";
 import { EXAMPLES, readHeal, readUntimedActions } from "../../src/transcript/actions.js";
@@ -41,6 +42,14 @@ describe("a script that is written by hand", () => {
     expect(missed).to.deep.equal(["replica 1 has not sent the notar that this lie contains"]);
     expect(sent("backed", 3).filter(({ taken }) => taken.has(0))).to.have.length(1);
     expect(stats.lies).to.equal((await run(TWO_VOTES, { liar: 3, lines: [REQUEST] })).stats.lies + 1);
+  });
+
+  it("delivers any request in a client's window, although the client has got no answer", async () => {
+    const operations = range(12).map((nth) => `"set x ${nth}"`);
+    const submits = operations.map((operation) => `client 0 submits ${operation}`);
+    const last = `deliver request {operations: [${operations.at(-1)}]} from client 0 to 0`;
+    const plan = await idiomPlan(TWO_VOTES, { drop: 1, lines: [...submits, last] });
+    expect(played({ ...plan, settings: { ...plan.settings, clientWindow: operations.length } }).missed).to.deep.equal([]);
   });
 
   it("says that it delivers nothing on a working network", async () => {
