@@ -21,6 +21,7 @@ import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.js";
 //   decision.
 // - The excess of one message that is larger than `heard` allows for all. Each pile keeps its latest message.
 // - Oversized batches and votes from the time of an earlier release (one-file/replica/earlier-forms.ts).
+// - About a megabyte for the digests of small records (one-file/replica/hashes.ts).
 // - A few numbers for each client (active-clients.ts).
 // - Connections that have not authenticated yet, and effects that wait for the disk (net/src/context.ts).
 
