@@ -177,8 +177,8 @@ describe("a liar among crash-tolerant replicas", () => {
     for (const { name } of matrix(behavioursOf(protocol), ({ name }) => name !== "flood" || protocol === "raft"))
       it(`\`${name}\` causes no exception when events occur in random order (${protocol})`, () => {
         let [executed, read, refused] = [0, 0, 0];
-        // After a huge term, Raft soon falls silent, so enough messages take more runs.
-        const casts = range(name === "huge-view" ? 5 : 1).flatMap(() => castsWith(name));
+        // A huge term soon silences Raft, and endless elections rarely leave it a leader. So both need more runs.
+        const casts = range(name === "huge-view" || name === "endless-elections" ? 5 : 1).flatMap(() => castsWith(name));
         const runs = SEEDS.flatMap((first) => casts.map((cast, index) => ({ cast, seed: first + index - 1 })));
         for (const { cast, seed } of runs) {
           const chaos = new Chaos(protocol, new Map(cast), seed);
