@@ -1,21 +1,10 @@
 // @ts-check
 import path from "node:path";
-import { leavingOut } from "./leaving-out.mjs";
 import { lessons } from "./lessons.mjs";
 import { inRoot } from "./paths.mjs";
-import { withoutDecoder } from "./without-decoder.mjs";
 
 /** The levels that are no lessons, and whose files also have their repairs. */
 const PUBLISHED = ["dbft", "zyzzyva"];
-
-/** The board opens neither a program nor a DAG, and only their reports need these modules. */
-const LEFT_OUT = {
-  "counterexamples/dist/recording/forked-chain.js": "export const forkedChainOf = () => null;",
-  "counterexamples/dist/report/chain.js": "export class ChainReport {}",
-  "counterexamples/dist/report/dag.js": "export let dagScenesOf;",
-  "counterexamples/dist/report/decisive-step.js": "export const decisiveStepOf = () => null;",
-  "counterexamples/dist/report/odd/invented.js": "export const inventedLiesOf = () => null;",
-};
 
 /**
  * Builds the code that plays the board's runs, with the protocols of all levels. The page runs it in a worker.
@@ -42,7 +31,6 @@ export async function bundleEngine() {
     format: "esm",
     target: "es2022",
     legalComments: "none",
-    plugins: [leavingOut(LEFT_OUT), withoutDecoder],
   });
   const files = Object.keys(metafile.inputs).filter((file) => file.includes("node_modules"));
   return { script: outputFiles[0]?.text ?? "", files: files.map((file) => path.join(play, file)) };

@@ -4,10 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { bundleEngine } from "./board-engine.mjs";
-import { leavingOut } from "./leaving-out.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { inRoot } from "./paths.mjs";
-import { withoutDecoder } from "./without-decoder.mjs";
 
 const play = inRoot("packages", "play");
 const fromPlay = createRequire(path.join(play, "package.json"));
@@ -43,48 +41,6 @@ function minified(script) {
   return code;
 }
 
-/**
- * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
- * Its clients neither lie, pace themselves nor share requests, and its runs end without a period of recovery.
- * Its game runs the classics without the simulator.
- * These texts replace the modules that only those need.
- * @type {Record<string, string>}
- */
-const LEFT_OUT = {
-  "core/dist/base/stake-lists.js": "export const whyNotStakes = () => null, readStakes = null;",
-  "core/dist/protocols/dag.js": "export const DAG_PROTOCOLS = {};",
-  "core/dist/runtime/classic/machine/protocol.js": "export const protocolOfClassic = () => ({}), noLogText = null;",
-  "core/dist/runtime/one-file/links/links.js": "export class Links {}",
-  "core/dist/runtime/one-file/links/messages.js": "export const LINK_MESSAGES = {}, BLOCK_RECORD = {}, FETCH_TIMER = null;",
-  "core/dist/runtime/one-file/replica/earlier-forms.js": "export class EarlierForms { areValid = false; canBeLarge = false }",
-  "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
-  "observe/dist/messages/short-new-views.js": "export const shortNewViewReader = () => (event) => event;",
-  "observe/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
-  "observe/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
-  "lies/dist/classic.js": "export let classicLies, customClassicLie;",
-  "lies/dist/clients.js": "export let CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, NO_OPS, THIEF, createClientBehaviour;",
-  "lies/dist/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
-  "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
-  "sim/dist/run/instance-checks.js": "export class InstanceChecks {}",
-  "sim/dist/run/invariants.js": "export const watchInvariants = () => {}, invariantsOf = () => [];",
-  "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
-  "sim/dist/run/stalls/judge.js": "export class StallJudge {}",
-  "sim/dist/run/symptoms.js": "export class Symptoms {}",
-  "sim/dist/transcript/moves.js": "export let readBlock, readMove, replicasIn, writeMoves = () => [];",
-  "sim/dist/transcript/wording.js":
-    "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",
-  "sim/dist/world/adversary.js": "export class Adversary {}",
-  "sim/dist/world/gates.js": "export class Gates { open() {} heal() {} }",
-  "sim/dist/world/last-messages.js": "export class LastMessages {}",
-  "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
-  "sim/dist/world/passages.js": "export class Passages { heal() {} }",
-  "sim/dist/world/program-pace.js": "export class ProgramPace {}",
-  "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",
-  "sim/dist/world/script/classic.js": "export class ClassicScript {}",
-  "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",
-  "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
-};
-
 /** The board's script takes these modules from the page's script, which offers them in board/loader.ts. */
 const SHARED = /^preact(\/.*)?$|\/screen\.js$/;
 
@@ -99,9 +55,9 @@ const borrowing = {
 
 /**
  * @param {string} entry
- * @param {import("esbuild").Plugin} plugin
+ * @param {import("esbuild").Plugin[]} plugins
  */
-async function scriptOf(entry, plugin) {
+async function scriptOf(entry, plugins = []) {
   const { build } = await import("esbuild");
   const { metafile, outputFiles } = await build({
     entryPoints: [path.join(play, "src", entry)],
@@ -114,7 +70,7 @@ async function scriptOf(entry, plugin) {
     jsx: "automatic",
     jsxImportSource: "preact",
     legalComments: "none",
-    plugins: [plugin, withoutDecoder],
+    plugins,
   });
   const files = Object.keys(metafile.inputs).filter((file) => !file.startsWith("shared:"));
   return { script: minified(outputFiles[0]?.text ?? ""), files: files.map((file) => path.join(play, file)) };
@@ -135,12 +91,13 @@ async function styleOf(files) {
 
 /**
  * Builds the page of `bft play` as a single file. Its security policy allows only its own scripts and style, and no
- * requests. The whole board is data in one element, which a page that only shows something leaves out.
+ * requests. It contains the same modules that the tests run, and none is replaced to make the file smaller.
+ * The whole board is data in one element, which a page that only shows something leaves out.
  */
 export async function bundlePage() {
   const [main, board, engine] = await Promise.all([
-    scriptOf("main.tsx", leavingOut(LEFT_OUT)),
-    scriptOf("board/main.tsx", borrowing),
+    scriptOf("main.tsx"),
+    scriptOf("board/main.tsx", [borrowing]),
     bundleEngine(),
   ]);
   const script = main.script.replace(/<(\/script)/gi, "<\\$1");

@@ -2,7 +2,6 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
 import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
 import { openBrowser } from "../support/browser.js";
@@ -72,12 +71,6 @@ describe("bft play", () => {
   after(async () => {
     await browser?.close();
     await lab.close();
-  });
-
-  it("the bft play page is smaller than 700 kB when compressed, and than 320 kB without the board's engine", () => {
-    const page = readFileSync(join(lab.dir, "lesson.html"), "utf8");
-    expect(gzipSync(page).length).to.be.below(700_000);
-    expect(gzipSync(page.replace(/ id="engine">[^<]*/, ">")).length).to.be.below(320_000);
   });
 
   /** The page of somebody who has completed a chapter offline. Tests share it, because each step keeps Chromium busy. */

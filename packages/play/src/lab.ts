@@ -1,5 +1,5 @@
 import { range, SERVICES } from "@bft/core";
-import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
 import { replaceAddress } from "./address-bar.js";
@@ -18,7 +18,11 @@ const { lies = {}, first } = customModules();
 const customProtocols = addCustomProtocols();
 readLiesWith((path) => lieOf(lies[path]?.(), path));
 
-export const ALL_PROTOCOLS: readonly string[] = [...ALL_PROTOCOL_NAMES, ...customProtocols];
+/** The picture has no place for a DAG. */
+export const ALL_PROTOCOLS: readonly string[] = [
+  ...ALL_PROTOCOL_NAMES.filter((name) => !protocolNamed(name).hasLinks),
+  ...customProtocols,
+];
 const CUSTOM_LIES: readonly BehaviourInfo[] = Object.keys(lies).map((path) => behaviourOf(DEFAULT_PROTOCOL, path));
 
 const OPERATIONS = (SERVICES.get("kv")?.usage.split(" | ") ?? []).map((usage) => usage.split(" ")[0]);

@@ -9,9 +9,10 @@ import type { ProtocolWords } from "../runtime/replication/explanations.js";
 import { isCustomModule, type Protocol, type ProtocolName } from "../runtime/replication/protocol.js";
 import { reconfiguring } from "../runtime/replication/reconfiguring.js";
 import { CLASSIC_NAMES, CLASSICS } from "./classics/index.js";
-import { DAG_PROTOCOLS } from "./dag.js";
 import { MULTIPAXOS } from "./multipaxos/protocol.js";
+import bullshark from "./one-file/bullshark.js";
 import hotstuff from "./one-file/hotstuff.js";
+import mysticeti from "./one-file/mysticeti.js";
 import tendermint from "./one-file/tendermint.js";
 import { PBFT } from "./pbft/protocol.js";
 import { RAFT } from "./raft/protocol.js";
@@ -21,7 +22,7 @@ export type { Protocol as CustomProtocol } from "../runtime/one-file/interface.j
 /** The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];
 /** The runtime runs these protocols like a user's own protocol. */
-const MODERN = Object.entries({ hotstuff, tendermint, ...DAG_PROTOCOLS }).map(([name, module]) =>
+const MODERN = Object.entries({ hotstuff, tendermint, bullshark, mysticeti }).map(([name, module]) =>
   protocolOfModule(name, module),
 ) as unknown as typeof BUILT_IN;
 
