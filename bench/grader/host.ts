@@ -30,7 +30,8 @@ function start(): Copy {
   const modules = (name: string): unknown =>
     /^(?:node:)?readline$/.test(name) ? { createInterface: () => ({ on }) } : load(name);
   const console = { log: (text: string) => write(`${text}\n`), error() {}, warn() {} };
-  program(Object.assign(modules, { main: module }), module, module.exports, { ...ownProcess, stdout: { write } }, console);
+  const itsProcess = { ...ownProcess, stdout: { write }, getBuiltinModule: modules };
+  program(Object.assign(modules, { main: module }), module, module.exports, itsProcess, console);
   return (line) => {
     output = "";
     listener(line);

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 import { matrix } from "../support/profile.js";
@@ -45,6 +46,11 @@ const FIRST_STAGE = {
   },
 } as const;
 
+const reading = (answer: string) =>
+  `while read -r line; do case "$line" in *'"type":"request"'*) ${answer};; *) echo "[]";; esac; done`;
+const good = reading(`printf '[{"do":"execute","request":%s}]\\n' "$line"`);
+const FIRST_TEST = ["--stage", "1", "--test", "1"];
+
 describe("bft grade", () => {
   let lab: Lab;
 
@@ -53,7 +59,11 @@ describe("bft grade", () => {
   });
   after(() => lab.close());
 
-  const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
+  function write(file: string, text: string): void {
+    mkdirSync(dirname(join(lab.dir, file)), { recursive: true });
+    writeFileSync(join(lab.dir, file), text);
+  }
+  const read = (file: string) => readFileSync(join(lab.dir, file), "utf8");
 
   it("lists each rule with the worlds that test it", async () => {
     const rule = "Only the primary proposes.";
@@ -95,9 +105,6 @@ describe("bft grade", () => {
   });
 
   it("gives a class the same points in two simultaneous runs, although most programs are broken", async () => {
-    const reading = (answer: string) =>
-      `while read -r line; do case "$line" in *'"type":"request"'*) ${answer};; *) echo "[]";; esac; done`;
-    const good = reading(`printf '[{"do":"execute","request":%s}]\\n' "$line"`);
     const programs = {
       "ann.sh": [good, 4],
       "bob.sh": [`sleep 98765 & ${good}`, 4],
@@ -120,11 +127,81 @@ describe("bft grade", () => {
     for (const [file, [, points]] of Object.entries(programs)) expect(table).to.match(new RegExp(`^${file},${points},`, "m"));
     expect(table).to.match(/^fay.sh,.* with got a request, which is not JSON; print/m);
     expect(table).to.match(/^twice.sh,.*replica 0 printed more than one line for one input: \[\], then \[\]/m);
-    expect(table).to.match(/^ends.sh,.*ended instead of answering\nno idea"$/m);
+    expect(table).to.match(/^ends.sh,.*ended instead of answering\nno idea",bft grade ends/m);
     expect(table).to.match(/^hangs.sh,.* did not answer .* within 2 s/m);
     expect(table).to.match(/^latin.sh,.* is not UTF-8, but perhaps Latin-1; in Python: sys\.stdout/m);
     expect(table).to.match(/^mark.sh,.* printed a byte-order mark before its answer/m);
     await until("nothing is left running", () => !isRunning("sleep 98765"));
+  });
+
+  it("gives each folder of a class its row, and replaces only that row later", async () => {
+    const files = {
+      "ann/replica.sh": ". ./rules.sh",
+      "ann/rules.sh": good,
+      "bob/replica.go": "package main",
+      "cem/.DS_Store": "",
+      "dan/pbft.sh": good,
+      "eve/replica.sh": good,
+      "eve/replica.js": "",
+      "fay/replica.py/replica.py": "",
+    };
+    for (const [file, text] of Object.entries(files)) write(`class/${file}`, text);
+    const folders = ["ann", "bob", "cem", "dan", "eve", "fay", "gus"].map((name) => `class/${name}`);
+    const rows = async (...names: readonly string[]) => {
+      await lab.run("grade", ...names, ...FIRST_TEST, "--csv", "class.csv");
+      return read("class.csv").split("\n").slice(1, -1);
+    };
+    const first = await rows(...folders);
+    const expected = [
+      /^class\/ann,4,4,+$/,
+      /^class\/bob,0,0,+build class\/bob\/replica.go first/,
+      /^class\/cem,0,0,+"class\/cem is empty/,
+      /^class\/dan,0,0,+"class\/dan has no file named replica, such as replica.py, but pbft.sh;/,
+      /^class\/eve,0,0,+class\/eve has several programs/,
+      /^class\/fay,0,0,+"class\/fay has no file/,
+      /^class\/gus,0,0,+"?class\/gus cannot be read/,
+    ];
+    expect(first).to.have.length(expected.length);
+    for (const [index, row] of expected.entries()) expect(first[index]).to.match(row);
+    const second = await rows("class/dan/pbft.sh");
+    expect(second[3]).to.match(/^class\/dan\/pbft.sh,4,4,+$/);
+    expect(second.toSpliced(3, 1)).to.deep.equal(first.toSpliced(3, 1));
+    // The command of --run stays in the current folder.
+    expect((await lab.run("grade", "--run", ". ./class/ann/rules.sh;", ...FIRST_TEST)).code).to.equal(0);
+  });
+
+  it("writes a report over no other file", async () => {
+    const files = { "first.sh": good, "blank.py": "", "notes.csv": "program,points,first problem,my remark\n" };
+    write("second.sh", good);
+    for (const [file, text] of Object.entries(files))
+      for (const flag of ["--csv", "--gradescope"]) {
+        write(file, text);
+        const { code, stderr } = await lab.run("grade", ...FIRST_TEST, flag, file, "second.sh");
+        expect({ code, text: read(file) }).to.deep.equal({ code: 2, text });
+        expect(stderr).to.include(`${flag} would overwrite ${file}`);
+      }
+  });
+
+  it("leaves no final row for anybody whose grading was cut off", async () => {
+    write("kills.sh", `kill -9 "$PPID"`);
+    for (const file of ["before.sh", "after.sh"]) write(file, good);
+    const grading = lab.spawn("grade", "before.sh", "kills.sh", "after.sh", ...FIRST_TEST, "--csv", "cut.csv");
+    await once(grading, "exit");
+    expect(read("cut.csv").match(/^\w+\.sh,\w+/gm)).to.deep.equal(["before.sh,4", "kills.sh,unfinished", "after.sh,unfinished"]);
+  });
+
+  it("tells a student on Gradescope why nothing ran, and how to repeat a failure at home", async () => {
+    const reportOn = async (file: string) => {
+      await lab.run("grade", join(lab.dir, file), ...FIRST_TEST, "--seed", "7", "--gradescope", "results.json");
+      return JSON.parse(read("results.json"));
+    };
+    expect((await reportOn("missing.py")).output).to.include("missing.py cannot be read");
+    // The starter also runs where `require` doesn't exist.
+    write("upload/package.json", '{ "type": "module" }');
+    write("upload/replica.js", await lab.ok("grade", "--starter", "javascript"));
+    const { output, tests } = await reportOn("upload/replica.js");
+    expect(output).to.equal(undefined);
+    expect(tests[0].output).to.match(/\nsee it: bft grade \.\/replica\.js --stage 1 --test 1 --world 1 --seed 7$/);
   });
 
   it("shows what replicas had heard before they contradicted each other", async () => {
@@ -199,7 +276,7 @@ describe("bft grade", () => {
       changes.reduce((text, [before, after]) => text.replace(before, () => after), starter),
     );
     const { code, stdout } = await lab.run("sim", "run", "--protocol", "node random.cjs", "--f", "0", "--seeds", "2");
-    expect(code, stdout).to.equal(0);
+    expect(code, stdout).to.equal(2);
     expect(stdout).to.match(/^seed 1: The program does not always do the same\. .*\n\nno violation in seeds 1 to 2$/m);
   });
 

@@ -3,6 +3,7 @@ import {
   chmodSync,
   closeSync,
   existsSync,
+  fchmodSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -126,11 +127,12 @@ const UPDATE_PAUSE_MS_MAX = 1_000;
  * With a lock, a suspended command would block all others. Instead, a writer creates its unfinished file, deletes those
  * of all other writers, and only then reads. So each earlier writer has either renamed its file, and its change is
  * read, or fails to rename it, and begins again. Random pauses keep writers from interrupting each other for ever.
+ * @param mode the permissions of the file, if not only its owner may read it
  */
-export function updateFile(path: string, change: (text: string | null) => string | null): void {
+export function updateFile(path: string, change: (text: string | null) => string | null, mode?: number): void {
   for (let attempt = 1; attempt <= UPDATE_ATTEMPTS_MAX; attempt++) {
     // Without a change, interrupt nobody, and don't fail in a read-only folder.
-    if (change(textIfThere(path)) === null || tryToUpdate(path, change)) return;
+    if (change(textIfThere(path)) === null || tryToUpdate(path, change, mode)) return;
     const pauseMs = randomInt(Math.min(2 ** attempt, UPDATE_PAUSE_MS_MAX));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
   }
@@ -138,7 +140,7 @@ export function updateFile(path: string, change: (text: string | null) => string
 }
 
 /** Returns false if another writer has come in between. */
-function tryToUpdate(path: string, change: (text: string | null) => string | null): boolean {
+function tryToUpdate(path: string, change: (text: string | null) => string | null, mode?: number): boolean {
   using unfinished = unfinishedFor(path);
   // Keep the file open, because writing to its name would create it again after another writer has deleted it.
   using file = openFile(unfinished.path, "wx");
@@ -148,6 +150,7 @@ function tryToUpdate(path: string, change: (text: string | null) => string | nul
   const text = change(textIfThere(path));
   if (text === null) return true;
   writeFileSync(file.fd, text);
+  if (mode !== undefined) fchmodSync(file.fd, mode);
   fsyncSync(file.fd);
   return ignoring(["ENOENT"], () => renameSync(unfinished.path, path)) !== null;
 }

@@ -19,7 +19,7 @@ import {
   whyUnusable,
 } from "@bft/sim/program";
 import { type ForkServer, ForkServers, serverCommand } from "./fork-servers.js";
-import { filesOf, LIMITS, PLACES, type Reason } from "./limits.js";
+import { filesOf, LIMITS, PLACES, type ProgramFiles, type Reason } from "./limits.js";
 import { lastNotesIn, notesReader, obstacleIn } from "./notes.js";
 import { batchesOf, type NamedPipe, type Pipe, peek, pipesIn, writeLine } from "./pipes.js";
 
@@ -41,10 +41,10 @@ const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs
 const CLEANER =
   'trap "" HUP INT TERM; cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$each"; done 2>/dev/null; rm -rf "$1"';
 /**
- * The shell redirects stderr to the program's file.
+ * The shell redirects stderr to the program's file, and enters the folder in which the program runs.
  * Then the command replaces the shell, unless it consists of several commands, or has its own `exec`.
  */
-const STARTER = 'exec 2>>"$1/$$" && eval "$2"';
+const STARTER = 'exec 2>>"$1/$$" && cd "$3" && eval "$2"';
 const SEVERAL = /^\s*(\w+=|exec\s)|[;&|<>()`\n]/;
 
 /** How `Programs` starts its processes. */
@@ -67,7 +67,7 @@ export class Programs {
   /** If this returns true, no program answers any more. See `budgetOf`. */
   isTimeUp = () => false;
   readonly hearsObstacles: boolean;
-  readonly #folder = mkdtempSync(path.join(tmpdir(), "bft-grade-"));
+  readonly #folder = mkdtempSync(path.resolve(tmpdir(), "bft-grade-"));
   readonly #pipe = pipesIn(this.#folder);
   readonly #places = new BigInt64Array(new SharedArrayBuffer(8 * Object.keys(PLACES).length));
   readonly #watchdog: Worker;
@@ -77,6 +77,7 @@ export class Programs {
   readonly #forkServer: string | undefined;
   #servers: ForkServers | null = null;
   #command: string | null = null;
+  #cwd = "";
 
   constructor({
     spare = SPARE,
@@ -94,8 +95,9 @@ export class Programs {
     this.#cleaner.unref();
   }
 
-  start(command: string): Program {
-    if (command !== this.#command) this.#changeTo(command);
+  /** @param cwd the folder in which the program runs, as an absolute path */
+  start(command: string, cwd = process.cwd()): Program {
+    if (command !== this.#command || cwd !== this.#cwd) this.#changeTo(command, cwd);
     while (this.#spare.length <= this.#spareMax) this.#spare.push(this.#fork() ?? this.#launch(command));
     return this.#spare.shift() as Program;
   }
@@ -105,17 +107,35 @@ export class Programs {
     this.#command = null;
   }
 
-  whyUnusable(command: string): string | null {
+  whyUnusable(command: string, cwd = process.cwd()): string | null {
     // No budget is needed here, because `LIMITS.startMs` limits the first answer.
     this.isTimeUp = () => false;
-    const error = whyUnusable(this.start(command));
-    return (error instanceof SlowStartError ? whySilent(command) : null) ?? error?.message ?? null;
+    const error = whyUnusable(this.start(command, cwd));
+    return (error instanceof SlowStartError ? this.#whySilent(command) : null) ?? error?.message ?? null;
   }
 
-  #changeTo(command: string): void {
+  /**
+   * Runs a silent program again and closes its input, to see whether it forgot to flush its answer.
+   * Null if it is just slow.
+   */
+  #whySilent(command: string): string | null {
+    const limits = { timeout: LIMITS.startMs, killSignal: "SIGKILL", detached: true } as const;
+    const { pid, stdout } = spawnSync("sh", this.#starter(command), { ...limits, input: `${FIRST_LINE}\n`, encoding: "utf8" });
+    if (pid > 0) endProgram(pid, filesOf(this.#folder, pid));
+    if (jsonIn(stdout) === undefined) return null;
+    if (!stdout.endsWith("\n")) return `printed ${shown(stdout)} without a newline; each answer must end with one`;
+    return `printed ${shown(stdout)} only when its input had ended; flush the output after each line`;
+  }
+
+  #starter(command: string): readonly string[] {
+    return ["-c", STARTER, "starter", this.#folder, SEVERAL.test(command) ? command : `exec ${command}`, this.#cwd];
+  }
+
+  #changeTo(command: string, cwd: string): void {
     this.#endSpare();
     this.#endServers();
     this.#command = command;
+    this.#cwd = cwd;
     const server = this.#forkServer === undefined ? null : serverCommand(command, this.#forkServer);
     if (server !== null) this.#servers = new ForkServers(() => this.#launchServer(server));
   }
@@ -153,8 +173,7 @@ export class Programs {
     // The program gets its own process group, so that everything that it starts ends with it.
     // Node starts faster without extra certificates.
     const env = { ...process.env, ...(this.hearsObstacles && STACK_TRACES), ...REPEATABLE, NODE_EXTRA_CA_CERTS: undefined };
-    const starter = ["-c", STARTER, "starter", this.#folder, SEVERAL.test(command) ? command : `exec ${command}`];
-    const child = spawn("sh", starter, { detached: true, stdio: [input.read, output.write, "ignore"], env });
+    const child = spawn("sh", this.#starter(command), { detached: true, stdio: [input.read, output.write, "ignore"], env });
     child.unref();
     return { child, pid: child.pid ?? 0, ends: localEnds(input, output) };
   }
@@ -183,16 +202,11 @@ function localEnds(input: NamedPipe, output: NamedPipe): Pipe {
   return { write: input.write, read: output.read, peek: output.peek };
 }
 
-/**
- * Runs a silent program again and closes its input, to see whether it forgot to flush its answer.
- * Null if it is just slow.
- */
-function whySilent(command: string): string | null {
-  const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
-  const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
-  if (jsonIn(stdout) === undefined) return null;
-  if (!stdout.endsWith("\n")) return `printed ${shown(stdout)} without a newline; each answer must end with one`;
-  return `printed ${shown(stdout)} only when its input had ended; flush the output after each line`;
+/** Ends a program with everything that it has started, and deletes its files. */
+function endProgram(pid: number, files: ProgramFiles): void {
+  // The process might have ended already.
+  orNull(() => process.kill(-pid, "SIGKILL"));
+  for (const file of Object.values(files)) rmSync(file, { force: true });
 }
 
 const NOT_UTF8 = 'printed text that is not UTF-8, but perhaps Latin-1; in Python: sys.stdout.reconfigure(encoding="utf-8")';
@@ -370,10 +384,8 @@ function running(programs: Owner, pid: number, pipe: Pipe, folder: string, place
   function end(): void {
     if (hasEnded) return;
     hasEnded = true;
-    // The process might have ended already.
-    orNull(() => process.kill(-pid, "SIGKILL"));
+    endProgram(pid, files);
     for (const each of Object.values(pipe)) closeSync(each);
-    for (const file of Object.values(files)) rmSync(file, { force: true });
   }
 }
 

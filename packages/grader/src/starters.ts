@@ -48,7 +48,7 @@ for text in sys.stdin:
 `,
   javascript: `#!/usr/bin/env node
 // A replica that does nothing yet. Next: docs/course/1-one-replica.md
-const readline = require("node:readline");
+const readline = process.getBuiltinModule("node:readline"); // unlike require or import, this works in any folder
 
 let actions = []; // what to do in answer to the line that was read last
 const send = (to, body) => actions.push({ do: "send", to, body }); // to: an id, a list of ids, or "all"; body: any JSON

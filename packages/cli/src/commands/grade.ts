@@ -1,7 +1,5 @@
-import { misuse } from "@bft/basics/cli-error";
-import { bft, shellOperation, shellWord } from "@bft/basics/commands";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { STAGES, STARTERS } from "@bft/grader";
-import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { command } from "../command-line/command.js";
 import {
   choiceFlag,
@@ -15,7 +13,8 @@ import {
 } from "../command-line/flags.js";
 import { reportToClassroom } from "../grade/reports.js";
 import { courseRules, courseRuleText } from "../grade/rules.js";
-import { runGrade, type Subject } from "../grade/run.js";
+import { runGrade } from "../grade/run.js";
+import { submissionsOf } from "../grade/submissions.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 
@@ -24,8 +23,8 @@ export default command({
   description: [
     "Your program reads one line of JSON and answers with one line of JSON. The simulator runs it as every replica of a cluster, in test cases (worlds) with more and more faults. docs/course teaches how to write it, stage by stage.",
     "This is not a sandbox. If you don't trust the author of a program, grade it in a container without a network.",
-    "If you name several programs, it prints one line for each.",
-    "With --json, for each program: {program, points, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because}}]}. With --rules: {rules: [{stage, test, rule, worlds}]}.",
+    "Name a program, or a folder in which its file is named replica, with or without an extension. A named program runs in its own folder, and the command of --run in the current one. If you name several programs, it prints one line for each.",
+    "With --json, for each program: {program, points, isUnfinished, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because, command}}]}. With --rules: {rules: [{stage, test, rule, worlds}]}.",
     "Exit codes: 0 if the program passed all tests, or with --classroom; 1 if it did not; 2 for a usage error.",
   ],
   examples: [
@@ -35,11 +34,11 @@ export default command({
     "bft grade replica.py --stage 8 # random worlds, which give no points",
     "bft grade replica.py --stage 5 --test 3 --world 1 # one world, with everything that happened there",
     'bft grade --run "java -cp out Replica" # any command',
-    "bft grade submissions/*/replica.py --csv grades.csv # a whole class",
+    "bft grade submissions/* --csv grades.csv # a whole class",
   ],
   strict: false,
   givesVerdict: true,
-  args: { program: optionalArg("file with your program, or several files") },
+  args: { program: optionalArg("file or folder with your program, or several of them") },
   flags: {
     run: textFlag("shell command that runs your program", "<command>"),
     budget: durationFlag("longest time for each program; on a busy host, up to four times as long", "40m"),
@@ -61,7 +60,7 @@ export default command({
           default: 1,
         },
       ),
-      csv: fileFlag("write the points of all programs to a table"),
+      csv: fileFlag("write the points to a table, which keeps its other rows and stages", { exclusive: ["world"] }),
       gradescope: fileFlag("write the results for Gradescope"),
       classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
     }),
@@ -81,10 +80,14 @@ export default command({
     if (test !== null && test > tests.length) throw misuse(`stage ${stage} has only ${tests.length} tests`);
     const worlds = test === null ? 0 : (tests[test - 1]?.worlds.length ?? 0);
     if (world !== null && world > worlds) throw misuse(`this test has only ${worlds} worlds`);
-    const subjects = subjectsOf(argv, flags.run);
-    if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
+    const submissions = submissionsOf(argv, flags.run);
+    const isForService = flags.gradescope !== undefined || flags.classroom;
+    if (submissions.length > 1 && isForService)
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
-    const grades = await runGrade(subjects, { stage, test, world, seed }, flags, output);
+    // Somebody who tries one program gets a usage error. In a report, a file that can't run is a result.
+    const tried = submissions.length === 1 && flags.csv === undefined && !isForService ? submissions[0]?.launch : null;
+    if (tried instanceof CliError) throw tried;
+    const grades = await runGrade(submissions, { stage, test, world, seed }, flags, output);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
@@ -94,14 +97,3 @@ export default command({
     return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;
   },
 });
-
-function subjectsOf(files: readonly string[], command: string | undefined): readonly Subject[] {
-  if (process.platform === "win32") throw misuse("bft grade needs Linux or macOS; on Windows, run it in WSL");
-  if (files.length > 0 && command !== undefined) throw misuse("name a program or use --run, not both");
-  if (command !== undefined)
-    return [{ name: command, typed: `--run ${shellOperation(command)}`, command: directCommand(command) }];
-  if (files.length > 0) return files.map((file) => ({ name: file, typed: shellWord(file), command: commandFor(file) }));
-  throw misuse(
-    `name your program, for example: ${bft`grade replica.py`}; to begin one: ${bft`grade --starter python > replica.py`}`,
-  );
-}

@@ -1,3 +1,4 @@
+import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { outputLinesOf } from "@bft/basics/format";
 import {
@@ -20,35 +21,40 @@ import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import { chartPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.js";
-import { type Grade, gradesCsv, gradescopeJson, pointsOf } from "./reports.js";
+import { type Grade, gradeObject, openGradescope } from "./reports.js";
 import { storyOf } from "./story.js";
+import type { Launch, Submission } from "./submissions.js";
+import { openTable } from "./table.js";
 
 const COLUMNS = 110;
-const NOT_YET = "not graded yet";
-
-/**
- * `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs it.
- */
-export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
+const NOT_YET = "The grading has not reached the end of this test.";
 
 type Flags = Readonly<{ budget: number } & Record<"svg" | "page" | "csv" | "gradescope", string | undefined>>;
 
+function withoutResult(tests: readonly TestResult[], because: string): readonly TestResult[] {
+  return tests.map((test) => ({ ...test, failed: { ...UNTESTED, because } }));
+}
+
 export async function runGrade(
-  subjects: readonly Subject[],
+  submissions: readonly Submission[],
   choice: Choice,
   { budget, svg, page, csv, gradescope }: Flags,
   output: Output,
 ): Promise<readonly Grade[]> {
+  const toGradescope = gradescope === undefined ? null : openGradescope(gradescope);
+  const toTable = csv === undefined ? null : openTable(csv);
+  const waiting = withoutResult(ungraded(choice, ""), NOT_YET);
+  // If the command is stopped, the table must also list those whose turn has not come.
+  toTable?.(submissions.map((submission) => ({ submission, choice, unusable: null, results: waiting, seconds: 0 })));
   const programs = new Programs({ watchdog: bundled("watchdog.js"), forkServer: bundled("fork-server.py") });
   /** If there are several programs, each gets only a line of summary. */
-  const details = subjects.length === 1 ? output : null;
+  const details = submissions.length === 1 ? output : null;
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
   const grades: Grade[] = [];
   try {
-    for (const subject of subjects) {
-      const grade = await gradeOne(subject);
-      const { program, unusable, results } = grade;
-      output.object({ program, points: pointsOf(grade), unusable, tests: results });
+    for (const submission of submissions) {
+      const grade = await gradeOne(submission);
+      output.object(gradeObject(grade));
       if (details === null) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
       grades.push(grade);
     }
@@ -57,26 +63,46 @@ export async function runGrade(
     programs.end();
   }
 
-  async function gradeOne({ name, typed, command }: Subject): Promise<Grade> {
+  async function gradeOne(submission: Submission): Promise<Grade> {
+    const { name, launch } = submission;
     const began = performance.now();
+    let latest = waiting;
     const report = (results: readonly TestResult[], unusable: string | null = null): Grade => {
-      const grade = { program: name, unusable, results, seconds: (performance.now() - began) / 1_000 };
+      const grade = { submission, choice, unusable, results, seconds: (performance.now() - began) / 1_000 };
+      latest = results;
       // Save after each step, because a grading service might stop bft early.
-      save(csv, "--csv", () => gradesCsv([...grades, grade]));
-      save(gradescope, "--gradescope", () => gradescopeJson(grade));
+      toTable?.([grade]);
+      toGradescope?.(grade);
       return grade;
     };
-    report(ungraded(choice, NOT_YET));
-    const unusable = programs.whyUnusable(command);
-    programs.isTimeUp = budgetOf(budget);
-    if (unusable !== null) {
-      details?.lines(outputLinesOf(`${name} ${unusable}`).map((text) => [span(text, "bad")]));
+    const refuse = (unusable: string, sentence: string): Grade => {
+      details?.lines(outputLinesOf(sentence).map((text) => [span(text, "bad")]));
       return report(ungraded(choice, unusable), unusable);
+    };
+    report(waiting);
+    if (launch instanceof CliError) return refuse(launch.message, launch.message);
+    try {
+      const unusable = programs.whyUnusable(launch.command, launch.cwd);
+      if (unusable !== null) return refuse(unusable, `${name} ${unusable}`);
+      return report(await runTests(submission, launch, report));
+    } catch (error) {
+      if (details !== null) throw error;
+      // The rest of the class still gets its grades.
+      const finished = latest.filter(({ failed }) => !failed?.isUnfinished);
+      return report([...finished, ...withoutResult(latest.slice(finished.length), `bft has failed: ${reasonOf(error)}`)]);
     }
-    const protocol = programProtocol(name, () => programs.start(command));
+  }
+
+  async function runTests(
+    { name, typed }: Submission,
+    { command, cwd }: Launch,
+    report: (results: readonly TestResult[]) => void,
+  ): Promise<readonly TestResult[]> {
+    programs.isTimeUp = budgetOf(budget);
+    const protocol = programProtocol(name, () => programs.start(command, cwd));
     addSimProtocol(protocol);
     const grading = { protocol, programs, choice };
-    const tests = ungraded(choice, NOT_YET, protocol.core.toleratesLies);
+    const tests = withoutResult(ungraded(choice, "", protocol.core.toleratesLies), NOT_YET);
     const results: TestResult[] = [];
     for (const test of tests) {
       const last = results.at(-1);
@@ -93,7 +119,7 @@ export async function runGrade(
     details?.lines([[], scoreLine(results, choice)]);
     const isComplete = choice.stage === null && results.every(({ failed }) => failed === null);
     if (isComplete) details?.lines([[span(`random worlds, without points: ${bft`grade`} ${typed} --stage 8`, "dim")]]);
-    return report(results);
+    return results;
   }
 
   function showStory(grading: Grading, result: TestResult): void {

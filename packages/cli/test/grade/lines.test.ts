@@ -1,14 +1,22 @@
 import type { TestResult } from "@bft/grader";
 import { expect } from "chai";
 import { gradeLine, withoutRepetition } from "../../src/grade/lines.js";
+import { FAILED, gradeOf, UNFINISHED } from "./support.js";
 
 describe("the line of a program in a class", () => {
   it("has the message of an exception, not where it was thrown", () => {
     const unusable =
       'ended instead of answering\n  File "replica.py", line 1\n    impot x\n          ^\nSyntaxError: invalid syntax';
-    const line = gradeLine({ program: "bob.py", unusable, results: [], seconds: 1 }, 200);
+    const line = gradeLine({ ...gradeOf("bob.py", [FAILED]), unusable }, 200);
     expect(line.map(({ text }) => text).join("")).to.equal(
       "  0  bob.py  ended instead of answering: SyntaxError: invalid syntax",
+    );
+  });
+
+  it("has no points if the grading is unfinished", () => {
+    const line = gradeLine(gradeOf("bob.py", [FAILED, UNFINISHED]), 200);
+    expect(line.map(({ text }) => text).join("")).to.equal(
+      '  …  bob.py  unfinished: no result in 1 of 2 tests; stage 1: it said "no"',
     );
   });
 });

@@ -1,0 +1,83 @@
+import { statSync } from "node:fs";
+import path from "node:path";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { bft, shellOperation, shellWord } from "@bft/basics/commands";
+import { orNull } from "@bft/basics/errors";
+import { namesIn } from "@bft/basics/files";
+import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
+
+/** The shell command of a program, and the folder in which it runs. */
+export type Launch = Readonly<Record<"command" | "cwd", string>>;
+
+/** What a student has handed in: a file, a folder with a program, or the command of `--run`. */
+export interface Submission {
+  /** Names the submission in reports. */
+  readonly name: string;
+  /** Selects the submission in a suggested `bft grade` command. */
+  readonly typed: string;
+  /** The same on the student's computer, which doesn't have the absolute paths of a grading service. */
+  readonly typedAtHome: string;
+  /** Other names under which an earlier grading can have listed this submission. */
+  readonly aliases: readonly string[];
+  /** An error says why there is nothing to run. */
+  readonly launch: Launch | CliError;
+}
+
+const PROGRAM = /^replica(\.\w+)?$/i;
+const NAMES_SHOWN = 5;
+
+export function submissionsOf(names: readonly string[], command: string | undefined): readonly Submission[] {
+  if (process.platform === "win32") throw misuse("bft grade needs Linux or macOS; on Windows, run it in WSL");
+  if (names.length > 0 && command !== undefined) throw misuse("name a program or use --run, not both");
+  if (command !== undefined) {
+    const typed = `--run ${shellOperation(command)}`;
+    const launch = { command: directCommand(command), cwd: process.cwd() };
+    return [{ name: command, typed, typedAtHome: typed, aliases: [], launch }];
+  }
+  if (names.length === 0)
+    throw misuse(
+      `name your program, for example: ${bft`grade replica.py`}; to begin one: ${bft`grade --starter python > replica.py`}`,
+    );
+  return [...new Map(names.map((name) => [path.resolve(name), name])).values()].map(submissionAt);
+}
+
+function submissionAt(name: string): Submission {
+  const file = isFolder(name) ? programIn(name) : name;
+  const program = file instanceof CliError ? null : file;
+  const atHome = program === null ? "." : `./${path.basename(program)}`;
+  return {
+    name,
+    typed: shellWord(name),
+    typedAtHome: shellWord(path.isAbsolute(name) ? atHome : name),
+    aliases: program === null ? [] : [program, path.dirname(program)],
+    launch: file instanceof CliError ? file : launchOf(file),
+  };
+}
+
+function isFolder(name: string): boolean {
+  return orNull(() => statSync(name))?.isDirectory() === true;
+}
+
+function launchOf(file: string): Launch | CliError {
+  try {
+    return { command: commandFor(file), cwd: path.dirname(path.resolve(file)) };
+  } catch (error) {
+    if (error instanceof CliError) return error;
+    throw error;
+  }
+}
+
+/** A built program goes before its sources, and any file that can run goes before one that can't. */
+function programIn(folder: string): string | CliError {
+  const names = namesIn(folder).toSorted();
+  const files = names.flatMap((name) => (PROGRAM.test(name) ? path.join(folder, name) : [])).filter((file) => !isFolder(file));
+  const runnable = files.filter((file) => !(launchOf(file) instanceof CliError));
+  const built = runnable.find((file) => path.extname(file) === "");
+  if (built === undefined && runnable.length > 1)
+    return misuse(`${folder} has several programs; name one of them: ${runnable.map(shellWord).join(" ")}`);
+  const found = built ?? runnable[0] ?? files[0];
+  if (found !== undefined) return found;
+  if (names.length === 0) return misuse(`${folder} is empty, or cannot be read`);
+  const others = [...names.slice(0, NAMES_SHOWN), ...(names.length > NAMES_SHOWN ? ["more"] : [])].join(", ");
+  return misuse(`${folder} has no file named replica, such as replica.py, but ${others}; name the program itself`);
+}

@@ -1,0 +1,20 @@
+import { type Choice, type TestResult, UNTESTED } from "@bft/grader";
+import type { Grade } from "../../src/grade/reports.js";
+
+export const ALL: Choice = { stage: null, test: null, world: null, seed: 1 };
+
+export const PASSED: TestResult = { stage: 1, test: 1, title: "it answers", points: 4, maximum: 4, failed: null };
+export const FAILED: TestResult = {
+  stage: 1,
+  test: 2,
+  title: "asked twice",
+  points: 0,
+  maximum: 3,
+  failed: { world: 2, because: 'it said "no"' },
+};
+export const UNFINISHED: TestResult = { stage: 1, test: 3, title: "restarted", points: 0, maximum: 3, failed: UNTESTED };
+
+export function gradeOf(name: string, results: readonly TestResult[], choice: Partial<Choice> = {}): Grade {
+  const submission = { name, typed: name, typedAtHome: name, aliases: [] };
+  return { submission, choice: { ...ALL, ...choice }, unusable: null, results, seconds: 12.4 };
+}

@@ -1,0 +1,67 @@
+import { expect } from "chai";
+import type { Grade } from "../../src/grade/reports.js";
+import { tableWith } from "../../src/grade/table.js";
+import { csvRows } from "../../src/terminal/table.js";
+import { FAILED, gradeOf, PASSED, UNFINISHED } from "./support.js";
+
+/** The cells that are not empty, after one grading for each of these grades. */
+function rowsAfter(text: string, ...grades: readonly Grade[]): readonly Record<string, string>[] {
+  const [head = [], ...rows] = csvRows(grades.reduce((table, grade) => tableWith(table, [grade]), text)) ?? [];
+  return rows.map((row) => Object.fromEntries(row.flatMap((cell, index) => (cell === "" ? [] : [[head[index], cell]]))));
+}
+
+describe("the table of a class", () => {
+  const ann = gradeOf("ann.py", [PASSED, FAILED], { seed: 7 });
+  const annRow = {
+    program: "ann.py",
+    points: "4",
+    "1.1": "4",
+    "1.2": "0",
+    "first problem": '1.2 asked twice: it said "no"',
+    "see it": "bft grade ann.py --stage 1 --test 2 --world 2 --seed 7",
+  };
+
+  it("keeps the other rows and their order when a student is graded again", () => {
+    const rows = rowsAfter("", gradeOf("bob.py", [FAILED]), ann, gradeOf("./bob.py", [PASSED]));
+    expect(rows).to.deep.equal([{ program: "./bob.py", points: "4", "1.1": "4" }, annRow]);
+  });
+
+  it("has no text that a spreadsheet would execute, and still finds such a row again", () => {
+    const grade = gradeOf("=ann.py", [PASSED]);
+    expect(rowsAfter("", grade, grade)).to.deep.equal([{ program: "'=ann.py", points: "4", "1.1": "4" }]);
+  });
+
+  it("keeps the other stages, and shows a stage without points in words", () => {
+    const results = [PASSED, FAILED].map((result) => ({ ...result, stage: 8, points: 0, maximum: 0 }));
+    const rows = rowsAfter("", ann, gradeOf("ann.py", results, { stage: 8 }));
+    expect(rows).to.deep.equal([{ ...annRow, "8.1": "passed", "8.2": "failed" }]);
+  });
+
+  it("names the next problem once the first one is gone", () => {
+    const later = gradeOf("ann.py", [{ ...FAILED, stage: 2 }], { stage: 2 });
+    const [row] = rowsAfter("", ann, later, gradeOf("ann.py", [PASSED], { stage: 1 }));
+    expect(row).to.include({
+      "first problem": "2.2 was not passed in an earlier grading",
+      "see it": "bft grade ann.py --stage 2 --test 2",
+    });
+  });
+
+  it("has no total until every test that was begun has a result", () => {
+    const cutOff = gradeOf("ann.py", [PASSED, FAILED, UNFINISHED]);
+    const other = gradeOf("ann.py", [{ ...PASSED, stage: 2 }], { stage: 2 });
+    expect(rowsAfter("", cutOff, other)[0]).to.include({ points: "unfinished", "1.3": "unfinished" });
+    const rest = gradeOf("ann.py", [{ ...UNFINISHED, points: 3, failed: null }], { stage: 1, test: 3 });
+    expect(rowsAfter("", cutOff, other, rest)[0]).to.include({ points: "11", "1.3": "3" });
+  });
+
+  it("still shows the earlier points after a second grading was cut off", () => {
+    const cutOff = gradeOf("ann.py", [{ ...UNFINISHED, test: 1 }]);
+    expect(rowsAfter("", ann, cutOff, cutOff)[0]).to.include({ points: "unfinished", "1.1": "unfinished (was 4)" });
+  });
+
+  it("can have the columns of 0.13.0, and the line ends and the mark of a spreadsheet", () => {
+    const earlier = '\uFEFFprogram,points,1.1,1.2,first problem\r\n"b,c.py",4,4,0,"said ""no""\nand left"\r\n';
+    const row = { program: "b,c.py", points: "4", "1.1": "4", "1.2": "0", "first problem": 'said "no"\nand left' };
+    expect(rowsAfter(earlier, ann)).to.deep.equal([row, annRow]);
+  });
+});
