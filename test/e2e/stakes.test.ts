@@ -56,6 +56,6 @@ describe("a real cluster with stakes of 15 digits", () => {
 
   it("suggests a common plan once the liars hold more than f", async () => {
     const { stdout, stderr } = await lab.run("byzantine", "0", "silent");
-    expect(stdout + stderr).to.contain("the liars need a common plan");
+    expect(stdout + stderr).to.contain("give them a common plan");
   });
 });

@@ -288,3 +288,11 @@ export function allGroups(groups: readonly (readonly number[])[], replicas: numb
   const rest = without(range(replicas), ...groups.flat());
   return rest.length === 0 || (oneWay && groups.length > 1) ? groups : [...groups, rest];
 }
+
+/** The lie whose liars are accomplices even if they are told one after the other. */
+export const COLLUDE = "collude";
+
+/** The replicas that share a plan after these are told to lie. `colluding` are those that collude already. */
+export function teamOf(replicas: readonly number[], behaviour: string | null, colluding: readonly number[]): readonly number[] {
+  return behaviour === COLLUDE ? [...replicas, ...colluding.filter((id) => !replicas.includes(id))] : replicas;
+}

@@ -36,6 +36,17 @@ describe("colluding replicas", () => {
     await liars.behave(ACCOMPLICES, null);
   });
 
+  it("a replica that colludes later joins the plan of the first", async () => {
+    await liars.lab.ok("byzantine", "2", "collude");
+    expect(await liars.lab.ok("byzantine", "0", "collude")).to.match(/replicas 0 and 2 now lie by a shared plan/);
+    await liars.behave(ACCOMPLICES, null);
+  });
+
+  it("bft byzantine names the command for what is no lie", async () => {
+    const { stderr } = await liars.lab.run("byzantine", "1", "crash");
+    expect(stderr).to.equal('error: there is no lie "crash"; did you mean bft kill 1\n');
+  });
+
   it("a replica reports an error if it is told to collude with a nonexistent replica", async () => {
     const refused = await liars.behave([0], "silent", [0, 9]).then(
       () => null,

@@ -58,6 +58,9 @@ function ofOclif({ message, flags, args, parse }: OclifError, line: CommandLine)
 function unknownCommand(words: readonly string[], { argv, commands }: CommandLine, see: string): string {
   const [word, second = ""] = words;
   if (word === undefined) return `there is no flag ${argv[0]}${didYouMean(String(argv[0]), ["--help", "--version"])}${see}`;
+  const moved = flagsMovedBack(argv, commands);
+  if (moved !== null) return `flags go after the command: bft ${typedAgain(moved)}`;
+  if (word === "honest") return noCommand(word, `byzantine ${/^[\d,]+$/.test(second) ? second : "all"} --off`);
   const inTopic = commands.flatMap((name) => (name.startsWith(`${word}:`) ? name.slice(word.length + 1) : []));
   // As with `bft down now` below, oclif takes an argument too many for a part of the command's name.
   if (inTopic.includes(second)) return unexpectedArgument(argv, second, see);
@@ -65,7 +68,8 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
   // `bft down` takes no arguments, so oclif mistakes `bft down now` for an unknown command.
   if (commands.includes(word)) {
-    const meant = /^\d+$/.test(second) ? prefixed("; did you mean ", FLAGS_FOR_NUMBERS[word] ?? null) : "";
+    const flag = /^[a-z-]+=./.test(second) ? `--${second.replace("=", " ")}` : null;
+    const meant = prefixed("; did you mean ", /^\d+$/.test(second) ? (FLAGS_FOR_NUMBERS[word] ?? null) : flag);
     return `unexpected argument "${words[1]}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}${see}`;
   }
   if (forOne !== null) return noCommand(word, `${forOne} ${second}`);
@@ -74,9 +78,20 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   // `bft set x 1` is an operation without `submit`. `bft sumbit "set x 1"` is only a slip of the fingers.
   if (similar === "submit" && synonym(word, known, COMMANDS) === "submit")
     return noCommand(word, `submit "${operationIn(words)}"`);
-  const rest = argv.slice(argv.indexOf(word) + 1).map((each) => (/^[\w@.,:=/-]+$/.test(each) ? each : JSON.stringify(each)));
+  const rest = argv.slice(argv.indexOf(word) + 1);
   const isSlip = similar !== null && synonym(word, known, COMMANDS) === null;
-  return noCommand(word, isSlip ? [similar, ...rest].join(" ") : similar);
+  return noCommand(word, isSlip ? typedAgain([...similar.split(" "), ...rest]) : similar);
+}
+
+function typedAgain(words: readonly string[]): string {
+  return words.map((each) => (/^[\w@.,:=/-]+$/.test(each) ? each : JSON.stringify(each))).join(" ");
+}
+
+/** For `--f 1 up`, returns `up --f 1`. Null unless flags come before a command. */
+function flagsMovedBack(argv: readonly string[], commands: readonly string[]): readonly string[] | null {
+  const firstWords = commands.map((name) => name.split(":")[0]);
+  const start = argv.findIndex((word) => firstWords.includes(word));
+  return start > 0 && argv[0]?.startsWith("-") ? [...argv.slice(start), ...argv.slice(0, start)] : null;
 }
 
 function unexpectedArgument(argv: readonly string[], command: string, see: string): string {

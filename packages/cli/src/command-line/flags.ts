@@ -169,7 +169,10 @@ export function protocolFlag(summary: string) {
 
 /** @throws CliError unless real replicas can run it */
 export function checkedProtocol(name: string): string {
-  if (BUILT_IN_NAMES.includes(name)) return name;
+  // Screens and papers write "PBFT" and "Multi-Paxos".
+  const plain = (text: string) => text.toLowerCase().replaceAll("-", "");
+  const builtIn = BUILT_IN_NAMES.find((each) => plain(each) === plain(name));
+  if (builtIn !== undefined) return builtIn;
   if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: ${bft`up --protocol oral-messages --replicas 3`}`);
   if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: ${bft`up --node ${name}`}`);
   if (isExecutable(name)) {

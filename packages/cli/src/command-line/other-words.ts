@@ -16,6 +16,7 @@ export const COMMANDS: OtherWords = {
   heal: "repair fix reconnect",
   list: "ls show",
   partition: "split isolate disconnect",
+  restart: "revive resurrect reboot respawn",
   restore: "import load checkout",
   resume: "unpause continue",
   revoke: "remove rm delete del drop ban block disable",
@@ -26,8 +27,9 @@ export const COMMANDS: OtherWords = {
 };
 
 export const COMMANDS_FOR_REPLICAS: OtherWords = {
+  pause: "freeze suspend hang",
   kill: "stop down rm remove delete exit shutdown terminate crash",
-  restart: "start run launch reload",
+  restart: "start run launch reload revive resurrect reboot respawn",
 };
 
 export const FLAGS: OtherWords = {

@@ -1,14 +1,14 @@
 import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
-import { LIE_SEED_MAX } from "@bft/basics/faults";
+import { COLLUDE, LIE_SEED_MAX, teamOf } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";
 import { liarsTurns, turnText } from "@bft/cluster/model/turns";
-import { truthy, without } from "@bft/core";
+import { ascending, truthy, without } from "@bft/core";
 import { classicNamed, DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { clusterExists } from "@bft/replica";
@@ -29,6 +29,7 @@ import {
   instructiveFirst,
   lieLines,
   programLiesLines,
+  refuseOtherCommand,
 } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { listNodeLies, makeNodesLie } from "../faults/node-lies.js";
@@ -40,7 +41,7 @@ import { noteUnauthenticated } from "../status/unauthenticated.js";
 export default folderCommand({
   summary: "turn replicas or a client into liars",
   description: [
-    "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
+    "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan, and so do all replicas that collude. A restarted replica is honest again.",
     `A node (bft up --node) gets a twin with the same key, which a kill or a restart ends. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (${manualPage("nodes")}).`,
     `A validator of CometBFT can also lie to the application, with a false proposal, commit or vote extension. The command waits for its turn, and says what has become of the lie. If the lie has no chance, the exit code is 1 (${manualPage("app-lies")}).`,
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
@@ -124,6 +125,7 @@ export default folderCommand({
     }
     if (seed !== undefined) throw misuse("--seed works only for a node's lie to its application (bft up --node)");
     const { protocol } = opened.config;
+    if (args.behaviour !== undefined) refuseOtherCommand(args.behaviour, args.replica, protocol);
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
     const replicas = await replicasIn(args.replica, cluster, flags.off ? isLying : ({ answers }) => answers);
     await cluster.cause({ kind: "byzantine", replicas, behaviour: behaviour?.name ?? null });
@@ -132,6 +134,8 @@ export default folderCommand({
     const excess = excessOf(model);
     const liars = idsOf(seen.filter(isLying));
     output.object({ replica: replicas[0], replicas, behaviour: behaviour?.name ?? null, liars });
+    const colluding = idsOf(seen.filter(isLying).filter(({ status }) => status.behaviour === COLLUDE));
+    const team = teamOf(replicas, behaviour?.name ?? null, colluding);
     const undo = `${bft`byzantine ${replicas.join(",")} --off`}${dirFlag(cluster.dir)}`;
     // What must hold despite a lie is promised only within f faults.
     const told = behaviour !== null && excess !== null && !trustsLeader(protocol) ? { ...behaviour, holds: "" } : behaviour;
@@ -139,10 +143,10 @@ export default folderCommand({
     output.lines(
       told === null
         ? honestLines(replicas)
-        : lieLines(replicas, told, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY), turns),
+        : lieLines(ascending(team), told, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY), turns),
     );
     output.warn(...faultWarnings(model));
-    const plan = behaviour === null ? null : commonPlan(model, behaviour.name);
+    const plan = behaviour === null ? null : commonPlan(model);
     if (plan !== null && !output.json) output.hint(plan);
     noteUnauthenticated(output, opened.config);
   },

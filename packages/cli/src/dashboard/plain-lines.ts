@@ -8,6 +8,7 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { verdictTone } from "../status/report.js";
+import { isInBackground } from "../terminal/foreground.js";
 import { span } from "../terminal/line.js";
 import { whileTerminalLasts } from "./terminal-end.js";
 
@@ -17,7 +18,8 @@ const GATHER_MS = 400;
 export function hasScreen(): boolean {
   const { env, stdin, stdout } = process;
   const inCi = !["", "0", "false"].includes(env["CI"] ?? "");
-  return stdout.isTTY && stdin.isTTY && !inCi && env["TERM"] !== "dumb" && env["INK_SCREEN_READER"] !== "true";
+  const canDraw = stdout.isTTY && stdin.isTTY && !inCi && env["TERM"] !== "dumb" && env["INK_SCREEN_READER"] !== "true";
+  return canDraw && !isInBackground();
 }
 
 export async function printFeed(cluster: AnyCluster, output: Output, until: Promise<unknown>): Promise<void> {

@@ -140,12 +140,14 @@ function withChart(state: DashboardState, atMs: number): Transition {
 function onKey(state: DashboardState, press: Press, atMs: number): Transition {
   const { mode } = state;
   const { input, ctrl } = press;
-  if (ctrl && input === "c") return next(state, { kind: "quit" });
+  const closed = { ...state, mode: { kind: "watch" } } as const;
+  // Quitting can stop the cluster. Whoever has opened the help, the prompt or a menu only wants to leave that.
+  if (ctrl && input === "c") return mode.kind === "watch" ? next(state, { kind: "quit" }) : next(closed);
+  if (mode.kind === "help") return next(closed);
   if (mode.kind === "typing") return typingKey(state, mode, press);
   if (mode.kind === "behaviours") return behaviourKey(state, mode, press);
   if (ctrl || press.meta) return next(state);
   if (input === "q") return next(state, { kind: "quit" });
-  if (mode.kind === "help") return next({ ...state, mode: { kind: "watch" } });
   const logKey = isDag(state.cluster.facts.protocol) ? dagKey : figureKey;
   const overviewKey = classicOf(state.cluster.facts) === null ? logKey : instanceKey;
   if (/^\d$/.test(input)) return refusingUnknown(typedDigit(state, input, atMs), atMs);

@@ -1,6 +1,7 @@
 import { asMisuse, CliError } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { COLLUDE } from "@bft/basics/faults";
 import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
@@ -8,7 +9,7 @@ import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@b
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { allowCustomModules, isProgram } from "@bft/testing/user-code/custom-code";
-import { didYouMean } from "../command-line/other-words.js";
+import { COMMANDS_FOR_REPLICAS, didYouMean, synonym } from "../command-line/other-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import type { ClientLies } from "./client-lies.js";
 
@@ -23,6 +24,15 @@ export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourI
   }
   allowCustomModules();
   return asMisuse(() => behaviourOf(protocol, name), "", "bad-lie");
+}
+
+/** People take a crash for a lie. */
+export function refuseOtherCommand(name: string, replica: string, protocol: ProtocolName): void {
+  if (behavioursOf(protocol).some((lie) => lie.name === name)) return;
+  const commands = ["kill", "pause", "restart"];
+  const command = commands.includes(name) ? name : synonym(name, commands, COMMANDS_FOR_REPLICAS);
+  if (command !== null)
+    throw new CliError("no-behaviour", `there is no lie "${name}"; did you mean ${bft`${command} ${replica}`}`, 2);
 }
 
 export function clientBehaviourNamed(name: string): BehaviourInfo {
@@ -84,23 +94,24 @@ export function firstLiesLines(behaviours: Behaviours, columns: number, all: str
   ];
 }
 
-/** Too many liars seldom break anything by chance. Returns the hint at the lie that does, or null. */
-export function commonPlan({ replicas, facts }: ClusterModel, behaviour: string): string | null {
+/** With most lies, too many liars seldom break safety. Returns the hint at the lie that causes a fork, or null. */
+export function commonPlan({ replicas, facts }: ClusterModel): string | null {
   const { protocol, faults } = facts;
   const liars = idsOf(replicas.filter(isLying));
   // In a DAG, each replica proposes.
   const primary = protocolNamed(protocol).hasLinks ? undefined : currentPrimary(replicas)?.id;
   const at = dirFlag(facts.dir);
-  const canCollude = behavioursOf(protocol).some(({ name }) => name === "collude");
+  const canCollude = behavioursOf(protocol).some(({ name }) => name === COLLUDE);
   const isLed = primary === undefined || liars.includes(primary);
-  if (!canCollude || stakeOf(facts, liars) <= faults || (behaviour === "collude" && isLed)) return null;
-  if (isLed) return `to break it, the liars need a common plan: ${bft`byzantine ${liars.join()} collude`}${at}`;
+  const haveCommonPlan = replicas.filter(isLying).every(({ status }) => status.behaviour === COLLUDE);
+  if (!canCollude || stakeOf(facts, liars) <= faults || (haveCommonPlan && isLed)) return null;
+  if (isLed) return `to see these liars cause a fork, give them a common plan: ${bft`byzantine ${liars.join()} collude`}${at}`;
   const swapped = [primary, ...liars.slice(1)];
   const commands =
     stakeOf(facts, swapped) > faults
       ? `${bft`byzantine ${liars[0]} --off`}${at}, then ${bft`byzantine ${swapped.join()} collude`}${at}`
       : `${bft`byzantine ${[primary, ...liars].join()} collude`}${at}`;
-  return `to break it, the liars need a common plan, and the primary among them: ${commands}`;
+  return `to see liars cause a fork, give them a common plan, and the primary: ${commands}`;
 }
 
 export function behaviourLines(behaviours: Behaviours, columns: number, protocol: ProtocolName): readonly Line[] {
@@ -133,7 +144,7 @@ export function lieLines(
 ): readonly Line[] {
   const { name, summary, holds } = behaviour;
   const [lie, it] =
-    replicas.length === 1 ? ["now lies", "it"] : [name === "collude" ? "now lie by a shared plan" : "now lie", "each"];
+    replicas.length === 1 ? ["now lies", "it"] : [name === COLLUDE ? "now lie by a shared plan" : "now lie", "each"];
   const mustWait = primary !== undefined && !replicas.includes(primary) && behaviourOf(protocol, name).occasion.onlyLeaders;
   const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now; try: ${bft`byzantine ${primary} ${name}`}`;
   return [

@@ -27,6 +27,7 @@ import { warnOfFork } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
+import { isInBackground } from "../terminal/foreground.js";
 import { span } from "../terminal/line.js";
 import { protocolChanged, sourceChanged } from "./custom-service.js";
 import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.js";
@@ -150,8 +151,12 @@ async function stayWith({ cluster, output }: Start, showsDashboard: boolean, unt
     const { runDashboard } = await import("../dashboard/run-dashboard.js");
     return runDashboard(cluster, true, until);
   }
+  const at = dirFlag(cluster.dir);
+  const first = isNodes(cluster) ? `${bft`status`}${at}` : submitToTry(cluster);
   output.hint(
-    `in another terminal, try: ${isNodes(cluster) ? `${bft`status`}${dirFlag(cluster.dir)}` : submitToTry(cluster)}; Ctrl-C stops the cluster`,
+    isInBackground()
+      ? `try: ${first}; to stop the cluster: ${bft`down`}${at}`
+      : `in another terminal, try: ${first}; Ctrl-C stops the cluster`,
   );
   return printFeed(cluster, output, until);
 }

@@ -20,6 +20,10 @@ const ROLE = "the \\w+(?: of the earlier \\w+ (\\S+))?";
 
 const every = (ids: string, holds: (id: number) => boolean) => idsIn(ids).every(holds);
 
+function isBeyondF(truth: Truth): boolean {
+  return range(truth.run.replicas).filter((id) => truth.wasSetToLie(id)).length > truth.run.rules.faults;
+}
+
 function placeOf({ truth }: Place, name: string): number {
   return wordsOf(truth.run.protocol).phases.findIndex((phase) => phase.name === name);
 }
@@ -398,7 +402,11 @@ const CLAIMS: readonly Claim[] = [
       );
     },
   ],
-  ["These liars have no common plan; try: bft byzantine \\S+ collude", ({ truth }) => truth.run.protocol === "pbft"],
+  [
+    "Beyond f, the next lie can work; try: bft byzantine \\S+ collude",
+    ({ truth }) => truth.run.protocol === "pbft" && isBeyondF(truth),
+  ],
+  ["Beyond f, the next lie can work", ({ truth }) => isBeyondF(truth)],
 ];
 
 const COMPILED = CLAIMS.map(([text, holds]) => [pattern(`^${text}\\.?$`), holds] as const);

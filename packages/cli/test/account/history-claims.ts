@@ -130,7 +130,7 @@ const CLAIMS: readonly HistoryClaim[] = [
     (truth, numbers) => every(numbers, (number) => truth.all("executed").some(({ seq }) => seq === number)),
   ],
   [
-    "A new epoch begins whenever a replica joins or leaves: \\w+ (\\d+) is \\w+ (\\d+) of epoch (\\d+)(?:, with \\w+ (\\d+))?\\.",
+    "A new epoch begins whenever a replica joins or leaves, and its number can jump: \\w+ (\\d+) is \\w+ (\\d+) of epoch (\\d+)(?:, with \\w+ (\\d+))?\\.",
     (truth, view, own, epoch, id) =>
       +view === +epoch * VIEWS_PER_EPOCH + +own && (id === undefined || hasEntered(truth, id, view)),
   ],

@@ -162,10 +162,29 @@ describe("the dashboard in a shell", () => {
       await shell.after(() => process.kill(Number(pid), "SIGSTOP"), "Stopped");
       expect(await shell.type("fg\r", ALTERNATE, "help")).to.match(whole);
       await shell.type("?", "return to the shell");
+      await shell.type("q", "history");
       await shell.type("q", "\u001b[?1049l");
     } finally {
       shell.close();
       await rm(dir, { recursive: true, force: true });
+    }
+  });
+
+  it("leaves the screen to the shell if bft up runs in the background", async function () {
+    if (process.platform !== "linux") return this.skip();
+    const lab = await Lab.open();
+    const shell = openShell();
+    try {
+      await lab.up();
+      await lab.ok("down");
+      const bft = `'${process.execPath}' '${inProject("packages", "cli", "bin", "bft.js")}'`;
+      const started = await shell.type(`${bft} up --dir '${lab.cluster}' &\r`, "AGREES");
+      expect(stripVTControlCharacters(started).replace(/\s+/g, " ")).to.include("to stop the cluster: bft down");
+      expect(started).not.to.include(ALTERNATE);
+      await shell.type(`${bft} down --dir '${lab.cluster}'\r`, "stopped by bft down");
+    } finally {
+      shell.close();
+      await lab.close();
     }
   });
 });

@@ -159,7 +159,7 @@ describe("the dashboard with liars", () => {
     const request = account.request && { ...account.request, answer: { ...truth, seq: 1 } };
     expect(summaryIn({ ...account, request }))
       .to.contain("The lie failed: the liars sent enough matching replies, but the client got the true ones first.")
-      .and.not.contain("no common plan");
+      .and.not.contain("the next lie can work");
   });
 
   it("says that a proposal had invented operations, and calls no replica deceived that has refused it", () => {

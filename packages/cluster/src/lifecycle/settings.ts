@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { bft } from "@bft/basics/commands";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
 import type { NodesOptions } from "@bft/nodes";
@@ -74,7 +75,12 @@ const SETTINGS: Readonly<Record<SettingName, Setting>> = {
     singleShotValue: "signatures",
   },
   metrics: { flag: "metrics", kinds: OWN, canChange: true },
-  replicas: { flag: "replicas", kinds: ["single-shot"], canChange: false, instead: "choose the size of other clusters with --f" },
+  replicas: {
+    flag: "replicas",
+    kinds: ["single-shot"],
+    canChange: false,
+    instead: `choose the size of other clusters with --f; the simulator also has the sizes in between: ${bft`sim explore --replicas 5`}`,
+  },
   roundMs: { flag: "round", kinds: ["single-shot"], canChange: true },
   node: { flag: "node", kinds: ["nodes"], canChange: false },
   app: { flag: "app", kinds: ["nodes"], canChange: false },

@@ -28,9 +28,25 @@ export function areCut(a: Observation, b: Observation): boolean {
   return isCut(a, b) || isCut(b, a);
 }
 
+/** A replica dials the others as soon as it starts. Even on a busy host, they are connected after this time. */
+const CONNECTS_WITHIN_MS = 10_000;
+
+/** Whether the link is down only because one of its ends has just started, so that nobody was listening before. */
+export function isConnecting(from: Observation, to: Observation): boolean {
+  const link = linkOf(from, to);
+  if (link?.connected !== false || link.fault !== null || to.process !== "running") return false;
+  const isNew = ({ status }: Observation) => status !== null && status.uptimeMs < CONNECTS_WITHIN_MS;
+  return (link.problem === null || link.problem === "ECONNREFUSED") && (isNew(from) || isNew(to));
+}
+
+export function isConnectingTo(others: readonly Observation[], replica: Observation): boolean {
+  return others.some((other) => isConnecting(other, replica) || isConnecting(replica, other));
+}
+
 /** Whether nothing passes between the replica and some of `others`. A link that is only slow or lossy doesn't count. */
 export function isCutFrom(others: readonly Observation[], replica: Observation): boolean {
-  const isBroken = (from: Observation, to: Observation) => isCut(from, to) || linkOf(from, to)?.connected === false;
+  const isBroken = (from: Observation, to: Observation) =>
+    isCut(from, to) || (linkOf(from, to)?.connected === false && !isConnecting(from, to));
   return others.some((other) => isBroken(other, replica) || isBroken(replica, other));
 }
 

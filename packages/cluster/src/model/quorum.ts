@@ -2,7 +2,7 @@ import { type Staked, truthy, without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { heldBy, votersNeeded } from "../folder/stakes.js";
 import { isDag } from "./dag.js";
-import { dropsKind, isCut, isUnreached, linkOf } from "./links.js";
+import { dropsKind, isConnecting, isCut, isUnreached, linkOf } from "./links.js";
 import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
 
 /** Whether a quorum can vote, and which replicas it could consist of. */
@@ -87,6 +87,11 @@ export function coreOf(model: ClusterModel): readonly Reporter[] {
 /** Returns the largest group of voters without cut links between them, however small it is. */
 export function uncutGroup(model: ClusterModel): readonly Reporter[] {
   return connectedGroup(model, (from, to) => !isCut(from, to));
+}
+
+/** Like `QuorumOutlook.connected`, once the replicas that have just started have dialled each other. */
+export function soonConnected(model: ClusterModel): readonly Reporter[] {
+  return connectedGroup(model, (from, to) => isSound(from, to) || isConnecting(from, to));
 }
 
 /** Maps each voter to the voters with which it has no working link. */

@@ -10,7 +10,7 @@ import type { NodeTurnout, VerdictCause } from "./cause.js";
 import { tooFewText } from "./classic.js";
 import { formerLiarsText } from "./dag.js";
 import { forkAdvice } from "./fault-count.js";
-import { isCutFrom } from "./links.js";
+import { isConnectingTo, isCutFrom } from "./links.js";
 import { absenceOf, type ClusterModel, type Observation, votes } from "./model.js";
 import { missingText, nodeFaults } from "./nodes.js";
 import { WAITING_MS } from "./quorum.js";
@@ -196,7 +196,10 @@ function doubtfulText({ doubtful, areLiars }: Of<"in-doubt" | "stuck-in-doubt">)
 /** Such as `replica 1 down and replica 2 lying`. */
 function absentText({ replicas }: ClusterModel, voters: readonly number[]): string {
   const connected = replicas.filter(({ id }) => voters.includes(id));
-  const apart = (replica: Observation) => (isCutFrom(connected, replica) ? "cut off" : "behind faulty links");
+  const apart = (replica: Observation) => {
+    if (isCutFrom(connected, replica)) return "cut off";
+    return isConnectingTo(connected, replica) ? "starting" : "behind faulty links";
+  };
   const whyOf = (replica: Observation) => {
     const absence = absenceOf(replica) ?? (connected.includes(replica) ? null : apart(replica));
     return absence && both(absence);

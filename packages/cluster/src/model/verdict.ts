@@ -28,7 +28,7 @@ import {
   votes,
 } from "./model.js";
 import { causeOfNodes } from "./nodes.js";
-import { type QuorumOutlook, quorumOutlook, WAITING_MS } from "./quorum.js";
+import { type QuorumOutlook, quorumOutlook, soonConnected, WAITING_MS } from "./quorum.js";
 import { checkpointOf } from "./slots.js";
 import { statusWords } from "./verdict-words.js";
 import { awaitedView } from "./view-change.js";
@@ -159,7 +159,8 @@ function availability(model: ClusterModel): VerdictCause {
   }
   if (replicas.some(({ answers, status }) => answers && status?.asks)) return { kind: "first-start" };
   if (certainty === "impossible") return noQuorum(model, outlook);
-  const willSuffice = heldBy(facts, [...connected, ...replicas.filter(isStarting)]) >= votersNeeded(facts);
+  const soon = hasFaultyLinks(model) ? connected : soonConnected(model);
+  const willSuffice = heldBy(facts, [...soon, ...replicas.filter(isStarting)]) >= votersNeeded(facts);
   return willSuffice ? { kind: "starting", replaying: slowestReplay(replicas) } : doubt(model, outlook);
 }
 

@@ -68,7 +68,7 @@ describe("the connected quorum", () => {
       headline: "STALLED: links are cut or slow, quorum 3",
       why: "check the network between the hosts",
     });
-    expect(verdictOf(seen(allUp(1, halves("ECONNREFUSED"))))).to.include({ serves: null });
+    expect(verdictOf(seen(allUp(1, halves("ECONNREFUSED"))))).to.include({ kind: "waits", headline: "STARTING: 4 of 4 up" });
   });
 
   it("is missing if every replica has a broken link, and then the time that requests wait decides", () => {

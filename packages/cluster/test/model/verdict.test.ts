@@ -6,6 +6,16 @@ import { allUp, isBusy, isDown, isPaused, reported, START_MS, seen, slot, starts
 
 const lying = (id: number, liesTold = 1) => reported(status(id, 4, { behaviour: "silent", liesTold }));
 
+/** These replicas have no connection to any other, because nobody was listening when they last dialled. */
+function unconnected(ids: readonly number[], uptimeMs: number) {
+  return allUp(1, (id) => {
+    const own = status(id, 4, { uptimeMs });
+    const isDialling = (to: number) => ids.includes(id) || ids.includes(to);
+    const refused = { connected: false, problem: "ECONNREFUSED" } as const;
+    return { ...own, links: own.links.map((link) => (isDialling(link.replica) ? { ...link, ...refused } : link)) };
+  });
+}
+
 describe("the verdict on a cluster", () => {
   const cases: readonly [
     name: string,
@@ -15,6 +25,10 @@ describe("the verdict on a cluster", () => {
     serves: boolean | null,
   ][] = [
     ["all replicas are up", allUp(), "AGREES · 4/4 up", null, true],
+    ["the replicas still dial each other", unconnected([2, 3], 300), "STARTING: 4 of 4 up", null, false],
+    ["a backup still dials the others", unconnected([2], 300), "SERVES with 3 of 4", "replica 2 starting", true],
+    ["the primary still dials the others", unconnected([0], 300), "SERVES with 3 of 4", "replica 0 starting", true],
+    ["a backup has long had no connection", unconnected([2], 60_000), "SERVES with 3 of 4", "replica 2 cut off", true],
     ["a backup is down", [...allUp(), isDown(3)], "SERVES with 3 of 4", "replica 3 down", true],
     ["a backup lies", [...allUp(), lying(2)], "SERVES with 3 of 4", "replica 2 lying", true],
     ["the primary lies", [...allUp(), lying(0)], "SERVES with 3 of 4", "replica 0 lying", true],

@@ -108,13 +108,17 @@ function whyHiddenLiesFailed(account: Account, lies: readonly HiddenLie[]): stri
   return `the others had a quorum by themselves${timedOutIn(account).length > 0 ? " after a timeout" : ""}`;
 }
 
-/** Too many liars seldom break anything by chance. */
-function planHint({ rules: { protocol, faults }, liars, acts }: Account): Finding | null {
+/** Too many liars seldom break anything by chance, so a lie that has failed must not look like a guarantee. */
+function planHint({ rules: { protocol, faults, stakes, toleratesLies }, liars, acts }: Account): Finding | null {
   const ids = ascending(liars.keys());
-  if (protocol !== "pbft" || ids.length <= faults || [...liars.values()].includes("collude")) return null;
+  if (!toleratesLies || stakeOf({ stakes }, ids) <= faults) return null;
+  const warning = "Beyond f, the next lie can work";
   const leader = acts.at(-1)?.leader ?? null;
-  const team = leader === null || ids.includes(leader) ? ids : ascending([leader, ...ids.slice(1)]);
-  return finding("hint", `These liars have no common plan; try: ${bft`byzantine ${team.join()} collude`}`);
+  const isLed = leader === null || ids.includes(leader);
+  if (protocol !== "pbft" || (isLed && [...liars.values()].every((lie) => lie === "collude")))
+    return finding("hint", `${warning}.`);
+  const team = isLed ? ids : ascending([leader, ...ids.slice(1)]);
+  return finding("hint", `${warning}; try: ${bft`byzantine ${team.join()} collude`}`);
 }
 
 function deceptionOf(account: Account): Finding | null {

@@ -1,4 +1,4 @@
-import type { Fault } from "@bft/basics/faults";
+import { COLLUDE, type Fault, teamOf } from "@bft/basics/faults";
 import type { MachineStatus, TraceEvent } from "@bft/core";
 import { Checks, type Violation } from "@bft/observe";
 import { actionsOfFault, kill, restart } from "../plan/actions.js";
@@ -101,6 +101,12 @@ export class SimulatedCluster {
     if (order.kind === "restart") {
       const stop = (replica: number): UntimedAction => (order.wipe ? { kind: "wipe", replica } : kill(replica));
       return order.replicas.flatMap((id) => [stop(id), ...honest(id), restart(id)]);
+    }
+    if (order.kind === "byzantine") {
+      const colluding = this.world.replicas.flatMap(({ id, lieName }) =>
+        lieName === COLLUDE && this.status(id) !== null ? id : [],
+      );
+      return actionsOfFault({ ...order, replicas: teamOf(order.replicas, order.behaviour, colluding) }, this.world.plan.replicas);
     }
     const untimedActions = actionsOfFault(order, this.world.plan.replicas);
     if (order.kind === "heal") this.#impaired.length = 0;

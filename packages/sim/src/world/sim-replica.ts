@@ -146,6 +146,10 @@ export abstract class SimReplica {
     return this.machine !== null;
   }
 
+  get lieName(): string | null {
+    return this.#lie?.name ?? null;
+  }
+
   get isLying(): boolean {
     return this.#behaviour !== null;
   }

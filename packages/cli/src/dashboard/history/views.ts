@@ -91,7 +91,7 @@ export function epochItems({ cluster }: DashboardState): readonly HistoryItem[] 
   const view = first?.view ?? present;
   const meaning = `${words.view} ${viewName(view)} is ${words.view} ${viewInEpoch(view)} of epoch ${epochOf(view)}`;
   const leader = first === undefined ? "" : `, with ${words.primary} ${first.primary}`;
-  const text = `A new epoch begins whenever a replica joins or leaves: ${meaning}${leader}.`;
+  const text = `A new epoch begins whenever a replica joins or leaves, and its number can jump: ${meaning}${leader}.`;
   return [{ atMs, sentences: [[span(text)]], weight: "event" }];
 }
 

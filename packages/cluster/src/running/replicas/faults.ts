@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import type { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
-import type { KillOptions, RestartOptions } from "@bft/basics/faults";
-import { isCustomModule } from "@bft/core";
+import { COLLUDE, type KillOptions, type RestartOptions, teamOf } from "@bft/basics/faults";
+import { isCustomModule, range } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import { beginTracking, endTracking, isTracked, killAt, requireOwnFolder, trackingWords } from "@bft/nodes/faults";
 import {
@@ -141,10 +141,21 @@ async function withAmnesia(cluster: Cluster, ids: readonly number[]): Promise<re
   throw new ClusterError("refused", `only a restart ends amnesia; restart replica ${elsewhere} on its host`);
 }
 
+/** A replica that doesn't answer can't be told about new accomplices, so it doesn't count. */
+async function colluding(cluster: Cluster): Promise<readonly number[]> {
+  const { dir, config } = cluster;
+  const canAnswer = (id: number) => !isHere(cluster, id) || replicaProcess(dir, id)?.state === "running";
+  const ids = range(config.replicas.length).filter(canAnswer);
+  const answers = await Promise.allSettled(ids.map((id) => AdminClient.use(dir, id, (admin) => admin.status())));
+  const lies = answers.map((answer) => (answer.status === "fulfilled" ? answer.value.status.behaviour : null));
+  return ids.filter((_, index) => lies[index] === COLLUDE);
+}
+
 /** If any of the replicas is down, paused or out of reach, none of them changes. */
-async function behave(cluster: Cluster, ids: readonly number[], behaviour: string | null): Promise<void> {
+async function behave(cluster: Cluster, named: readonly number[], behaviour: string | null): Promise<void> {
   const { dir } = cluster;
-  for (const id of ids) if (isHere(cluster, id)) refuseIfPaused(dir, id, stateOf(cluster, id));
+  for (const id of named) if (isHere(cluster, id)) refuseIfPaused(dir, id, stateOf(cluster, id));
+  const ids = teamOf(named, behaviour, behaviour === COLLUDE ? await colluding(cluster) : []);
   const code = behaviour !== null && isCustomModule(behaviour) ? builtModule(behaviour) : null;
   if (behaviour !== null && code !== null) writeLie(new ClusterPaths(dir), behaviour, code);
   const connected = await Promise.allSettled(ids.map((id) => AdminClient.connect(dir, id)));
