@@ -25,6 +25,8 @@ async function newPage(browser: Browser, url: string, width = 1280, height = 800
   await page.setViewport({ width, height });
   await page.goto(url);
   await page.waitForSelector(".replica");
+  // Free would show the run of an earlier test.
+  await page.evaluate("localStorage.clear()");
   return { page, complaints };
 }
 

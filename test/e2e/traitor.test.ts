@@ -26,7 +26,10 @@ describe("the classics in a browser", () => {
     page.on("pageerror", (error) => complaints.push(String(error)));
     await page.setViewport({ width: 1280, height: 720 });
   });
-  afterEach(() => expect(complaints).to.deep.equal([]));
+  afterEach(async () => {
+    await page.evaluate("localStorage.clear()");
+    expect(complaints).to.deep.equal([]);
+  });
   after(async () => {
     await browser?.close();
     await lab.close();
@@ -74,7 +77,7 @@ describe("the classics in a browser", () => {
     await shows(".caption", "as ordered");
     await tabTo(".show-me");
     await page.keyboard.press("Enter");
-    await shows(".caption", "You win!");
+    await shows(".caption", "That is the search's attack");
     await tabTo(".advice a");
     await page.keyboard.press("Enter");
     await shows("h1", "Four generals");

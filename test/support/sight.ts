@@ -11,7 +11,7 @@ export const UNSEEN = `(() => {
   const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
     const parent = node.parentElement;
-    if (node.data.trim() === "" || parent.closest("script, style, title, .lanes, [pointer-events=none], .compact > .story > :not(h1)") !== null) continue;
+    if (node.data.trim() === "" || parent.closest("script, style, title, .lanes, .extras, [pointer-events=none], .compact > .story > :not(h1)") !== null) continue;
     const range = document.createRange();
     range.selectNodeContents(node);
     const name = JSON.stringify(node.data.trim());
@@ -37,7 +37,7 @@ export const UNSEEN = `(() => {
   }
   for (const button of document.querySelectorAll("button")) {
     const box = button.getBoundingClientRect();
-    if (box.width === 0 || button.closest(".compact > .story") !== null) continue;
+    if (box.width === 0 || button.closest(".compact > .story, .extras") !== null) continue;
     const top = document.elementFromPoint((box.left + box.right) / 2, (box.top + box.bottom) / 2);
     if (!within(box, page) || !button.contains(top)) found.push("the button " + JSON.stringify(button.textContent || button.title) + " can't be clicked");
   }

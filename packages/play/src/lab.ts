@@ -1,4 +1,4 @@
-import { range, SERVICES } from "@bft/core";
+import { range, SERVICES, truthy } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
@@ -6,10 +6,12 @@ import { replaceAddress } from "./address-bar.js";
 import { addCustomProtocols, customModules } from "./custom-modules.js";
 import { dataIn, runScript } from "./embedded.js";
 import { Lesson } from "./lesson.js";
+import { OwnRuns } from "./own-runs.js";
 import { PageState } from "./page-state.js";
+import { momentOf } from "./run/moment.js";
 import { CLIENTS, linkText, readLink, type Setup } from "./run/orders.js";
 import { screen } from "./screen.js";
-import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
+import { CHAPTERS, type Chapter, type Guess, type Step, TOO_MANY_LIARS } from "./text/chapters.js";
 import { bookingFor, passengersOf } from "./text/names.js";
 
 const customCode = dataIn<string>("code");
@@ -43,6 +45,7 @@ export class Lab extends PageState {
   readonly player = this.lesson.player;
   readonly playback = this.player;
   draft: string = PEOPLE[0];
+  readonly #own = new OwnRuns(location.pathname, ALL_PROTOCOLS);
 
   get lies(): readonly BehaviourInfo[] {
     return [...CUSTOM_LIES, ...behavioursOf(this.player.setup.protocol)];
@@ -91,7 +94,7 @@ export class Lab extends PageState {
     const { lesson, player } = this;
     const { chapter, next } = lesson;
     if (!player.isAtRest) return [{ text: "Skip to the end", go: () => player.finish() }];
-    if (chapter === null) return [];
+    if (chapter === null) return this.#attackOffered;
     if (!lesson.progress.isOnPath) return [{ text: "Back to the chapter", go: () => this.openChapter(chapter) }];
     if (screen.isCompact && lesson.page < lesson.pages.length - 1) return [{ text: "Next", go: () => lesson.turnPage(1) }];
     if (next === null) {
@@ -103,8 +106,39 @@ export class Lab extends PageState {
     return guesses ?? [{ text: next.label, go: () => this.#take(next) }];
   }
 
+  /** Too many liars seldom break anything by chance, which must not pass for a guarantee. */
+  get #attackOffered(): readonly Move[] {
+    const { isSafe, hasTooManyLiars, facts } = momentOf(this.player.run, this.player.t);
+    if (!isSafe || !hasTooManyLiars || !facts.toleratesLies) return [];
+    const text = `See how liars sell the seat twice (chapter ${CHAPTERS.indexOf(TOO_MANY_LIARS) + 1})`;
+    return [{ text, go: () => this.openChapter(TOO_MANY_LIARS) }];
+  }
+
+  /** Null leads to the reader's own run. */
   openChapter(chapter: Chapter | null): void {
-    this.lesson.open(chapter);
+    if (chapter !== null) this.lesson.open(chapter);
+    else if (this.lesson.chapter !== null) this.#resume();
+    this.#refresh();
+  }
+
+  #resume(): void {
+    const { latest } = this.#own;
+    this.lesson.open(null);
+    if (latest !== null) this.player.open({ ...latest, t: Number.POSITIVE_INFINITY });
+  }
+
+  get canUndo(): boolean {
+    return this.player.orders.length > 0 || this.#own.hasOtherThan(this.player);
+  }
+
+  undo(): void {
+    this.#own.discard(this.player);
+    this.#resume();
+    this.#refresh();
+  }
+
+  startOver(): void {
+    this.lesson.open(null);
     this.#refresh();
   }
 
@@ -116,12 +150,13 @@ export class Lab extends PageState {
 
   follow(text: string): void {
     if (text === "") return;
-    const chapter = CHAPTERS[Number(/^chapter=(\d)$/.exec(text)?.[1]) - 1];
-    if (chapter !== undefined) return this.openChapter(chapter);
+    const [, number, rest] = /^chapter=(\d)(&.*)?$/.exec(text) ?? [];
+    const chapter = CHAPTERS[Number(number) - 1] ?? null;
+    if (chapter !== null && rest === undefined) return this.openChapter(chapter);
     const link = readLink(text, ALL_PROTOCOLS);
     if (link === null) return this.set({ notice: "This link is damaged." });
     this.player.open(link);
-    this.lesson.chapter = null;
+    this.lesson.chapter = chapter;
     this.#refresh();
   }
 
@@ -132,6 +167,10 @@ export class Lab extends PageState {
     const { lesson, moves } = this;
     if (key === " " && this.player.isEmpty) {
       this.begin();
+      return true;
+    }
+    if (key === "u" && lesson.chapter === null) {
+      this.undo();
       return true;
     }
     if (lesson.chapter === null || !/^Page(Down|Up)$/.test(key)) return super.press(key);
@@ -161,8 +200,12 @@ export class Lab extends PageState {
     const { setup, orders, end, run } = this.player;
     const { chapter } = this.lesson;
     // Update the address, so that a reload shows the same chapter, or the end of the reader's own run.
-    const address = chapter === null ? linkText({ setup, orders, t: end }) : `chapter=${CHAPTERS.indexOf(chapter) + 1}`;
-    replaceAddress(`#${address}`);
+    const parts = [
+      chapter !== null && `chapter=${CHAPTERS.indexOf(chapter) + 1}`,
+      this.isFree && linkText({ setup, orders, t: end }),
+    ];
+    replaceAddress(`#${truthy(parts).join("&")}`);
+    if (this.isFree) this.#own.keep({ setup, orders });
     const draft = PEOPLE.find((name) => !passengersOf(run.requests).includes(name)) ?? PEOPLE[0];
     this.set({ chosen: null, isCutting: false, notice: "", draft });
   }

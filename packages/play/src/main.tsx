@@ -9,7 +9,7 @@ import { Playback } from "./playback.js";
 import { type Recording, runOf, type Times, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
 import { levelIn } from "./traitor/address.js";
-import { Game } from "./traitor/game.js";
+import { KeptGame } from "./traitor/kept-game.js";
 import { LEVELS } from "./traitor/levels.js";
 import { LabPage } from "./view/LabPage.js";
 import { Page } from "./view/Page.js";
@@ -56,7 +56,7 @@ function followAddress(): void {
     show(shown, () => <LabPage lab={shown} />);
     return;
   }
-  const game = new Game(LEVELS[level - 1] ?? LEVELS[0]);
+  const game = new KeptGame(LEVELS[level - 1] ?? LEVELS[0]);
   show({ playback: null }, () => <TraitorPage game={game} />);
   scrollTo(0, 0);
 }

@@ -43,7 +43,7 @@ export abstract class PageState {
   /** Returns false if the key does nothing. */
   press(key: string): boolean {
     if (/^\d$/.test(key) && this.playback?.run.replicas.includes(Number(key))) this.set({ chosen: Number(key) });
-    else if (key === "Escape") this.set({ chosen: null, isCutting: false });
+    else if (key === "Escape" && (this.chosen !== null || this.isCutting)) this.set({ chosen: null, isCutting: false });
     else if (key === "b") this.submit();
     else if (key === "c") this.set({ isCutting: true, chosen: null });
     else return false;

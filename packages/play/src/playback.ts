@@ -98,8 +98,24 @@ export class Playback {
     this.isPlaying = false;
     const all = ascending(this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : arrives)));
     const arrivals = all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);
-    if (direction === -1) this.t = arrivals.findLast((arrives) => arrives < this.t - 1) ?? this.start;
-    else this.moveTo(arrivals.find((arrives) => arrives > this.t + 1) ?? this.end);
+    const [before, after] = [(time: number) => time < this.t - 1, (time: number) => time > this.t + 1];
+    const [from, to] = [arrivals.findLast(before) ?? this.start, arrivals.find(after) ?? this.end];
+    const here = arrivals.filter((time) => !before(time) && !after(time));
+    const stops = this.#withCaptionsBetween([from, ...here, to]);
+    if (direction === -1) this.t = stops.findLast(before) ?? from;
+    else this.moveTo(stops.find(after) ?? to);
+  }
+
+  /** Adds the moments at which a timer starts something, because no arrival shows the caption about that. */
+  #withCaptionsBetween(arrivals: readonly number[]): readonly number[] {
+    const textAt = (time: number) => captionAt(this.run, time, false).text;
+    const begins = ascending(this.run.bursts.map(({ at }) => at + MOMENT_MS));
+    return arrivals.flatMap((from, index) => {
+      const to = arrivals[index + 1] ?? from;
+      const between = begins.filter((time) => time > from + 2 * MOMENT_MS && time < to - MOMENT_MS);
+      const texts = [from, to, ...between].map(textAt);
+      return [from, ...between.filter((time, place) => texts.indexOf(textAt(time)) === place + 2)];
+    });
   }
 
   finish(): void {

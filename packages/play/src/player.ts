@@ -11,6 +11,7 @@ import { Simulation, START } from "./run/simulation.js";
  */
 export class Player extends Playback {
   setup: Setup;
+  /** As the reader has given them, so that they survive a look at a protocol that lacks a replica or a lie. */
   orders: readonly TimedOrder[] = [];
   simulations: readonly Simulation[] = [];
   /** How the reader's orders turn out with each protocol. */
@@ -27,7 +28,7 @@ export class Player extends Playback {
 
   restart(change: Partial<Setup>, orders: readonly TimedOrder[] = []): void {
     this.setup = { ...this.setup, beside: undefined, ...change };
-    this.#begin(translated(orders, this.setup));
+    this.#begin(orders);
     this.#playFrom(START);
   }
 
@@ -43,7 +44,8 @@ export class Player extends Playback {
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
     // If an order and a timer were due together, a replay could swap them.
     // Most timers fire at whole milliseconds, so add half of one.
-    const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
+    const latest = Math.max(t, this.orders.at(-1)?.at ?? 0, ...this.simulations.map(({ cluster }) => cluster.now));
+    const first = Math.floor(latest + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);
   }

@@ -1,4 +1,5 @@
 import { type ComponentChild, render } from "preact";
+import { keepingFocus, watchInput } from "./focus.js";
 import type { Playback } from "./playback.js";
 
 /** People who prefer reduced motion see each moment for this long. */
@@ -20,9 +21,12 @@ export const screen = {
   project(): void {
     screen.isProjected = !screen.isProjected;
   },
+  get isNarrow(): boolean {
+    return innerWidth < WIDE;
+  },
   /** True if there is room for only one sentence, the picture and the next step. */
   get isCompact(): boolean {
-    return screen.isProjected || innerWidth < WIDE;
+    return screen.isProjected || screen.isNarrow;
   },
 };
 
@@ -35,6 +39,7 @@ let stillSince = 0;
 export function show(shown: Page, itsView: () => ComponentChild): void {
   [page, view] = [shown, itsView];
   addEventListener("keydown", onKeyDown);
+  for (const type of ["keydown", "pointerdown"]) addEventListener(type, watchInput, { capture: true });
   // A click can change anything on the page.
   addEventListener("click", draw);
   addEventListener("resize", draw);
@@ -56,7 +61,7 @@ function drawNow(now: number): void {
   const hasMoved = isStill() ? jump(playback, now) : playback?.tick(last === 0 ? 16 : now - last) === true;
   last = hasMoved ? now : 0;
   const isWorking = !hasMoved && page.work?.() === true;
-  render(view(), document.getElementById("app") as HTMLElement);
+  keepingFocus(() => render(view(), document.getElementById("app") as HTMLElement));
   if (hasMoved) draw();
   else if (isWorking) setTimeout(workOn);
 }
@@ -80,7 +85,7 @@ function jump(playback: Playback | null, now: number): boolean {
 function onKeyDown(event: KeyboardEvent): void {
   const { key, ctrlKey, metaKey, altKey } = event;
   const target = event.target as Element;
-  const isWriting = target.closest("input") !== null && !key.startsWith("Page");
+  const isWriting = target.closest("input") !== null && !/^(Page|Escape)/.test(key);
   const isForAnother = ctrlKey || metaKey || altKey || isWriting || target.closest("dialog") !== null;
   const isPress = key === " " && target.closest("button, [role=button], summary") !== null;
   if (isForAnother || isPress || !(page.press?.(key) === true || control(key))) return;
@@ -91,7 +96,7 @@ function onKeyDown(event: KeyboardEvent): void {
 /** Presenters' remote controls send Page Down and Page Up. */
 function control(key: string): boolean {
   const { playback } = page;
-  if (key === "p") screen.project();
+  if (key === "p" || (key === "Escape" && screen.isProjected)) screen.project();
   else if (playback === null) return false;
   else if (key === " ") playback.toggle();
   else if (key === "ArrowRight" || key === "PageDown") playback.step(1);

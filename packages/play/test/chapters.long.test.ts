@@ -10,7 +10,7 @@ import { factsOf, type Run } from "../src/run/run.js";
 import { captionAt } from "../src/text/caption.js";
 import { CHAPTERS } from "../src/text/chapters.js";
 import { verdictsAt } from "../src/text/verdict.js";
-import { falseSentences, Log } from "./claims.js";
+import { falseSentences, hasTooManyLiars, Log } from "./claims.js";
 
 /** What a reader of each chapter should learn. */
 const ANSWERS = [["3 of 4"], ["Yes, but later"], ["Yes"], ["PBFT"], ["No, she must wait"], ["No"], ["No", "No"], ["Nobody"]];
@@ -47,7 +47,8 @@ function mistakesIn({ player: { t, isAtRest } }: Lesson, { run, log }: Watched):
   const [faults, safe, live] = verdictsAt(moment, isAtRest);
   const isOpen = log.open(t).length > 0;
   const mistakes = [...falseSentences(caption.text, log, t)];
-  if ((safe?.state === "good") !== t < log.brokenAt) mistakes.push(`“${safe?.text}”, but the checkers say otherwise`);
+  const intact = hasTooManyLiars(log, t) ? "safe so far" : "safe";
+  if (safe?.text !== (t < log.brokenAt ? intact : "not safe")) mistakes.push(`“${safe?.text}”, but the checkers say otherwise`);
   if ((live?.state === "good") === isOpen) mistakes.push(`“${live?.text}”, but the log says otherwise`);
   if (live?.text === "not live" && faults?.state !== "bad") mistakes.push(`"${faults?.text}", but not live`);
   if (caption.isBad && t < log.brokenAt) mistakes.push(`alarm before anything went wrong: ${caption.text}`);

@@ -18,6 +18,11 @@ const [REST_MS, SOON_MS] = [5, 14];
 const BURST_MS = 50;
 
 /** What the page says, compared with the cluster's own event log and with the checkers. */
+export function hasTooManyLiars(log: Log, t: number): boolean {
+  const liars = new Set(log.until("behaves", t).flatMap(({ replica, behaviour }) => (behaviour === null ? [] : replica)));
+  return liars.size > (log.facts.toleratesLies ? log.facts.faults : 0);
+}
+
 export class Log {
   readonly #player: Player;
   readonly #run: Run;
@@ -421,8 +426,10 @@ const CLAIMS: readonly Claim[] = [
   ],
   [
     /^Replicas? ([\d, and]+) lied, but did no harm\.$/,
-    (log, t, [, ids]) => t < log.brokenAt && numbersIn(ids).every((id) => log.lies(id, t)),
+    (log, t, [, ids]) => t < log.brokenAt && !hasTooManyLiars(log, t) && numbersIn(ids).every((id) => log.lies(id, t)),
   ],
+  [/^Replicas? ([\d, and]+) lied\.$/, (log, t, [, ids]) => numbersIn(ids).every((id) => log.lies(id, t))],
+  [/^With too many liars, the next lie can work\.$/, (log, t) => hasTooManyLiars(log, t)],
   [/^Replicas? ([\d, and]+) ha(?:s|ve) crashed\.$/, (log, t, [, ids]) => numbersIn(ids).every((id) => !log.isUp(id, t))],
   [/^Replicas? ([\d, and]+) runs? again\.$/, (log, t, [, ids]) => numbersIn(ids).every((id) => log.isUp(id, t))],
   [/^Replicas? ([\d, and]+) will lie at the next chance\.$/, (log, t, [, ids]) => numbersIn(ids).every((id) => log.lies(id, t))],

@@ -5,6 +5,7 @@ import { expect } from "chai";
 import { Player } from "../src/player.js";
 import { momentOf } from "../src/run/moment.js";
 import { type Link, linkText, readLink } from "../src/run/orders.js";
+import { captionAt } from "../src/text/caption.js";
 import { CHAPTERS } from "../src/text/chapters.js";
 import { verdictsAt } from "../src/text/verdict.js";
 
@@ -96,6 +97,41 @@ describe("a run on the page", () => {
     player.act([book(2, "Carol")]);
     player.finish();
     expect(player.run.requests.map(({ operation }) => operation.split(" ").at(-1))).to.deep.equal(["Alice", "Carol"]);
+  });
+
+  it("keeps the orders that another protocol can't follow, also in its link", () => {
+    const player = playerOf();
+    player.act([{ kind: "byzantine", replicas: [0], behaviour: "collude" }, { kind: "kill", replicas: [3] }, book(0, "Alice")]);
+    player.finish();
+    const before = picture(player);
+    player.restart({ protocol: "raft" }, player.orders);
+    player.open(readLink(linkText(player), PROTOCOL_NAMES) as Link);
+    player.restart({ protocol: "pbft" }, player.orders);
+    player.finish();
+    expect(picture(player)).to.deep.equal(before);
+  });
+
+  for (const ids of [
+    [0, 1],
+    [2, 0],
+  ])
+    it(`has a fork if replicas ${ids.join(" and then ")} are told to collude`, () => {
+      const player = playerOf();
+      for (const id of ids) player.act([{ kind: "byzantine", replicas: [id], behaviour: "collude" }]);
+      player.act([book(0, "Alice"), book(1, "Bob")], 13);
+      expect(player.run.disagreement).not.to.equal(null);
+    });
+
+  it("stops at the caption of a view change, which no arrival begins", () => {
+    const player = playerOf();
+    player.act([{ kind: "kill", replicas: [0] }, book(0, "Alice")]);
+    const captionsOf = (direction: 1 | -1, end: number) => {
+      const texts: string[] = [];
+      for (; player.t !== end; player.step(direction)) texts.push(captionAt(player.run, player.t, false).text);
+      return texts.join(" ");
+    };
+    expect(captionsOf(1, player.end)).to.match(/gives? up on (its|their) primary/);
+    expect(captionsOf(-1, player.start)).to.match(/gives? up on (its|their) primary/);
   });
 
   it("can be stepped through, forwards or backwards, one message arrival at a time", () => {

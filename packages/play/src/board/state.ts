@@ -61,8 +61,10 @@ export class BoardState {
     const moves = fieldIn(address, "moves") === null ? kept.moves : movesAt(address);
     const isKept = moves === null || JSON.stringify(moves) === JSON.stringify(kept.moves);
     this.subject = subject;
-    this.#attempt = isKept ? kept : { moves, isSolution: false };
     this.#earlier = subject.level === null ? [] : progress.earlierAt(subject.level.name);
+    // Moves that this browser has never seen are somebody else's.
+    const own = this.#earlier.findLast((each) => JSON.stringify(each.moves) === JSON.stringify(moves));
+    this.#attempt = isKept ? kept : (own ?? { moves, isSolution: moves.length > 0 });
     if (!isKept && kept.moves.length > 0) this.#earlier.push(kept);
     if (moves === null) this.notice = "The moves in this link are damaged";
     this.#forgetRun();
@@ -128,7 +130,7 @@ export class BoardState {
   press(key: string): boolean {
     if (key === "u") this.undo();
     else if (key === "Escape" && this.isChoosingLevel) this.set({ isChoosingLevel: false });
-    else if (key === "Escape") this.select(null);
+    else if (key === "Escape" && this.place !== null) this.select(null);
     else return false;
     return true;
   }

@@ -1,3 +1,4 @@
+import { momentOf } from "./moment.js";
 import { type Setup, type TimedOrder, translated } from "./orders.js";
 import { isMisleading, Simulation } from "./simulation.js";
 
@@ -33,5 +34,6 @@ export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols:
 function verdictOn({ run, cluster, isAnswered }: Simulation) {
   if (run.disagreement !== null) return { text: "replicas disagree", isBad: true };
   if (cluster.judge().violations.some(isMisleading)) return { text: "a client was misled", isBad: true };
-  return { text: isAnswered ? "all agree" : "all agree, no answer", isBad: false };
+  const agreement = momentOf(run, cluster.now).hasTooManyLiars ? "all agree so far" : "all agree";
+  return { text: isAnswered ? agreement : `${agreement}, no answer`, isBad: false };
 }

@@ -15,6 +15,7 @@ const PLAIN_ANSWERS: ReadonlySet<string> = new Set(["yes", "no", "ok", "free", "
 export class Contents {
   readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
+  readonly #unnamed: string[] = [];
 
   /** A key is the digest of a batch, or identifies a request or an answer. */
   define(key: string, operations: readonly string[]): void {
@@ -32,9 +33,13 @@ export class Contents {
     if (isColoured && !this.#coloured.includes(name)) this.#coloured.push(name);
   }
 
-  /** A batch without requests has an empty name. */
+  /** A batch without requests has an empty name. One that nobody has shown, such as a liar's invention, is "other". */
   shortNameOf(key: string): string {
-    return this.#names.get(key) ?? key.slice(0, 4);
+    const name = this.#names.get(key);
+    if (name !== undefined) return name;
+    if (!this.#unnamed.includes(key)) this.#unnamed.push(key);
+    const place = this.#unnamed.indexOf(key);
+    return place === 0 ? "other" : `other ${place + 1}`;
   }
 
   /** Replaces shortened digests, such as `5f06eda7…`, with their names. */

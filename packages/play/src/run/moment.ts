@@ -29,6 +29,8 @@ export interface Moment {
   readonly executions: readonly Execution[];
   readonly disagreement: Disagreement | null;
   readonly isSafe: boolean;
+  /** Whether more replicas have been set to lie than the protocol survives. */
+  readonly hasTooManyLiars: boolean;
   isCaught(liar: number): boolean;
   /** What the liar told other replicas about the sequence number in focus. */
   storiesOf(liar: number): readonly { readonly says: string; readonly to: readonly number[] }[];
@@ -45,6 +47,7 @@ export function momentOf(run: Run, t: number): Moment {
   const flying = messages.filter(({ arrives }) => arrives > t);
   const requests = run.requests.filter(past).map((request) => ({ ...request, answer: past(request.answer) }));
   const askedAt = requests.at(-1)?.at ?? 0;
+  const liars = run.replicas.filter((replica) => !run.isCorrect({ replica, at: t }));
   const focus = findFocus();
   const inFocus = focus === null ? [] : messages.filter(({ seq }) => seq === focus);
 
@@ -80,6 +83,7 @@ export function momentOf(run: Run, t: number): Moment {
     executions: run.executions.filter(past),
     disagreement: past(run.disagreement),
     isSafe: run.misledAt > t && past(run.disagreement) === null,
+    hasTooManyLiars: liars.length > (run.facts.toleratesLies ? run.facts.faults : 0),
     isCaught: (liar: number) => (run.caught.get(liar) ?? Number.POSITIVE_INFINITY) <= t,
 
     storiesOf(liar: number) {

@@ -1,4 +1,5 @@
 import { faultText, parseFault } from "@bft/basics/faults";
+import { truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
@@ -89,11 +90,18 @@ export interface Link {
   readonly t: number;
 }
 
+/** Marks an order that was given for another protocol or size, and that the link's own cluster can't follow as it is. */
+const ELSEWHERE = "elsewhere ";
+
 /** Returns text such as `protocol=pbft&f=1&seed=1&at=3400&do=3000.5+kill+0`. */
 export function linkText({ setup: { protocol, faults, seed, beside }, orders, t }: Link): string {
   const fields = new URLSearchParams({ protocol, f: String(faults), seed: String(seed), at: String(Math.round(t)) });
   if (beside !== undefined) fields.set("beside", beside);
-  for (const each of orders) fields.append("do", `${each.at} ${orderText(each.order)}`);
+  for (const { at, order } of orders) {
+    const text = orderText(order);
+    const isForeign = order.kind !== "submit" && readOrder(text, { protocol, faults, seed }) === null;
+    fields.append("do", `${at} ${isForeign ? ELSEWHERE : ""}${text}`);
+  }
   return fields.toString();
 }
 
@@ -115,7 +123,8 @@ export function readLink(text: string, protocols: readonly string[]): Link | nul
   const orders: TimedOrder[] = [];
   for (const each of done) {
     const [, time = "", what = ""] = /^(\d{1,8}(?:\.\d{1,3})?) (.+)$/.exec(each) ?? [];
-    const order = readOrder(what, setup);
+    const inLargest = (other: string) => readOrder(what.slice(ELSEWHERE.length), { protocol: other, faults: FAULTS_MAX, seed });
+    const order = what.startsWith(ELSEWHERE) ? (truthy(protocols.map(inLargest))[0] ?? null) : readOrder(what, setup);
     if (order === null || Number(time) < (orders.at(-1)?.at ?? 0) || Number(time) > HOUR_MS) return null;
     orders.push({ at: Number(time), order });
   }

@@ -37,9 +37,11 @@ export function captionAt(run: Run, t: number, isAtRest: boolean): Caption {
   return { phase: burst?.phase ?? null, text, isBad: harm !== null, why: isAtRest ? whyAt(now) : null };
 }
 
-function whyAt({ run, t, askedAt, focus, disagreement, isSafe }: Moment): string | null {
+function whyAt({ run, t, askedAt, focus, disagreement, isSafe, hasTooManyLiars }: Moment): string | null {
   // A lie can fail on one number and work on another.
   if (!isSafe && disagreement === null) return null;
+  // The reason why one lie has failed would read like a guarantee.
+  if (isSafe && hasTooManyLiars) return null;
   const seq = disagreement?.seq ?? focus;
   const ending = run.endings.findLast((each) => each.seq === seq && askedAt <= each.at && each.at <= t);
   return ending?.text?.replace(/"([^"]*)"/g, (_, operation: string) => `“${shortNameOf(operation)}”`) ?? null;

@@ -76,6 +76,37 @@ const bookBothAgainstLiars: Step = {
   guesses: either((end) => owners(end) === 1),
 };
 
+export const TOO_MANY_LIARS: Chapter = {
+  title: "One liar too many",
+  protocol: "pbft",
+  ask: "Four replicas can cope with one liar, and seven with two. What if two lie together?",
+  steps: [
+    { label: "Let replicas 0 and 1 lie together", orders: [lie([0, 1], "collude")] },
+    {
+      ...bookBothAgainstLiars,
+      happened: (end) => !agrees(end) && aliceHasSeat(end) && isBooked(end, "Bob"),
+      why: [
+        "The liars voted for “Alice” with replica 2, and for “Bob” with replica 3. So both names had the 3 votes that they needed.",
+        "These groups share only the liars. No honest replica was in both, so none could refuse the second name. The proof that replica 0 lied came too late.",
+      ],
+    },
+    {
+      label: "Try the same attack on 7 replicas",
+      orders: [],
+      faults: 2,
+      settledAt: firstNumberDoneAt,
+      question: "Among 7 replicas, a name needs 5 votes. Can the same two liars sell the seat twice again?",
+      guesses: either((end) => owners(end) > 1),
+      happened: (end) => aliceHasSeat(end) && !isBooked(end, "Bob") && agrees(end),
+      why: [
+        "“Alice” had 5 votes: three honest replicas and both liars. “Bob” had only 4: the liars, and replicas 5 and 6. These two wrote down “Alice” once they saw her 5 votes.",
+        "Any two groups of 5 among 7 share at least 3 replicas. Only 2 lie, so an honest one in both refuses the second name.",
+        "Later lies only delay Bob. Replay the run to see them.",
+      ],
+    },
+  ],
+};
+
 export const CHAPTERS: readonly Chapter[] = [
   {
     title: "Four copies, one order",
@@ -197,36 +228,7 @@ export const CHAPTERS: readonly Chapter[] = [
       },
     ],
   },
-  {
-    title: "One liar too many",
-    protocol: "pbft",
-    ask: "Four replicas can cope with one liar, and seven with two. What if two lie together?",
-    steps: [
-      { label: "Let replicas 0 and 1 lie together", orders: [lie([0, 1], "collude")] },
-      {
-        ...bookBothAgainstLiars,
-        happened: (end) => !agrees(end) && aliceHasSeat(end) && isBooked(end, "Bob"),
-        why: [
-          "The liars voted for “Alice” with replica 2, and for “Bob” with replica 3. So both names had the 3 votes that they needed.",
-          "These groups share only the liars. No honest replica was in both, so none could refuse the second name. The proof that replica 0 lied came too late.",
-        ],
-      },
-      {
-        label: "Try the same attack on 7 replicas",
-        orders: [],
-        faults: 2,
-        settledAt: firstNumberDoneAt,
-        question: "Among 7 replicas, a name needs 5 votes. Can the same two liars sell the seat twice again?",
-        guesses: either((end) => owners(end) > 1),
-        happened: (end) => aliceHasSeat(end) && !isBooked(end, "Bob") && agrees(end),
-        why: [
-          "“Alice” had 5 votes: three honest replicas and both liars. “Bob” had only 4: the liars, and replicas 5 and 6. These two wrote down “Alice” once they saw her 5 votes.",
-          "Any two groups of 5 among 7 share at least 3 replicas. Only 2 lie, so an honest one in both refuses the second name.",
-          "Later lies only delay Bob. Replay the run to see them.",
-        ],
-      },
-    ],
-  },
+  TOO_MANY_LIARS,
   {
     title: "The one that forgets",
     protocol: "raft",

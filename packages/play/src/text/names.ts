@@ -33,3 +33,7 @@ export function phaseNames({ facts: { words }, hasPhases }: Run): Partial<Record
   const [propose = "Propose", prepare = "Vote", commit = "Decided"] = words.phases.map(({ name }) => capital(name));
   return { request: "Request", propose, prepare, commit, reply: "Reply" };
 }
+
+export function clipped(name: string, length: number): string {
+  return name.length > length ? `${name.slice(0, length - 1)}…` : name;
+}

@@ -88,9 +88,10 @@ function ownersIn(requests: Answered): readonly string[] {
   return distinct(passengersOf(booked));
 }
 
-function despiteText({ run, t, states, isSafe }: Moment): string {
+function despiteText({ run, t, states, isSafe, hasTooManyLiars }: Moment): string {
   if (!isSafe) return "";
   const lied = run.replicas.filter((id) => !run.isHonest(id, t) && (run.lied.get(id) ?? Number.POSITIVE_INFINITY) <= t);
+  if (lied.length > 0 && hasTooManyLiars) return ` ${capital(replicas(lied))} lied. With too many liars, the next lie can work.`;
   // Don't claim "no harm" for a recording, because it shows only a part of what clients were told.
   if (lied.length > 0) return ` ${capital(replicas(lied))} lied${run.isRecorded ? "" : ", but did no harm"}.`;
   const executed = new Set(states.map(({ up, lastExecuted }) => (up ? lastExecuted : -1)));

@@ -6,8 +6,10 @@ export function verdictsAt(now: Moment, isAtRest: boolean): readonly Verdict[] {
   return now.run.isRecorded ? [faultsAt(now)] : [faultsAt(now), safetyAt(now), livenessAt(now, isAtRest)];
 }
 
-function safetyAt({ isSafe }: Moment): Verdict {
+function safetyAt({ isSafe, hasTooManyLiars }: Moment): Verdict {
   const hint = "Safe: the honest replicas agree, and no client was misled.";
+  if (isSafe && hasTooManyLiars)
+    return { text: "safe so far", hint: `${hint} With too many liars, that can end.`, state: "open" };
   return isSafe ? { text: "safe", hint, state: "good" } : { text: "not safe", hint, state: "bad" };
 }
 

@@ -43,6 +43,7 @@ export class Game {
   #attack: Attack;
   /** How often the student has changed a message without winning. */
   #failures = 0;
+  #isShown = false;
 
   constructor(level: Level) {
     this.level = level;
@@ -59,6 +60,11 @@ export class Game {
 
   get isWon(): boolean {
     return judge(this.run).length > 0;
+  }
+
+  /** True for the search's attack, and for changes to it as long as all of them win. */
+  get isShown(): boolean {
+    return this.#isShown;
   }
 
   /** The messages that the student can click: first the traitor's own. */
@@ -147,6 +153,7 @@ export class Game {
     }
     this.order = attack.inputs[SENDER] ?? this.order;
     this.#choose(attack);
+    this.#isShown = true;
     this.showings += 1;
     this.answer = `The search has found this attack, with ${GENERALS.replica(this.traitor)} as the traitor.`;
   }
@@ -167,6 +174,7 @@ export class Game {
     // The search's attack leaves the screen.
     if (this.showings > 0) this.answer = null;
     this.#attack = attack;
+    this.#isShown &&= this.isWon;
     this.pair = null;
   }
 

@@ -2,8 +2,8 @@ import { listed, range } from "@bft/core";
 import { type Colour, grey, tookEffect } from "../run/contents.js";
 import type { Moment } from "../run/moment.js";
 import type { ReplicaState } from "../run/run.js";
-import { answerText, nameOr, passengerOf } from "../text/names.js";
-import { At, DrawnButton, ring, sign, Text } from "./drawing.js";
+import { answerText, clipped, nameOr, passengerOf } from "../text/names.js";
+import { At, DrawnButton, Label, ring, sign, Text } from "./drawing.js";
 import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.js";
 
 type Ids = readonly number[];
@@ -80,10 +80,6 @@ export function Card(props: CardProps) {
   );
 }
 
-function clipped(name: string, length: number): string {
-  return name.length > length ? `${name.slice(0, length - 1)}…` : name;
-}
-
 function noteOf({ run, id, up, election, leader, lie, isCaught }: CardProps): Readonly<{ text: string; style: string }> {
   if (!up) return { text: "crashed", style: "alarm" };
   if (isCaught(id)) return { text: "caught lying", style: "lying" };
@@ -99,7 +95,7 @@ function chipAt(x: number, y: number, width: number, text: string, { fill, ink }
   return (
     <At x={x} y={y}>
       <rect x="0.75" y="0.75" width={width - 1.5} height="20.5" rx="5.5" fill={inside} stroke={fill} stroke-width="1.5" />
-      <Text class="label" font-size="12.5" x={width / 2} y="15.4" fill={colour} text-decoration={decoration} text={text} />
+      <Label size={12.5} room={width - 3} x={width / 2} y="15.4" fill={colour} text-decoration={decoration} text={text} />
     </At>
   );
 }

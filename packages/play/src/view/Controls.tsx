@@ -1,16 +1,20 @@
+import { COLLUDE } from "@bft/basics/faults";
 import { groupBy, range } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import type { Moment } from "../run/moment.js";
 import { clientAt, firstsBy, type Message, type Request } from "../run/run.js";
-import { answerText } from "../text/names.js";
+import { answerText, clipped, replicas as replicaNames } from "../text/names.js";
 import { Button, Chip } from "./drawing.js";
 import type { Layout } from "./layout.js";
 
 interface ControlsProps extends Moment {
   readonly state: PageState;
 }
+
+/** Two tickets with such a name fit side by side. */
+const NAME_MAX = 12;
 
 export function Controls({ state }: { readonly state: PageState }) {
   const { draft } = state;
@@ -51,8 +55,10 @@ export function Cutter({ run: { replicas }, state }: ControlsProps) {
   const [side, setSide] = useState<readonly number[]>([]);
   const isPossible = side.length > 0 && side.length < replicas.length;
   const toggle = (id: number) => setSide(replicas.filter((each) => side.includes(each) !== (each === id)));
+  const box = useRef<HTMLFieldSetElement>(null);
+  useEffect(() => box.current?.querySelector("button")?.focus({ preventScroll: true }), []);
   return (
-    <fieldset class="cutter panel">
+    <fieldset class="cutter panel" data-opener=".controls > button" ref={box}>
       <p>Which replicas are on one side of the cut?</p>
       <div class="row">
         <div class="choice row">
@@ -61,6 +67,7 @@ export function Cutter({ run: { replicas }, state }: ControlsProps) {
           ))}
         </div>
         <Button class="primary" disabled={!isPossible} onClick={() => state.cut(side)} text="Cut" />
+        <Button class="muted" title="Cancel (Esc)" onClick={() => state.set({ isCutting: false })} text="Cancel" />
       </div>
     </fieldset>
   );
@@ -82,7 +89,7 @@ export function Tickets({ run, t, requests }: Moment) {
         const empty = answer === null ? Math.max(0, needed - most.length) : 0;
         return (
           <li class="row">
-            <Chip run={run} says={says} text={run.contents.shortNameOf(says)} />
+            <Chip run={run} says={says} text={clipped(run.contents.shortNameOf(says), NAME_MAX)} />
             {answer !== null && <span>{answerText(operation, answer.value, answer.ok)}</span>}
             <span class="row by" title={`The replicas that gave this answer. The client waits for ${needed}.`}>
               {most.length > 0 && saidBy(most)}
@@ -135,9 +142,13 @@ export function Menu({ run, t, state, place, replica }: ControlsProps & Readonly
   const lying = (behaviour: string | null): Order => ({ kind: "byzantine", replicas, behaviour });
   const { up, lie } = run.stateAt(replica, t);
   const [usual] = state.lies;
+  const isLiar = (id: number) => run.stateAt(id, t).up && run.stateAt(id, t).lie !== null;
+  const liars = run.replicas.filter((id) => id !== replica && isLiar(id));
+  const canCollude = liars.length > 0 && state.lies.some(({ name }) => name === COLLUDE);
+  const together: Order = { kind: "byzantine", replicas: [...liars, replica], behaviour: COLLUDE };
   const look = up && isCatalogue ? { class: "menu catalogue panel" } : { class: "menu panel", style };
   return (
-    <div {...look} role="dialog" aria-label={`Replica ${replica}`} ref={box}>
+    <div {...look} role="dialog" aria-label={`Replica ${replica}`} data-opener={`.replica[data-id="${replica}"]`} ref={box}>
       {!up && order("Start it again", "With everything that it had written to its disk", { kind: "restart", replicas })}
       {up &&
         isCatalogue &&
@@ -152,6 +163,7 @@ export function Menu({ run, t, state, place, replica }: ControlsProps & Readonly
           {order("Crash it", "It stops at once, without a word", { kind: "kill", replicas })}
           {lie !== null && order("Make it honest again", `Now it lies: ${lie}`, lying(null))}
           {lie === null && order("Make it lie", usual?.summary ?? "", lying(usual?.name ?? null))}
+          {lie !== COLLUDE && canCollude && order("Make it an accomplice", `One plan with ${replicaNames(liars)}`, together)}
           {lie === null && item("Another lie …", `${state.lies.length} ways to lie`, () => setCatalogue(true))}
           {order("Cut it off", "Nothing reaches it, and nothing comes from it", { kind: "partition", groups: [replicas] })}
         </>

@@ -14,6 +14,17 @@ type LabProps = Readonly<{ lab: Lab }>;
 /** A board without a name is the first level. */
 const FIRST_LEVEL = "#board";
 
+const OTHER_GAMES = (
+  <>
+    <a class="to-board outlined" href={FIRST_LEVEL}>
+      Break PBFT
+    </a>
+    <a class="to-game outlined" href={addressOfLevel(1)}>
+      Be the traitor
+    </a>
+  </>
+);
+
 export function LabPage({ lab }: LabProps) {
   const { lesson, player } = lab;
   const isTold = lesson.chapter !== null && lesson.progress.isOnPath && player.isAtRest;
@@ -25,20 +36,17 @@ export function LabPage({ lab }: LabProps) {
       header={
         <>
           <Chapters lab={lab} />
-          <a class="to-board outlined wide" href={FIRST_LEVEL}>
-            Break PBFT
-          </a>
-          <a class="to-game outlined" href={addressOfLevel(1)}>
-            {screen.isCompact ? "Traitor" : "Be the traitor"}
-          </a>
+          {!screen.isNarrow && OTHER_GAMES}
         </>
       }
       actions={
         <>
-          <Button class="wide" title={shareHint()} onClick={() => shareRun(lab)} text="Share" />
-          <Button class="wide" title="Save the run as a file for bft sim replay" onClick={() => save(lab)} text="Save" />
+          {screen.isNarrow && OTHER_GAMES}
+          <Button title={shareHint()} onClick={() => shareRun(lab)} text="Share" />
+          <Button title="Save the run as a file for bft sim replay" onClick={() => save(lab)} text="Save" />
         </>
       }
+      extras={lesson.chapter !== null && <Endings lab={lab} />}
       story={
         <>
           <Story lab={lab} />
@@ -125,7 +133,7 @@ function Story({ lab }: LabProps) {
           ))}
         </ol>
       )}
-      {chapter !== null && !progress.isOnPath && <p>You have left the story. Go on, or return.</p>}
+      {chapter !== null && !progress.isOnPath && <p>You have left the story. Go on, or return: Free keeps your run.</p>}
       <Verdict lab={lab} />
       {why !== null && (
         <div class="explanation" role="status">
@@ -135,9 +143,7 @@ function Story({ lab }: LabProps) {
         </div>
       )}
       {next?.question !== undefined && <p class="question">{next.question}</p>}
-      <div class="action">
-        <Next lab={lab} />
-      </div>
+      <div class="action">{!screen.isCompact && <Next lab={lab} />}</div>
       <Endings lab={lab} />
       {isUnderWay && <p class="hint">Or break it your own way: click a replica.</p>}
     </section>
@@ -157,6 +163,10 @@ function Setup({ lab }: LabProps) {
       </div>
       <div class="choice row" role="group" aria-label="Size">
         {sizes.map((f) => choice({ faults: f }, f === faults, `${protocolNamed(protocol).replicasFor(f)} replicas`))}
+      </div>
+      <div class="choice row" role="group" aria-label="Your run">
+        <Button title="Undo (u)" disabled={!lab.canUndo} onClick={() => lab.undo()} text="Undo" />
+        <Button disabled={lab.player.orders.length === 0} onClick={() => lab.startOver()} text="Start over" />
       </div>
     </>
   );

@@ -23,19 +23,21 @@ interface PageProps {
   readonly header: ComponentChildren;
   readonly actions?: ComponentChildren;
   readonly story: ComponentChildren;
+  /** What a narrow screen has further down, because `story` leaves it out there. */
+  readonly extras?: ComponentChildren;
   /** What the Play button does while there is nothing to play. Without this, the button is disabled then. */
   readonly onBegin?: (() => void) | undefined;
   /** On a small screen or a projector, this sentence replaces the caption, and the buttons are below the picture. */
   readonly compact?: { readonly text: string | null; readonly buttons: ComponentChildren };
 }
 
-export function Page({ playback, state, title, header, actions, story, onBegin, compact }: PageProps) {
+export function Page({ playback, state, title, header, actions, story, extras, onBegin, compact }: PageProps) {
   const [details, setDetails] = useState<{ readonly run: Run; readonly replica: number } | null>(null);
   const { runs, t, isAtRest } = playback;
-  const { isCompact, isProjected } = screen;
+  const { isCompact, isNarrow, isProjected } = screen;
   const moments = runs.map((run) => momentOf(run, t));
   const captions = runs.map((run) => captionAt(run, t, isAtRest));
-  const why = runs.length === 1 && !isCompact && !isProjected ? (captions[0]?.why ?? null) : null;
+  const why = runs.length === 1 ? (captions[0]?.why ?? null) : null;
   const told = isCompact ? (compact?.text ?? null) : null;
   const showDetails = (run: Run, replica: number) => {
     state?.set({ chosen: null });
@@ -51,15 +53,20 @@ export function Page({ playback, state, title, header, actions, story, onBegin, 
             <span class="notice hint" role="status">
               {state?.notice}
             </span>
-            {actions}
-            <Looks />
+            <Looks>
+              {actions}
+              {isNarrow && (
+                <Button disabled={playback.isEmpty} onClick={() => playback.seek(playback.start)} text="Back to the start" />
+              )}
+              {isNarrow && <Button onClick={() => playback.cycleSpeed()} text={`Speed: ${playback.speed}×`} />}
+            </Looks>
           </header>
         )}
         <main class={runs.length > 1 ? "pair" : ""}>
           {moments.map((now) => (
             <div class="status row">
               {runs.length > 1 ? <b>{now.facts.title}</b> : <PhaseName run={now.run} phase={captions[0]?.phase ?? null} />}
-              {why !== null && <small class="why">{why}</small>}
+              {why !== null && !isCompact && <small class="why">{why}</small>}
               <ul class="verdicts row" aria-label="Verdicts">
                 {verdictsAt(now, isAtRest).map(({ text, hint, state: verdict }) => (
                   <li class={verdict} title={hint}>
@@ -71,9 +78,12 @@ export function Page({ playback, state, title, header, actions, story, onBegin, 
           ))}
           {told !== null && <p class="caption told">{told}</p>}
           {told === null &&
-            captions.map(({ text, isBad }) => (
+            captions.map(({ text, isBad, phase }) => (
               <p class={`caption ${isBad ? "alarm" : ""}`} aria-live="polite">
-                {text}
+                <span>
+                  {isNarrow && runs.length === 1 && phase !== null && <b class="phase">{phaseName(playback.run, phase)}: </b>}
+                  {text}
+                </span>
               </p>
             ))}
           {moments.map((now, index) => (
@@ -86,11 +96,28 @@ export function Page({ playback, state, title, header, actions, story, onBegin, 
           {isCompact && (
             <div class="next row">
               <TimeControls playback={playback} onBegin={onBegin} />
+              {isProjected && (
+                <Button
+                  class="muted leave"
+                  title="Leave the projector's layout (Esc)"
+                  onClick={() => screen.project()}
+                  text="Exit"
+                />
+              )}
               {compact?.buttons}
             </div>
           )}
         </main>
         {!isProjected && story}
+        {isNarrow && !isProjected && (
+          <footer class="extras">
+            {why !== null && <small>{why}</small>}
+            {extras}
+            {runs.map((run) => (
+              <Lanes playback={playback} run={run} />
+            ))}
+          </footer>
+        )}
         {!isCompact && (
           <footer class="row">
             <TimeControls playback={playback} onBegin={onBegin} />
@@ -107,15 +134,18 @@ export function Page({ playback, state, title, header, actions, story, onBegin, 
 
 const EXTRA: Partial<Record<Phase, string>> = { elect: "Vote", vote: "Vote", "catch-up": "Catch up", proof: "Proof" };
 
+function phaseName(run: Run, phase: Phase): string {
+  return phaseNames(run)[phase] ?? EXTRA[phase] ?? `New ${run.facts.words.primary}`;
+}
+
 function PhaseName({ run, phase }: { readonly run: Run; readonly phase: Phase | null }) {
   if (phase === null) return <span />;
-  const name = phaseNames(run)[phase] ?? EXTRA[phase] ?? `New ${run.facts.words.primary}`;
   return (
     <span class="symbol row" aria-hidden="true">
       <svg width="28" height="22" viewBox="-14 -11 28 22">
         {glyph(phase, 8, grey("ink"))}
       </svg>
-      {name}
+      {phaseName(run, phase)}
     </span>
   );
 }
@@ -178,7 +208,7 @@ function Details({ run, t, focus, heardBy, replica, onClose }: Moment & Readonly
         </details>
       ))}
       <p class="hint">Every message is signed. A replica can lie in its own name, but it cannot sign for another.</p>
-      <Button class="primary" onClick={onClose} text="Close" />
+      <Button class="primary" onClick={() => dialog.current?.close()} text="Close" />
     </dialog>
   );
 }

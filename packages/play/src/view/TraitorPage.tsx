@@ -17,7 +17,7 @@ export function TraitorPage({ game }: GameProps) {
   return (
     <div class={`game ${screen.isProjected ? "large" : ""}`}>
       <header class="row">
-        <b>Be the traitor</b>
+        <b class="wide">Be the traitor</b>
         <nav class="levels choice row" aria-label="Levels">
           {LEVELS.map((each, index) => (
             <a href={addressOfLevel(index + 1)} title={each.title} aria-current={each === level ? "step" : undefined}>
@@ -44,7 +44,7 @@ export function TraitorPage({ game }: GameProps) {
 }
 
 function Field({ game }: GameProps) {
-  const { level, traitor, order, isWon, showings } = game;
+  const { level, traitor, order, isWon, isShown, showings } = game;
   return (
     <>
       <div class="roles row">
@@ -63,7 +63,7 @@ function Field({ game }: GameProps) {
           </div>
         )}
       </div>
-      <p class={`caption ${isWon ? "won" : ""}`} role="status">
+      <p class={`caption ${isWon && !isShown ? "won" : ""}`} role="status">
         {game.outcome} {promptFor(game)}
       </p>
       <div key={showings} class={showings > 0 ? "played" : ""}>
@@ -73,7 +73,8 @@ function Field({ game }: GameProps) {
   );
 }
 
-function promptFor({ isWon, failure, turns, delays }: Game): string {
+function promptFor({ isWon, isShown, failure, turns, delays }: Game): string {
+  if (isShown) return "That is the search's attack; now find it yourself.";
   if (isWon) return "You win!";
   if (failure !== null) return failure;
   if (delays.length > 0) return "Click a dashed box to change what you say, or to delay a loyal message.";

@@ -218,6 +218,7 @@ function Replica(props: StageProps & CardProps) {
   return (
     <DrawnButton
       class="replica"
+      data-id={id}
       transform={`translate(${spot.x} ${spot.y})`}
       aria-label={truthy(facts).join(", ")}
       onPress={() => (state === undefined ? onCard(id) : state.set({ chosen: isChosen ? null : id }))}

@@ -4,7 +4,8 @@ import type { Phase, Run } from "../run/run.js";
 
 export function glyph(phase: Phase, r: number, { fill, ink }: Colour, text = "") {
   const isRing = phase === "prepare";
-  const label = r >= 9 && <Text class="label" y={r * 0.36} font-size={r} fill={isRing ? "var(--ink)" : ink} text={text} />;
+  const room = r * (text.length * 0.6 + 0.8);
+  const label = r >= 9 && <Label y={r * 0.36} size={r} room={room} fill={isRing ? "var(--ink)" : ink} text={text} />;
   if (isRing) return [ring(r, fill), label];
   if (phase === "commit" || phase === "catch-up")
     return (
@@ -47,6 +48,18 @@ export function At({ x = 0, y = 0, ...others }: SVGAttributes<SVGGElement>) {
 
 export function Text({ text, ...others }: SVGAttributes<SVGTextElement> & { readonly text: string | number }) {
   return <text {...others}>{text}</text>;
+}
+
+let ruler: CanvasRenderingContext2D | null = null;
+
+/** A text on a shape. If its letters are unusually wide, they get narrower, so that they stay within `room`. */
+export function Label({ size, room, ...others }: Parameters<typeof Text>[0] & Readonly<Record<"size" | "room", number>>) {
+  ruler ??= document.createElement("canvas").getContext("2d");
+  if (ruler !== null) ruler.font = `680 ${size}px Inter, system-ui, sans-serif`;
+  const isTooWide = (ruler?.measureText(String(others.text)).width ?? 0) > room;
+  return (
+    <Text class="label" font-size={size} {...(isTooWide && { textLength: room, lengthAdjust: "spacingAndGlyphs" })} {...others} />
+  );
 }
 
 /** Browsers turn key presses into clicks only for real buttons. */

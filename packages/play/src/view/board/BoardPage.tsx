@@ -10,7 +10,7 @@ import { LieForm } from "./LieForm.js";
 import { Moves, Requests, Told } from "./Panels.js";
 import { Popover } from "./Popover.js";
 import { Table } from "./Table.js";
-import { Task, Tools } from "./Task.js";
+import { RuleSwitch, Task, Tools } from "./Task.js";
 
 type BoardProps = Readonly<{ board: BoardState }>;
 type DrawnProps = BoardProps & Readonly<{ drawn: Drawn }>;
@@ -30,7 +30,7 @@ export function BoardPage({ board }: BoardProps) {
         {level !== null && <Levels board={board} level={level} />}
         <span class="notice" />
         {level !== null && <a href="#chapter=1">Chapters</a>}
-        <Looks />
+        <Looks>{screen.isNarrow && level !== null && <RuleSwitch board={board} level={level} />}</Looks>
       </header>
       <div class="stage">
         <Caption board={board} />

@@ -154,11 +154,10 @@ function Progress({ board, level }: LevelProps) {
   const next = BOARD_LEVELS[BOARD_LEVELS.indexOf(level) + 1];
   return (
     <>
-      <Button
-        class={`switch ${isDone && !isWhole ? "primary" : "outlined"} ${isDone ? "" : "early"} ${isDone || isWhole ? "" : "wide"}`}
-        title={`Play the same moves ${isWhole ? "without" : "with"} ${level.rule}`}
-        onClick={() => board.switchRule()}
-        text={isWhole ? "Take the rule out" : "Put the rule back"}
+      <RuleSwitch
+        board={board}
+        level={level}
+        look={`switch ${isDone && !isWhole ? "primary" : "outlined"} ${isDone ? "" : "early"} ${isDone || isWhole ? "" : "wide"}`}
       />
       {isDone && next !== undefined && (
         <a class={`next-level ${isWhole ? "primary" : "outlined"}`} href={addressOfBoard(next.name)}>
@@ -166,5 +165,17 @@ function Progress({ board, level }: LevelProps) {
         </a>
       )}
     </>
+  );
+}
+
+export function RuleSwitch({ board, level, look = "" }: LevelProps & { readonly look?: string }) {
+  const { isWhole } = board;
+  return (
+    <Button
+      class={look}
+      title={`Play the same moves ${isWhole ? "without" : "with"} ${level.rule}`}
+      onClick={() => board.switchRule()}
+      text={isWhole ? "Take the rule out" : "Put the rule back"}
+    />
   );
 }
