@@ -90,7 +90,7 @@ export interface Link {
   readonly t: number;
 }
 
-/** Marks an order that was given for another protocol or size, and that the link's own cluster can't follow as it is. */
+/** Marks an order for another protocol or size, which the link's own cluster can't follow as it is. */
 const ELSEWHERE = "elsewhere ";
 
 /** Returns text such as `protocol=pbft&f=1&seed=1&at=3400&do=3000.5+kill+0`. */

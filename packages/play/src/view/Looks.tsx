@@ -3,7 +3,7 @@ import { useRef } from "preact/hooks";
 import { screen } from "../screen.js";
 import { Button } from "./drawing.js";
 
-/** The end of a header: the page's own `children`, and the buttons for its looks. A narrow header has them in a menu. */
+/** The end of a header: `children`, and the buttons for the page's looks. A narrow header has them in a menu. */
 export function Looks({ children }: { readonly children?: ComponentChildren }) {
   const menu = useRef<HTMLDialogElement>(null);
   const { isNarrow, isProjected } = screen;
