@@ -2,7 +2,8 @@
 //   bft new node cometbft.ts
 //   bft up --node ./cosmos.mjs --app simd
 //   bft test --node ./cosmos.mjs --app simd
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import cometbft, { configure, engineFor, flagsOf } from "./cometbft.ts";
 
 const DENOM = "stake";
@@ -26,6 +27,22 @@ export default {
   sample: undefined,
   wipe: { ...cometbft.wipe, keeps: ["config", "keyring-test"] },
   hasSnapshot: (node) => readdirSync(`${node.dir}/data/snapshots`).some((name) => /^\d+$/.test(name)),
+
+  /** Chains print their versions in many ways, but each one's CometBFT writes its own into a new config.toml. */
+  async checkApp(app, run) {
+    const home = mkdtempSync(`${tmpdir()}/bft-version-`);
+    try {
+      await run(app, "init", "probe", ...CHAIN, "--home", home);
+      const read = (name) => readFileSync(`${home}/config/${name}`, "utf8");
+      const version = /^version = "(v?\d+\.\d+\..*)"/m.exec(read("config.toml"))?.[1];
+      const fits = version ? cometbft.program.accepts.test(version) : read("genesis.json").includes("vote_extensions");
+      if (fits) return;
+      const needed = "bft needs 0.38 to 0.40, as in the Cosmos SDK from 0.50 on";
+      throw new Error(`${app} has the wrong version of CometBFT (${version ?? "0.37 or older"}); ${needed}`);
+    } finally {
+      rmSync(home, { recursive: true });
+    }
+  },
 
   async setUp({ replicas, app, run }) {
     const [first, ...others] = replicas;

@@ -14,7 +14,7 @@ import {
 } from "@bft/replica";
 import { inodeOf, NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
 import { layoutOf, portCount } from "./layout.js";
-import { loadSystem, requireProgram, runUnlessAborted } from "./system.js";
+import { loadSystem, requireApp, requireProgram, runUnlessAborted } from "./system.js";
 
 /** What the user chooses about a new cluster of nodes. */
 export interface NodesOptions extends Staked {
@@ -40,6 +40,7 @@ export async function createNodes(
   if (count > NODES_MAX)
     throw refuse(`bft runs at most ${NODES_MAX} nodes, but this cluster needs ${count}; choose a smaller one`);
   await requireProgram(system);
+  await requireApp(system, app);
   const [basePort = 0] = await freePorts(portCount(count, wiring));
   const config: NodesConfig = {
     version: VERSION_WITH_NODES,

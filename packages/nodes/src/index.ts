@@ -10,6 +10,6 @@ export { GUARDED } from "./process-groups.js";
 export { UNUSED_RELAYS } from "./supervisor/relays.js";
 export type { LieOutcome } from "./supervisor/tell-lie.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
-export { loadSystem, NODE_NAMES, requireOtherProgram, requireProgram } from "./system.js";
+export { loadSystem, NODE_NAMES, requireApp, requireOtherProgram, requireProgram } from "./system.js";
 export { mainGroup, type NodesReading, type NodesView, type NodeView } from "./view.js";
 export { missingStake } from "./voters.js";

@@ -33,6 +33,11 @@ export interface NodeSystem {
   /** Allows `bft restart --wipe`. */
   readonly wipe?: Wiping;
 
+  /**
+   * Throws if a value of `--app` doesn't fit, for example because of its version. Runs before bft changes anything.
+   * Without the field `program`, it gets the values of `--program` too.
+   */
+  checkApp?(app: string, run: Cluster["run"]): void | Promise<void>;
   /** Writes keys and configuration into the folders of `cluster.replicas`. Runs once, for a new cluster. */
   setUp?(cluster: Cluster): void | Promise<void>;
   /** Creates tables or streams after the first start. bft calls it until it has succeeded once. */

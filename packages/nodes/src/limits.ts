@@ -2,6 +2,7 @@ import { bft } from "@bft/basics/commands";
 import { orNull } from "@bft/basics/errors";
 import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
+import { whyOtherEngine } from "./engine-version.js";
 import type { Cluster, NodeSystem } from "./interface.js";
 import { whyNoPowerFailure } from "./power-self-test.js";
 import { whyNoSlowDisk } from "./slow-disk.js";
@@ -23,8 +24,10 @@ export function whyNoAppLies(system: NodeSystem, layout: Cluster): string | null
   if (!node || !validatorAddress || !lastDecision) return `the file for ${title} has no relay for ABCI; ${see}`;
   const engine = orNull(() => system.commands({ ...node, relayPort: 0 }, layout))?.at(-1);
   const [program = ""] = engine?.words ?? [];
-  if (engine?.relayTo !== undefined)
-    return program.includes("/") || canRun(program) ? null : `a lying validator needs the program ${program} in the PATH`;
+  if (engine?.relayTo !== undefined) {
+    if (!program.includes("/") && !canRun(program)) return `a lying validator needs the program ${program} in the PATH`;
+    return whyOtherEngine(orNull(() => system.commands(node, layout))?.at(-1)?.words[0] ?? program, program);
+  }
   if (!engine?.words.includes("--proxy_app") || !engine.words.includes(layout.app))
     return `commands() in the file for ${title} doesn't use relayPort; ${see}`;
   const instead = "--app 'abci-cli kvstore --address $ABCI_ADDRESS', or your own application";

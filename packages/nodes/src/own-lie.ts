@@ -55,7 +55,8 @@ export function loadOwnLie(file: string, name = file): AppLie {
   return {
     name,
     summary: "your own lie",
-    lacks: "the file has changed nothing, or its result was too large",
+    lacks:
+      own.proposal || own.commit ? "the file has changed nothing" : "the file has changed nothing, or its result was too large",
     ...(own.proposal && { proposal: [variantOf<readonly Buffer[]>(own, "proposal", v.array(bytes))] }),
     ...(own.commit && { commit: [variantOf(own, "commit", commit)] }),
     ...(own.extension && { extension: [variantOf(own, "extension", bytes)] }),

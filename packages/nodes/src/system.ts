@@ -30,7 +30,7 @@ const systemSchema = v.strictObject({
   program: v.optional(
     v.strictObject({ version: v.pipe(v.array(v.string()), v.nonEmpty()), accepts: v.instance(RegExp), advice: v.string() }),
   ),
-  ...v.entriesFromList(["load", "query", "setUpRunning"], v.optional(v.function())),
+  ...v.entriesFromList(["load", "query", "setUpRunning", "checkApp"], v.optional(v.function())),
   defaultApp: v.optional(v.string()),
   failure: v.optional(v.instance(RegExp)),
   cannotStart: v.optional(v.array(v.strictObject({ line: v.instance(RegExp), why: v.string() }))),
@@ -99,10 +99,23 @@ export async function requireProgram({ title, wiring, program }: NodeSystem): Pr
   throw new ClusterError("no-program", `${version[0]} has the wrong version (${found}); ${advice}`);
 }
 
+/** Throws if the node's file refuses this value of `--app`. */
+export async function requireApp(system: NodeSystem, app = system.defaultApp): Promise<void> {
+  try {
+    if (app !== undefined) await system.checkApp?.(app, runProgram);
+  } catch (error) {
+    throw new ClusterError("no-program", oneLine(reasonOf(error)), { cause: error });
+  }
+}
+
 export function canRun(path: string): boolean {
+  return fileOfProgram(path) !== null;
+}
+
+export function fileOfProgram(path: string): string | null {
   const folders = path.includes("/") ? ["."] : (process.env["PATH"] ?? "").split(delimiter);
   const isProgram = (file: string) => orNull(() => accessSync(file, constants.X_OK)) !== null && statSync(file).isFile();
-  return folders.some((folder) => isProgram(resolve(folder, path)));
+  return folders.map((folder) => resolve(folder, path)).find(isProgram) ?? null;
 }
 
 /** Throws unless `path` can take the place of the system's own program. */
@@ -111,6 +124,7 @@ export async function requireOtherProgram(system: NodeSystem, path: string): Pro
     throw new ClusterError("no-program", `${oneLine(path)} is no program that can be run; give its path, without arguments`);
   const { program } = system;
   if (program) await requireProgram({ ...system, program: { ...program, version: program.version.with(0, path) } });
+  else await requireApp(system, path);
 }
 
 /** Returns the program's standard output or, if that is empty, its standard error. */

@@ -127,6 +127,14 @@ describe("the relay on an ABCI connection", () => {
       });
     }
 
+    it("tells its handler that CometBFT takes no answer above 4 MiB", async () => {
+      const port = await relayTo(echoing(), async (_, __, bytesMax) => Buffer.from(String(bytesMax)));
+      const engine = connectHttp2(`http://127.0.0.1:${port}`);
+      closers.push(() => engine.destroy());
+      const stream = engine.request({ ":method": "POST", ":path": "/tendermint.abci.ABCI/PrepareProposal" });
+      expect(await buffer(stream.end(withPrefix("first")))).to.deep.equal(withPrefix("4194304"));
+    });
+
     it("passes on answers and errors, and changes only the call that it should", async () => {
       const engine = connectHttp2(`http://127.0.0.1:${await relayTo(echoing(), asksTwice)}`);
       closers.push(() => engine.destroy());

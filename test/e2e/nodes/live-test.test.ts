@@ -99,6 +99,15 @@ describe("bft test on real processes", function () {
     expect(read("report.xml")).to.contain(`${finding.id}.yaml"><skipped message="did not show in 3 runs`);
   });
 
+  it("counts a wipe after which a replica doesn't start, and names no deleted log", async () => {
+    describeNode(
+      `mark=${at("started")}-$(echo "$0" | cksum | tr -d " "); if [ -e $mark ]; then echo PANIC; exit 1; fi; touch $mark`,
+    );
+    const verdict = await test(1, ...NODE, ...BRIEFLY, "--faults", "wipe");
+    expect([verdict.live.faults.wipe, verdict.obstacles]).to.eql([1, []]);
+    expect(JSON.stringify(verdict)).not.to.contain("node.log");
+  });
+
   it("finds a stall while f replicas stay down", async () => {
     // Only replica 0 of the stand-in proposes.
     keep("load: 1", "kill: 0");
@@ -163,6 +172,11 @@ describe("bft test on real processes", function () {
     expect((await test(2, ...NODE, "--replay-only")).replays[0].reason).to.equal("step 2 needs --next-app");
     keep("load: 1", "byzantine: 1 ./other.ts --seed 1");
     expect((await test(2, ...NODE, "--replay-only")).replays[0].reason).to.equal("step 2 needs --behaviour ./other.ts");
+    const { error } = await test(2, ...NODE, "--behaviour", "tx-omit", "--without", "app-lie");
+    expect(error.message).to.contain("which your flags leave out");
+    expect((await test(2, ...NODE, ...BRIEFLY, "--behaviour", "tx-omit")).live.whyNot.kill).to.equal("left out by your flags");
+    describeNode(":", 'checkApp() { throw new Error("it is too old"); }');
+    expect(await refusal(...NODE)).to.equal("it is too old");
     describeNode(":", "load: undefined");
     expect(await refusal(...NODE)).to.contain("has no load()");
   });

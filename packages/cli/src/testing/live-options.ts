@@ -5,7 +5,7 @@ import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { isAppLie } from "@bft/cluster/running/nodes/limits";
 import { faultyStake, isCustomModule, readStakes, without } from "@bft/core";
 import { faultyStakeFor, requireLog } from "@bft/core/protocols";
-import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
+import { loadSystem, requireApp, requireOtherProgram, requireProgram } from "@bft/nodes";
 import { APP_LIES, loadOwnLie } from "@bft/nodes/faults";
 import type { LiveOptions } from "@bft/testing/live/choices";
 import type { LiveSize, LiveSystem } from "@bft/testing/live/system";
@@ -30,19 +30,27 @@ export async function liveOptionsOf(system: LiveSystem, flags: LiveFlagValues): 
   if (flags["power-failures"]) requested.push("power-failure");
   if (flags["restart-parts"]) requested.push("kill-engine", "kill-app");
   const unwanted = faultsNamed(flags.without).flatMap((name) => (name === "lie" ? [name, "app-lie" as const] : name));
-  const faults = without(flags.faults ? requested : FAULT_NAMES, ...unwanted);
+  const faults = without(allowedBy(flags, requested), ...unwanted);
+  if (flags.behaviour !== undefined) requireAppLie(flags.behaviour, faults);
   if (faults.length === 0) throw misuse("no fault is left; name more with --faults, or fewer with --without");
   allowCustomModules();
-  if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
+  if ("node" in system) await requireUsable(system, flags.load !== undefined);
   else asMisuse(() => requireLog(checkedProtocol(system.protocol)));
   const size = sizeIn(flags, system);
   const { "next-app": app, "next-program": program, within = null } = flags;
   if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
+  if ("node" in system && app) await requireApp(loadSystem(system.node), app);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
   const { invariant, behaviour: lie } = flags;
-  if (lie !== undefined) requireAppLie(lie, faults);
   const own = { ...(invariant !== undefined && { invariant }), ...(lie !== undefined && { lie }) };
   return { setup: { system, size, load: loadOptionsIn(flags), upgrade, withinMs: within, ...own }, faults, requested };
+}
+
+/** Without `--faults`, `--behaviour` leaves only its lie, and what other flags ask for. */
+function allowedBy(flags: LiveFlagValues, requested: readonly FaultName[]): readonly FaultName[] {
+  if (flags.faults) return requested;
+  if (flags.behaviour === undefined) return FAULT_NAMES;
+  return (flags["next-app"] ?? flags["next-program"]) ? ["app-lie", "upgrade", ...requested] : ["app-lie", ...requested];
 }
 
 function requireAppLie(lie: string, faults: readonly FaultName[]): void {
@@ -54,13 +62,14 @@ function requireAppLie(lie: string, faults: readonly FaultName[]): void {
   if (isCustomModule(lie)) loadOwnLie(lie);
 }
 
-async function requireUsable(node: string, hasCommand: boolean): Promise<void> {
+async function requireUsable({ node, app }: Extract<LiveSystem, { node: string }>, hasCommand: boolean): Promise<void> {
   const system = loadSystem(node);
   if (system.submit === undefined)
     throw misuse(`${node} has no submit(), so no request can get through; see ${manualPage("node-files")}`);
   if (!hasCommand && (system.load ?? system.sample) === undefined)
     throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("node-tests-reference")})`);
   await requireProgram(system);
+  await requireApp(system, app);
 }
 
 function faultsNamed(lists: readonly string[] | undefined): readonly FaultName[] {

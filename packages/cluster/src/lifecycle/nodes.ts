@@ -10,6 +10,7 @@ import {
   loadSystem,
   type NodeCluster,
   nodesIn,
+  requireApp,
   requireProgram,
   sourceOf,
 } from "@bft/nodes";
@@ -71,4 +72,5 @@ async function refuseIfOther({ node, app, faults, stakes }: UpRequest, { dir, co
   if (system.wiring !== config.wiring || system.tolerates !== config.tolerates)
     throw refuse("node", `was created with the wiring "${config.wiring}", and tolerates ${config.tolerates}`);
   await requireProgram(system);
+  await requireApp(system, config.app);
 }

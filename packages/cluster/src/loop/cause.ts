@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from "node:util";
 import { type Crash, crashIn } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
 
@@ -27,8 +28,25 @@ export function hidesCause(failure: string): boolean {
   return ENDED.test(failure) || LOST_APPLICATION.test(failure);
 }
 
+/** Which of a node's programs has failed, or null if the failure doesn't tell. */
+export function programIn(failure: string): string | null {
+  if (LOST_APPLICATION.test(failure) || failure.startsWith("recovered from panic: ")) return "the application";
+  return ENDED.test(failure) ? failure.replace(ENDED, "") : null;
+}
+
+/** A crash, with the file and line of its innermost call if the log has those. */
+export type LocatedCrash = Crash & Readonly<{ place?: string | undefined }>;
+
+/** The file and line of a failure, or null. CometBFT logs a panic of a built-in application as `stack`. */
+export function placeOf(failure: string, log: string): string | null {
+  if (wrongHashIn(failure) !== null) return null;
+  if (!failure.startsWith("CONSENSUS FAILURE")) return causeOf(failure, log)?.place ?? null;
+  const stack = /CONSENSUS FAILURE.*?\bstack\W+(.*(?:\n.*){0,40})/.exec(stripVTControlCharacters(log))?.[1] ?? "";
+  return firstCrashIn(ownLines(["panic: ", stack.replaceAll("\\n", "\n").replaceAll("\\t", "\t")]))?.place ?? null;
+}
+
 /** The error behind a node's failure. Null if the log adds nothing to it. */
-export function causeOf(failure: string, log: string): Crash | null {
+export function causeOf(failure: string, log: string): LocatedCrash | null {
   const [, signal, lastLine] = ENDED.exec(failure) ?? [];
   // The failure has shortened hashes and long lines.
   const [quote = ""] = (lastLine ?? failure).split("…");
@@ -62,15 +80,28 @@ function ownLines(lines: readonly string[]): readonly string[] {
 }
 
 /** A later run of the node can have another panic. */
-function firstCrashIn(lines: readonly string[]): Crash | null {
+function firstCrashIn(lines: readonly string[]): LocatedCrash | null {
   const [, second] = lines.flatMap((line, index) => (PANIC.test(line) ? index : []));
-  return crashIn(lines.slice(0, second));
+  return locatedCrashIn(lines.slice(0, second));
 }
 
 /** A program can log an exception and survive it. Then a later complaint is why it has ended. */
-function lastCrashIn(lines: readonly string[]): Crash | null {
-  const crash = crashIn(lines);
+function lastCrashIn(lines: readonly string[]): LocatedCrash | null {
+  const crash = locatedCrashIn(lines);
   const last = lines.findLast((line) => !TRAILER.test(line)) ?? "";
   if (crash === null || crash.error.includes(last) || last.includes(crash.error)) return crash;
   return /fatal|assert|abort|fail/i.test(last) ? { ...crash, error: `${crash.error}, and then ${last}` } : crash;
+}
+
+/** Python prints the innermost call last, before the error. In Go, the calls that handle the panic come first. */
+function locatedCrashIn(lines: readonly string[]): LocatedCrash | null {
+  const crash = crashIn(lines);
+  if (crash === null) return null;
+  const [call = ""] = crash.calls;
+  const ofPython = lines.findLast((line) => line.startsWith('  File "') && line.endsWith(call));
+  if (ofPython !== undefined) return { ...crash, place: ofPython.replace(/^ {2}File "(.*)", line (\d+).*/, "$1:$2") };
+  const at = lines.findLastIndex((line) => line.startsWith(crash.error) || line.includes("panicked at "));
+  const isFrame = (line: string) => /^\s|panicked at /.test(line) && (!PANIC.test(crash.error) || line.includes(call));
+  const frames = lines.slice(Math.max(0, at)).filter(isFrame);
+  return { ...crash, place: frames.flatMap((line) => /(?<![^\s(])[^\s(]+\.\w+:\d+/.exec(line)?.[0] ?? [])[0] };
 }

@@ -68,7 +68,7 @@ export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | n
   if (last === undefined) return null;
   const broken = brokenIn(last);
   const certain = broken.find(({ name, mightRecover }) => name !== "liveness" && !mightRecover) ?? lostIn(looks);
-  if (certain !== undefined) return violatedBy(certain, broken);
+  if (certain !== undefined) return violatedBy(certain, broken, certain.name === "honest-proposals" ? haltIn(last) : null);
   const doubt = doubtIn(last);
   if (doubt === null) return { kind: "holds" };
 
@@ -103,10 +103,22 @@ function brokenIn({ checks }: Look): readonly CheckLine[] {
 }
 
 /** A crash beside a worse harm can be its cause. */
-function violatedBy({ name, why, verbatim, replicas, seq }: CheckLine, broken: readonly CheckLine[] = []): Ruling {
+function violatedBy(
+  { name, why, verbatim, replicas, seq }: CheckLine,
+  broken: readonly CheckLine[] = [],
+  effect: string | null = null,
+): Ruling {
   const crash = broken.find((each) => each.name === "broke" && name !== "broke");
-  const what = truthy([why, crash?.why]).join("; also, ");
+  const what = truthy([why, crash?.why, effect]).join("; also, ");
   return { kind: "violated", violation: { checker: name, what, ...(verbatim && { verbatim }), replicas, height: seq } };
+}
+
+/** One look is too short for a stall of its own, but tells what a refusal has done. */
+function haltIn(look: Look): string | null {
+  const liveness = lineOf(look, "liveness");
+  if (liveness?.verdict !== "violated") return null;
+  const hasHitAll = look.replicas.every(({ id }) => liveness.replicas.includes(id));
+  return hasHitAll ? `the chain seems to have halted: ${liveness.why}` : liveness.why;
 }
 
 /** A request is lost if a working cluster lacks it twice. */

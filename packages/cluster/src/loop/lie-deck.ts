@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
-import { fateOf, type LieOutcome } from "@bft/nodes";
+import { fateOf, fateText, type LieOutcome } from "@bft/nodes";
 import { APP_LIES, countVariants } from "@bft/nodes/faults";
 import { RATES } from "./rates.js";
 
@@ -75,10 +75,10 @@ export class LieDeck {
   }
 }
 
-/** Why this lie has tested nothing, or null. */
+/** Why this lie is not known to have reached an honest application, or null. */
 export function whyNoFault({ lie, told, whyNot, obstacle }: LieOutcome): string | null {
   if (told === null) return `${lie} had no chance: ${whyNot}`;
-  return fateOf(told) === "unanswered" && obstacle === null ? `${lie} was neither refused nor decided` : null;
+  return fateOf(told) === "unanswered" ? `${lie} was neither refused nor decided: ${obstacle ?? fateText(told)}` : null;
 }
 
 function leastBy<Item>(items: readonly Item[], measure: (item: Item) => number): readonly Item[] {

@@ -62,6 +62,8 @@ export class Player {
   readonly lies: ToldLie[] = [];
   /** How each liar had failed before it was wiped. No verdict covers these failures. */
   readonly liarFailures: string[] = [];
+  /** The false proposals that an honest CometBFT has refused before its application saw them. */
+  invalidBlocks = 0;
   #deck = new LieDeck();
   /** Whether the latest lie has left a cluster in which further faults would only hide the cause. */
   #hasLieHalted = false;
@@ -70,6 +72,8 @@ export class Player {
   readonly #untold = new Set<number>();
   /** The names of each power failure before which no request has got through. */
   readonly #idlePowerFailures: (readonly FaultName[])[] = [];
+  /** The lies after which the cluster stopped working, but which no honest replica is known to have got. */
+  readonly #unansweredLies: FaultName[] = [];
   readonly #cluster: RunningCluster;
   readonly #load: Load;
   readonly #limits: Limits;
@@ -94,10 +98,12 @@ export class Player {
   /**
    * A pass says little about a power failure without new writes, so it counts as a kill. But it can still damage the
    * files that a node rewrites at its start, so it counts in full in a run with a violation.
+   * Likewise, only a violation shows that an unanswered lie has done more than end its own liar.
    */
   get caused(): readonly FaultName[] {
     const isViolated = this.ruling.kind === "violated";
-    return [...this.#caused, ...this.#idlePowerFailures.flatMap((names) => (isViolated ? names : ["kill" as const]))];
+    const powerFailures = this.#idlePowerFailures.flatMap((names) => (isViolated ? names : ["kill" as const]));
+    return [...this.#caused, ...powerFailures, ...(isViolated ? this.#unansweredLies : [])];
   }
 
   /** Once `isOver`, it causes no further fault, but still repairs and checks. It tries to cause at least one. */
@@ -118,12 +124,12 @@ export class Player {
     const played: Move[] = [];
     this.#hasLieHalted = false;
     for (const [index, move] of moves.entries()) {
-      const lies = this.lies.length;
       // The liar counts against f, and a node that catches up from it doesn't verify its false vote.
       if (tellsLie(moves[index - 1] ?? []) && !tellsLie(move))
         await this.play([{ kind: "byzantine", replicas: this.inEffect.lying, behaviour: null }]);
       const steps = await this.#playMove(move);
-      if (tellsLie(move) ? this.lies.length > lies : steps.length > 0) played.push(steps);
+      // A lie that has had no chance stays too, because its liar goes on trying.
+      if (steps.length > 0) played.push(steps);
       if (this.#hasLieHalted || (isOver() && this.caused.length > 0)) break;
     }
     this.plan.episodes.push({ moves: played, stayDown });
@@ -279,7 +285,9 @@ export class Player {
     for (const each of outcome !== null && "lies" in outcome ? outcome.lies : []) {
       this.#deck.note(each);
       if (each.told !== null) this.lies.push(each.told);
+      this.invalidBlocks += each.invalidBlocks ?? 0;
       const whyNot = whyNoFault(each);
+      if (whyNot !== null && each.told !== null && each.obstacle !== null) this.#unansweredLies.push("app-lie");
       if (whyNot === null) {
         this.#caused.push("app-lie");
         this.refusals.delete("app-lie");
@@ -304,6 +312,14 @@ export class Player {
     if (!this.#caused.includes("lie")) this.refusals.set("lie", "no liar had a chance to tell its lie");
   }
 
+  /** A twin counts once an honest replica has seen both signatures. */
+  async #signTwice(fault: FaultOf<"byzantine">): Promise<void> {
+    const outcome = await this.#cluster.cause<"byzantine">(fault);
+    if (outcome === null || "lies" in outcome) return;
+    if (outcome.evidence.length > 0 || outcome.fork !== null) this.#caused.push("lie");
+    else this.refusals.set("lie", `a validator got a twin, but no block has evidence of it: ${outcome.whyNot}`);
+  }
+
   async #cause(fault: Fault): Promise<boolean> {
     const names = namesOf(fault, this.inEffect, this.#cluster.quorums.replicas);
     try {
@@ -322,8 +338,8 @@ export class Player {
         this.#caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
       } else if (fault.kind === "byzantine" && names.includes("app-lie")) {
         await this.#tellLie(fault);
-      } else if (fault.kind === "byzantine" && names.includes("lie") && !this.#cluster.facts.hasNodes) {
-        await this.#setLie(fault);
+      } else if (fault.kind === "byzantine" && names.includes("lie")) {
+        await (this.#cluster.facts.hasNodes ? this.#signTwice(fault) : this.#setLie(fault));
       } else {
         await this.#cluster.cause(fault);
         this.#caused.push(...names);
@@ -331,7 +347,9 @@ export class Player {
       return true;
     } catch (error) {
       if (!(error instanceof ClusterError || error instanceof CliError)) throw error;
-      for (const name of names) this.refusals.set(name, error.message);
+      // A restart has happened even if the replica doesn't survive it.
+      if (fault.kind === "restart" && error.code === "start-failed") this.#caused.push(...names);
+      else for (const name of names) this.refusals.set(name, error.message);
       if (fault.kind === "restart" && fault.tracksWrites) this.refusals.set("power-failure", error.message);
       // A replica has ended by itself, or cannot start. The next check says why.
       return error.code === "start-failed" || (error.code === "not-running" && fault.kind === "kill");

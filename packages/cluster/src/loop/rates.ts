@@ -45,6 +45,8 @@ export const RATES = {
   episodesPerLongRun: [1_000, 1_000],
   /** After this share of the budget, each new cluster lives on. */
   youngClusters: 0.25,
+  /** After this share of the budget, a test that has had no `lie` yet causes one, on whatever cluster it has. */
+  lieIsDue: 0.6,
   movesPerEpisode: [2, 7],
   /** A fault that has not come yet has so many times its weight, so that a short search tries most of them. */
   untried: 3,

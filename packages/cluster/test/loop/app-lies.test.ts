@@ -5,6 +5,7 @@ import { APP_LIES, countVariants } from "@bft/nodes/faults";
 import { expect } from "chai";
 import { drawPlan } from "../../src/loop/draw.js";
 import { LieDeck, whyNoFault } from "../../src/loop/lie-deck.js";
+import { drawLongPlan, withLieFirst } from "../../src/loop/lifetime.js";
 import { smallerPlans } from "../../src/loop/shrink.js";
 import { type Move, tellsLie } from "../../src/loop/steps.js";
 
@@ -36,11 +37,23 @@ describe("the choice of lies to the application", () => {
 });
 
 describe("a lie that no honest validator has answered", () => {
-  const told = { block: "lacks it", acceptedBy: [], refusedBy: [], droppedBy: [] };
+  it("is no fault, and names the version as a cause if CometBFT has refused the block", () => {
+    const told = { part: "proposal", block: "lacks it", wasInvalid: true, acceptedBy: [], refusedBy: [], droppedBy: [] };
+    expect(whyNoFault({ lie: "tx-omit", told, obstacle: null })).to.match(/^tx-omit was neither refused nor decided: .*version/);
+  });
+});
 
-  it("counts as a fault only if the chain has stopped working", () => {
-    expect(whyNoFault({ lie: "tx-omit", told, obstacle: null })).to.equal("tx-omit was neither refused nor decided");
-    expect(whyNoFault({ lie: "tx-omit", told, obstacle: "replica 0 has failed" })).to.equal(null);
+describe("a double signature that is due", () => {
+  const choices = { system: byzantineQuorums(4, 1), faults: ["wipe", "kill"], lies: ["equivocate"], upgrade: {} } as const;
+
+  it("comes from the one replica that the plan makes faulty for good", () => {
+    for (const seed of range(20)) {
+      const plan = drawLongPlan(seed, choices);
+      const { episodes, loadSeed } = withLieFirst(seed, choices, plan.episodes.slice(0, 30));
+      const lasting = episodes.flatMap(({ moves }) => moves.flat()).filter((step) => step.kind === "byzantine" || "wipe" in step);
+      const faulty = [...lasting.flatMap((step) => step.replicas), ...episodes.flatMap(({ stayDown }) => stayDown)];
+      expect([lasting[0]?.kind, new Set(faulty).size, loadSeed]).to.deep.equal(["byzantine", 1, plan.loadSeed]);
+    }
   });
 });
 

@@ -30,6 +30,17 @@ function ruled(lookAt: (index: number) => Look): string {
   return "none";
 }
 
+describe("a refusal of an honest proposal", () => {
+  it("says whether the chain has halted", () => {
+    const refusal = violated(line("honest-proposals", ""), "refused");
+    const rulings = [live, violated(live, "no block", { replicas: [0, 1] })].map((each) => rulingOn([look([refusal, each])], 1));
+    expect(rulings.map((each) => each?.kind === "violated" && each.violation.what)).to.deep.equal([
+      "refused",
+      "refused; also, the chain seems to have halted: no block",
+    ]);
+  });
+});
+
 describe("a stall of all replicas", () => {
   /** What the finding says after its duration. Replicas 0 and 1 run, and replica 2 is down. */
   function namedWith(...ballots: readonly Ballot[]): string {

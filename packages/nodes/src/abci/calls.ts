@@ -11,8 +11,9 @@ export type AskApplication = (request: Buffer) => Promise<Buffer | null>;
 /**
  * Answers one request of the engine. It can ask the application once, several times or never. To keep the order of the
  * requests, it must ask for the first time before it awaits anything. Null passes the application's first answer on.
+ * @param answerBytesMax the transport's own limit, if it has one
  */
-export type CallHandler = (request: Buffer, ask: AskApplication) => Promise<Buffer | null>;
+export type CallHandler = (request: Buffer, ask: AskApplication, answerBytesMax?: number) => Promise<Buffer | null>;
 
 /** What stands between an engine and its application. */
 export type CallHandlers = Readonly<Record<AbciMethod, CallHandler>>;
@@ -23,6 +24,7 @@ export interface CallTransport<Reply> {
   send(request: Buffer | null): Promise<Reply>;
   answerIn(reply: Reply): Buffer | null;
   replyWith(answer: Buffer): Reply;
+  readonly answerBytesMax?: number;
 }
 
 /** If the handler throws, for example at a malformed message, the engine gets the application's own reply. */
@@ -33,6 +35,6 @@ export async function handleCall<Reply>(handler: CallHandler, request: Buffer, t
     replies.push(reply);
     return transport.answerIn(await reply);
   }
-  const answer = await handler(request, ask).catch(() => null);
+  const answer = await handler(request, ask, transport.answerBytesMax).catch(() => null);
   return answer === null ? (replies[0] ?? transport.send(null)) : transport.replyWith(answer);
 }

@@ -9,6 +9,8 @@ import { type AbciMethod, METHODS } from "./messages.js";
 
 /** A message follows one byte that says whether it is compressed, and four bytes with its length. */
 const PREFIX_BYTES = 5;
+/** CometBFT's client keeps gRPC's default limit, and its node ends at a larger answer (abci/client/grpc_client.go). */
+const ANSWER_BYTES_MAX = 4 << 20;
 const SESSION = { maxSessionMemory: (2 * MESSAGE_BYTES_MAX) >> 20 };
 
 /** An error has no trailers, because its status is among the headers. */
@@ -32,7 +34,8 @@ async function relayCall(stream: ServerHttp2Stream, head: IncomingHttpHeaders, a
   const request = messageIn(body);
   const send = (other: Buffer | null) => exchange(app, head, other === null ? body : withPrefix(other));
   const isHandled = request !== null && Object.hasOwn(METHODS, method);
-  const reply = isHandled ? handleCall(handlers[method as AbciMethod], request, { send, answerIn, replyWith }) : send(null);
+  const transport = { send, answerIn, replyWith, answerBytesMax: ANSWER_BYTES_MAX };
+  const reply = isHandled ? handleCall(handlers[method as AbciMethod], request, transport) : send(null);
   respond(stream, await reply);
 }
 

@@ -1,3 +1,4 @@
+import { counted } from "@bft/basics/format";
 import { encodeCommit, sizeOfProposal } from "../abci/messages.js";
 import type { ExtendedCommit } from "../interface.js";
 import { type AppLie, areSame, type Falsehood, falsify, isAmong, type Scene } from "./lie.js";
@@ -22,7 +23,9 @@ export interface ProposalTurn {
   readonly bytesMax: number;
   /** The commit that the application has got. */
   readonly commit: ExtendedCommit;
-  /** The same commit with the liar's false extension, if that is signed. */
+  /** The commit as the engine has it, if that can differ: `commit` lacks a vote with the liar's false extension. */
+  readonly signed?: ExtendedCommit;
+  /** The signed commit, if the present lie has falsified that extension. */
   readonly tainted: FalseCommit | null;
   /** What the application proposes for another commit. Null if it gives no answer. */
   prepareWith(commit: ExtendedCommit): Promise<Txs | null>;
@@ -35,20 +38,41 @@ export type FalseProposal = Falsehood<Txs> & Readonly<{ seed: number; isExact: b
 
 /** Returns why the lie has no chance, if it has none. */
 export async function falseProposal(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
-  const isUsable = (txs: Txs) => !areSame(txs, turn.honest) && sizeOfProposal(txs) <= turn.bytesMax;
   const injected = lie.commit || lie.smuggles ? await withFalseCommit(lie, turn) : lie.lacks;
   const first = typeof injected === "string" ? null : injected;
-  const changed = falsify(lie.proposal ?? [], first?.value ?? turn.honest, isUsable, turn);
+  const truth = first?.value ?? (lie.proposal ? await trueProposal(lie, turn) : turn.honest);
+  let tooLarge: string | null = null;
+  function isUsable(txs: Txs): boolean {
+    const size = sizeOfProposal(txs);
+    if (size <= turn.bytesMax) return !areSame(txs, turn.honest) && (first !== null || !areSame(txs, truth));
+    tooLarge = `its proposal of ${counted(size, "byte")} was too large; CometBFT takes at most ${counted(turn.bytesMax, "byte")} here`;
+    return false;
+  }
+  const changed = falsify(lie.proposal ?? [], truth, isUsable, turn);
   if (changed !== null) return { ...changed, isExact: true };
-  return first === null || isUsable(first.value) ? injected : "the false commit did not fit into the block";
+  if (first !== null && isUsable(first.value)) return first;
+  return tooLarge ?? (first === null ? injected : "the false commit has not changed the proposal");
+}
+
+/** A lie that signs a false extension builds on that vote. Without it, the others could refuse the wrong thing. */
+function trueCommit(lie: AppLie, { commit, signed = commit }: ProposalTurn): ExtendedCommit {
+  return lie.extension ? signed : commit;
+}
+
+async function trueProposal(lie: AppLie, turn: ProposalTurn): Promise<Txs> {
+  const { honest, commit, scene } = turn;
+  const truth = trueCommit(lie, turn);
+  if (truth === commit || honest.every((tx) => isAmong(tx, scene.mempool))) return honest;
+  return spliced(honest, commit, truth) ?? (await turn.prepareWith(truth)) ?? honest;
 }
 
 async function withFalseCommit(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
   const { honest, commit, scene } = turn;
   const injects = (txs: Txs) => txs.some((tx) => !isAmong(tx, scene.mempool));
   if (!injects(honest)) return "its application adds no transaction of its own, and so injects no commit";
-  const differs = (other: ExtendedCommit) => !encodeCommit(other).equals(encodeCommit(commit));
-  const falsehood = lie.smuggles ? turn.tainted : falsify(lie.commit ?? [], commit, differs, turn);
+  const truth = trueCommit(lie, turn);
+  const differs = (other: ExtendedCommit) => !encodeCommit(other).equals(encodeCommit(truth));
+  const falsehood = lie.smuggles ? turn.tainted : falsify(lie.commit ?? [], truth, differs, turn);
   if (falsehood === null) return lie.smuggles ? "the commit had no false vote of its own" : "the lie has changed no vote";
 
   const { value, seed } = falsehood;

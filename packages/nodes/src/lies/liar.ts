@@ -74,7 +74,7 @@ export class Liar {
       if (answer !== null) this.memory.noteCheck(abci.checkedTransactionIn(request), abci.isRefusal(answer));
       return null;
     },
-    PrepareProposal: (request, ask) => this.#prepare(request, ask),
+    PrepareProposal: (request, ask, answerBytesMax) => this.#prepare(request, ask, answerBytesMax),
     ProcessProposal: async (request, ask) => {
       if (this.#open.some((open) => this.#isProposalOf(open, abci.readBlock(request)))) return abci.ACCEPTANCE;
       return ask(request).then(() => null);
@@ -93,9 +93,9 @@ export class Liar {
     },
   };
 
-  async #prepare(request: Buffer, ask: AskApplication): Promise<Buffer | null> {
+  async #prepare(request: Buffer, ask: AskApplication, answerBytesMax = Number.POSITIVE_INFINITY): Promise<Buffer | null> {
     const { order, memory } = this;
-    const { height, mempool, bytesMax, commit: signed } = abci.readPrepareProposal(request);
+    const { height, mempool, bytesMax: blockBytesMax, commit: signed } = abci.readPrepareProposal(request);
     const { commit, tainted } = this.#withoutOwnLie(signed, height - 1);
     const answer = await ask(commit === signed ? request : abci.withCommit(request, commit));
     const scene = memory.sceneOf({ height, address: this.#world.address, mempool });
@@ -106,7 +106,8 @@ export class Liar {
     if (order === null || partOf(order.lie) !== "proposal") return null;
 
     const prepareWith = (other: ExtendedCommit) => ask(abci.withCommit(request, other)).then((it) => it && abci.proposalIn(it));
-    const turn = { scene, seed: seedOf(order), honest, bytesMax, commit, tainted, prepareWith };
+    const bytesMax = Math.min(blockBytesMax, answerBytesMax);
+    const turn = { scene, seed: seedOf(order), honest, bytesMax, commit, signed, tainted, prepareWith };
     const falsehood = await falseProposal(order.lie, turn).catch(failureText);
     if (typeof falsehood === "string") return miss(order, falsehood);
     const { value: txs, text: change, seed, isExact } = falsehood;

@@ -3,7 +3,7 @@ import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
 import { encodeField } from "../abci/protobuf.js";
 import type { Falsehood } from "./lie.js";
-import { isText, type Piece, piecesOf } from "./structure.js";
+import { isText, type Piece, piecesOf, withField } from "./structure.js";
 
 /** A small change of real bytes. Its text lacks only its object, as in "flipped a bit in". Null if it doesn't apply. */
 export type Mutation = (bytes: Buffer, random: Random) => Falsehood<Buffer> | null;
@@ -37,7 +37,7 @@ export const flipBit: Mutation = (bytes, random) => {
 
 /** Makes the value longer, but keeps its meaning for a lenient decoder. */
 export function padded(bytes: Buffer, size: number): Buffer {
-  if (!isText(bytes)) return Buffer.concat([bytes, encodeField(UNKNOWN_FIELD, Buffer.alloc(size, "x"))]);
+  if (!isText(bytes)) return withField(bytes, encodeField(UNKNOWN_FIELD, Buffer.alloc(size, "x")));
   return Buffer.concat([bytes, Buffer.alloc(size, " ")]);
 }
 

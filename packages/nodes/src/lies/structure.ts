@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { encodeField, fieldsOf, NO_BYTES } from "../abci/protobuf.js";
+import { bytesAt, encodeField, fieldsOf, NO_BYTES, withValues } from "../abci/protobuf.js";
 
 // Random bytes seldom get past a parser, but a small change that keeps the format does. So these functions guess the
 // format of an application's bytes: JSON or Protocol Buffers, perhaps after a short marker, or else words. A wrong
@@ -81,32 +81,70 @@ function piecesOfMessage(message: Buffer, wrap: Wrap<Buffer>, depth: number): re
   });
 }
 
-/** JSON.stringify cannot write a number of any size, so such a number is first written as a string with this mark. */
-const NUMBER_MARK = "bft-number:";
+/** A string, a word or number, or a punctuation mark. */
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"[\]{},:]+|\S/g;
 
+/** Where an element of an array, or a key with its value, stands in a text. */
+type Member = Readonly<{ start: number; valueStart: number; end: number }>;
+
+/** Each change is made in the text, because parsing it would round large numbers, and lose spaces and escapes. */
 function piecesOfJson(bytes: Buffer, wrap: Wrap<Buffer>): readonly Piece[] {
   const isBracket = bytes[0] === 0x7b || bytes[0] === 0x5b;
-  const root: unknown = isBracket ? orNull(() => JSON.parse(bytes.toString())) : null;
-  const written = (value: unknown) => JSON.stringify(value).replace(new RegExp(`"${NUMBER_MARK}(-?\\d+)"`), "$1");
-  return piecesBelow(root, (value) => wrap(Buffer.from(written(value))), 0);
+  if (!isBracket || orNull(() => JSON.parse(bytes.toString())) === null) return [];
+  // In this encoding, each byte is one character.
+  return piecesBelow(bytes.toString("latin1"), 0, (text) => wrap(Buffer.from(text, "latin1")), 0);
 }
 
-function piecesBelow(parent: unknown, wrap: Wrap<unknown>, depth: number): readonly Piece[] {
-  if (typeof parent !== "object" || parent === null || depth > DEPTH_MAX) return [];
-  const entries = Object.entries(parent);
-  return entries.flatMap(([key, value], index) => {
-    function replacedBy(...values: readonly unknown[]): Buffer {
-      const changed = entries.toSpliced(index, 1, ...values.map((each): [string, unknown] => [key, each]));
-      return wrap(Array.isArray(parent) ? changed.map(([, each]) => each) : Object.fromEntries(changed));
-    }
-    const isNumber = typeof value === "number" || (typeof value === "string" && /^-?\d+$/.test(value));
-    const mark = typeof value === "number" ? NUMBER_MARK : "";
+/** The pieces of the array or object that begins at `at`, if one does. */
+function piecesBelow(text: string, at: number, wrap: Wrap<string>, depth: number): readonly Piece[] {
+  const isArray = text[at] === "[";
+  if (!(isArray || text[at] === "{") || depth > DEPTH_MAX) return [];
+  const members = membersAt(text, at);
+  const replaced = (from: number, to: number, other = "") => wrap(text.slice(0, from) + other + text.slice(to));
+  return members.flatMap(({ start, valueStart, end }, index) => {
+    const value = text.slice(valueStart, end);
+    const withValue = (other: string) => replaced(valueStart, end, other);
+    const quote = value.startsWith('"') ? '"' : "";
+    const next = members[index + 1];
     const piece: Piece = {
-      omitted: () => replacedBy(),
-      repeated: () => replacedBy(value, value),
-      emptied: () => replacedBy(null),
-      ...(isNumber && { withNumber: (other) => replacedBy(`${mark}${other}`) }),
+      // A member takes one of its commas along.
+      omitted: () => (next ? replaced(start, next.start) : replaced(members[index - 1]?.end ?? start, end)),
+      // A repeated key would mean the same.
+      repeated: () => withValue(isArray ? `${value},${value}` : value),
+      emptied: () => withValue("null"),
+      ...(/^-?\d|^"-?\d+"$/.test(value) && { withNumber: (other) => withValue(`${quote}${other}${quote}`) }),
     };
-    return [piece, ...piecesBelow(value, replacedBy, depth + 1)];
+    return [piece, ...piecesBelow(text, valueStart, wrap, depth + 1)];
   });
+}
+
+/** The text must be valid JSON, with an opening bracket at `open`. */
+function membersAt(text: string, open: number): readonly Member[] {
+  const members: Member[] = [];
+  let [depth, previous] = [0, ","];
+  for (const { 0: token, index } of text.slice(open + 1).matchAll(JSON_TOKEN)) {
+    const at = open + 1 + index;
+    const isClosing = token === "]" || token === "}";
+    if (depth === 0 && isClosing) break;
+    if (token !== ",") {
+      const member = depth === 0 && previous === "," ? undefined : members.pop();
+      const valueStart = depth === 0 && previous === ":" ? at : (member?.valueStart ?? at);
+      members.push({ start: member?.start ?? at, valueStart, end: at + token.length });
+    }
+    depth += Number(token === "[" || token === "{") - Number(isClosing);
+    previous = token;
+  }
+  return members;
+}
+
+/**
+ * Appends a field to a message of Protocol Buffers. The Cosmos SDK refuses unknown fields in a transaction's envelope,
+ * `TxRaw`, but skips those in its body whose number has the bit 1024. So there, the body gets the field.
+ */
+export function withField(message: Buffer, field: Buffer): Buffer {
+  const envelope = orNull(() => fieldsOf(message)) ?? [];
+  const body = bytesAt(envelope, 1);
+  const typeUrl = orNull(() => bytesAt(fieldsOf(bytesAt(fieldsOf(body), 1)), 1).toString()) ?? "";
+  const isOfSdk = /^1,2(,3)*$/.test(envelope.map(({ number }) => number).join()) && /^\/[\w.]+$/.test(typeUrl);
+  return isOfSdk ? withValues(envelope, 1, [Buffer.concat([body, field])]) : Buffer.concat([message, field]);
 }

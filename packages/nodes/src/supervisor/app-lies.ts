@@ -37,13 +37,13 @@ export type RelayedLiar = Readonly<{ liar: Liar; port: number }>;
 /** The liars on the ABCI connections of one cluster, and what the honest replicas make of their lies. */
 export class AppLies {
   readonly witness: LogWitness;
-  /** Why this cluster has no such lies, or null. */
-  readonly whyNot: string | null;
+  readonly #arePossible: boolean;
   readonly #host: Host;
   readonly #addresses: readonly string[];
   readonly #liars = new Map<number, RelayedLiar>();
   readonly #headStart: HeadStart;
   readonly #told: ToldLie[] = [];
+  #count = 0;
 
   constructor(host: Host) {
     const { system, layout, history } = host;
@@ -51,7 +51,7 @@ export class AppLies {
     this.#host = host;
     this.#headStart = new HeadStart(host);
     this.#addresses = (addressOf && orNull(() => layout.replicas.map((node) => addressOf(node, layout).toUpperCase()))) ?? [];
-    this.whyNot = whyNoAppLies(system, layout);
+    this.#arePossible = whyNoAppLies(system, layout) === null;
     const record = (fact: Fact) => host.record(fact);
     this.witness = new LogWitness({ history, addresses: this.#addresses, told: this.#told, record });
   }
@@ -104,14 +104,20 @@ export class AppLies {
     });
     const { hurt, unrefused } = this.#host.history.standing;
     return {
-      arePossible: this.whyNot === null,
+      arePossible: this.#arePossible,
       lying,
       hurt: [...hurt.values()],
       unrefused: unrefused?.isExact ? unrefused.lie : null,
     };
   }
 
+  /** The latest lies, the newest last, and the number of all. */
+  get told(): Readonly<{ latest: readonly ToldLie[]; count: number }> {
+    return { latest: this.#told, count: this.#count };
+  }
+
   #remember(told: ToldLie): void {
+    this.#count += 1;
     if (this.#told.push(told) > TOLD_MAX) this.#told.shift();
   }
 

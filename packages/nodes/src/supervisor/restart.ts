@@ -5,7 +5,7 @@ import { replaceFile } from "@bft/basics/files";
 import { whyNoRestart } from "../limits.js";
 import { requireOwnFolder } from "../own-folder.js";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";
-import { requireOtherProgram } from "../system.js";
+import { requireApp, requireOtherProgram } from "../system.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 import { requireSafeWipe, requireSource, wipe } from "./wipe.js";
@@ -70,10 +70,11 @@ export async function requireParts(node: NodeProcess): Promise<void> {
 }
 
 async function refuseIfImpossible(cluster: Supervisor, node: NodeProcess, options: RestartOptions): Promise<void> {
-  const { program = DEFAULT } = options;
+  const { program = DEFAULT, app = DEFAULT } = options;
   const why = whyNoRestart(cluster.system, cluster.replicas.length, options);
   if (why !== null) throw new ClusterError("refused", why);
   if (program !== DEFAULT) await requireOtherProgram(cluster.system, program);
+  if (app !== DEFAULT) await requireApp(cluster.system, app);
   if (options.tracksWrites) requireOwnFolder(cluster.dir, node.node.dir);
   if (!options.wipe) return;
   requireSafeWipe(cluster, node);

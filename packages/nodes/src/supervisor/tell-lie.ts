@@ -5,6 +5,7 @@ import type { Liar, LieOrder } from "../lies/liar.js";
 import type { AppLie } from "../lies/lie.js";
 import { type LieResult, resultAtEnd, resultAtObstacle, resultOf } from "../lies/outcome.js";
 import { fateText, toldText } from "../lies/told.js";
+import { whyNoAppLies } from "../limits.js";
 import { loadOwnLie } from "../own-lie.js";
 import type { NodeProcess } from "./node-process.js";
 import { restart } from "./restart.js";
@@ -26,14 +27,20 @@ const NUDGES = 2;
 /** `file` is the absolute path of a user's own lie. */
 export type LieRequest = Readonly<{ replica: number; lie: string; file: string | null; seed: number | null }>;
 
-/** What one replica's command to lie has achieved. `obstacle` says why the cluster can show no further lie now. */
-export type LieOutcome = LieResult & Readonly<{ replica: number; lie: string; wasRestarted: boolean; obstacle: string | null }>;
+/**
+ * What one replica's command to lie has achieved. `obstacle` says why the cluster
+ * can show no further lie now. `invalidBlocks` counts the false proposals that CometBFT itself has refused.
+ */
+export type LieOutcome = LieResult &
+  Readonly<{ replica: number; lie: string; wasRestarted: boolean; obstacle: string | null; invalidBlocks?: number }>;
 
 /** Makes the replica lie from now on, and waits for the fate of its first lie. */
 export async function tellLie(cluster: Supervisor, request: LieRequest, signal: AbortSignal): Promise<LieOutcome> {
   const node = cluster.replica(request.replica);
   const lie = lieOf(request);
-  if (cluster.appLies.whyNot !== null) throw new ClusterError("refused", cluster.appLies.whyNot);
+  // The user might have installed another `cometbft` since the start.
+  const never = whyNoAppLies(cluster.system, cluster.layout);
+  if (never !== null) throw new ClusterError("refused", never);
   // A node that is split for the relay can only start from existing data.
   const hasJoined = () => node.process === "running" && node.wipe === null;
   await cluster.readUntil(() => hasJoined() || troubleIn(cluster, node) !== null, JOIN_MS, signal);
@@ -55,7 +62,8 @@ export async function tellLie(cluster: Supervisor, request: LieRequest, signal: 
   const { told, whyNot } = result;
   if (told !== null) cluster.tell(`${toldText(told)}; ${fateText(told)}`, "lying");
   else cluster.tell(`the lie ${lie.name} of ${node.name} had no chance: ${whyNot}`, "warn");
-  return { replica: request.replica, lie: lie.name, wasRestarted, ...result };
+  const invalidBlocks = order.told.filter(({ wasInvalid }) => wasInvalid).length;
+  return { replica: request.replica, lie: lie.name, wasRestarted, ...result, ...(invalidBlocks > 0 && { invalidBlocks }) };
 }
 
 /** Waits until the last lie has had its effects. A node that was split for the relay then becomes one program again. */

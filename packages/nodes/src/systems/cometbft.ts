@@ -66,7 +66,7 @@ type BlockAnswer = { block_id: { hash: string }; block: { data: { txs: string[] 
 type Signature = { block_id_flag: number; validator_address: string };
 type CommitAnswer = { signed_header: { commit: { height: string; signatures: Signature[] } }; canonical: boolean };
 type TxResult = { code: number; log: string; data: string | null };
-type Committed = { check_tx: TxResult; tx_result: TxResult; height: string };
+type Committed = { check_tx: TxResult; tx_result?: TxResult; height: string };
 type Validators = { validators: { address: string; voting_power: string }[]; total: string };
 type RoundState = {
   height: string;
@@ -334,6 +334,7 @@ export default {
   async submit(node, operation) {
     const tx = transactionOf(operation);
     const { check_tx, tx_result, height } = await commit(node, tx);
+    if (tx_result === undefined) throw new Error("its CometBFT answers like version 0.37 or older, but bft needs 0.38 to 0.40");
     if (check_tx.code !== 0) throw new Error(`the application's CheckTx returned code ${check_tx.code} ${check_tx.log}`);
     const result = fromBase64(tx_result.data ?? "") || tx_result.log;
     return { height: Number(height), ok: tx_result.code === 0, result, listedAs: fromBase64(tx) };

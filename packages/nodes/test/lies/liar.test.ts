@@ -66,6 +66,25 @@ describe("a liar on an ABCI connection", () => {
     expect(order).to.include({ count: 0, missed: 1 });
   });
 
+  it("proposes nothing that is too large for its transport, and says so", async () => {
+    const { liar, order } = liarWith("tx-invalid");
+    const request = Buffer.concat([encodeField(1, 10_000n), encodeField(5, BigInt(HEIGHT))]);
+    expect(await liar.handlers.PrepareProposal(request, answers, 1)).to.equal(null);
+    expect(order.whyMissed).to.contain("too large; CometBFT takes at most 1 byte");
+  });
+
+  it("gives the vote with its false extension to a lie that also changes the commit or the proposal", async () => {
+    const got: unknown[] = [];
+    const spy = (truth: unknown) => void got.push(truth) ?? null;
+    for (const part of [{ commit: [spy] }, { proposal: [spy] }]) {
+      const { liar, order } = liarWith("extension-false");
+      liar.order = { ...order, lie: { ...order.lie, ...part } };
+      await liar.handlers.ExtendVote(encodeField(2, BigInt(HEIGHT - 1)), async () => encodeField(1, Buffer.from("100")));
+      expect((await proposalOf(liar, (commit) => [injected(commit)])).txs).to.equal(null);
+    }
+    expect(got).to.deep.equal([commitAt(8), [injected(commitAt(8)), ...MEMPOOL]]);
+  });
+
   it("splices a false commit without showing it to its application", async () => {
     const { txs, given } = await proposalOf(liarWith("commit-repeat", 1).liar, (commit) => [injected(commit)]);
     expect(given).to.have.length(1);

@@ -6,8 +6,9 @@ import { bytesAt, encodeField, fieldsOf, integerAt } from "../../src/abci/protob
 import { APP_LIES } from "../../src/lies/catalogue.js";
 import { differenceOfBytes, differenceOfProposals } from "../../src/lies/difference.js";
 import { falsify, type LieVariant } from "../../src/lies/lie.js";
-import { hugeNumber, type Mutation, negativeNumber, omitField, SMALL_MUTATIONS } from "../../src/lies/mutations.js";
+import { hugeNumber, type Mutation, negativeNumber, omitField, padded, SMALL_MUTATIONS } from "../../src/lies/mutations.js";
 import { spliced } from "../../src/lies/splice.js";
+import { piecesOf } from "../../src/lies/structure.js";
 import { bytesOf, commitAt, injected, lieNamed, SCENE } from "./support.js";
 
 const COMMIT = commitAt(8);
@@ -72,6 +73,24 @@ describe("a small change of unknown bytes", () => {
       'tx:{"to":"bob","coins":[{"amount":18446744073709551615}]}',
     );
     expect(texts(omitField, '{"votes":[1,2]}')).to.include.members(["{}", '{"votes":[2]}']);
+  });
+
+  it("leaves the other fields of JSON as they were written", () => {
+    const tx = (amount: string) => `{ "wei": 2000000000000000000000, "9": [1.50 , {}], "to\\":": "\\u00e4,ä]"${amount} }\n`;
+    const all = (mutation: Mutation) => texts(mutation, tx(', "amount":"5"'));
+    expect(all(negativeNumber)).to.include(tx(', "amount":"-1"'));
+    expect(all(omitField)).to.include.members([tx(""), tx(', "amount":"5"').replace("1.50 , ", "")]);
+    for (const piece of piecesOf(Buffer.from(tx(""))))
+      for (const changed of [piece.omitted(), piece.repeated(), piece.emptied()]) JSON.parse(String(changed));
+  });
+
+  it("pads the body of a transaction of the Cosmos SDK, whose envelope takes no unknown field", () => {
+    const body = encodeField(1, encodeField(1, Buffer.from("/cosmos.bank.v1beta1.MsgSend")));
+    const tx = Buffer.concat([encodeField(1, body), encodeField(2, Buffer.alloc(9)), encodeField(3, Buffer.alloc(64))]);
+    const numbersIn = (message: Buffer) => fieldsOf(message).map(({ number }) => number);
+    expect(numbersIn(padded(tx, 5))).to.deep.equal([1, 2, 3]);
+    expect(numbersIn(bytesAt(fieldsOf(padded(tx, 5)), 1))).to.deep.equal([1, 1999]);
+    expect(numbersIn(padded(encodeField(1, 0n), 5))).to.deep.equal([1, 1999]);
   });
 
   it("corrects the lengths around a nested field of Protocol Buffers", () => {

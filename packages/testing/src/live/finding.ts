@@ -5,12 +5,13 @@ import { fateOf, fateText, oneLine, type ToldLie, toldText } from "@bft/nodes";
 import { SYMPTOM_MARK } from "../folder/saved.js";
 import type { TestFinding } from "../pipeline/subject.js";
 import type { CounterexampleLines } from "../report/report.js";
+import { versionHintFor } from "./logs.js";
 import type { FailedRun } from "./one-run.js";
 import { scenarioText, stepLine } from "./scenario-file.js";
 import type { ClusterSetup } from "./system.js";
 
 const STEPS_SHOWN = 24;
-const LIES_SHOWN = 3;
+const LIES_SHOWN = 4;
 
 /** What was done with a finding since its first run. */
 export interface Examination {
@@ -59,6 +60,7 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
   const parting = partingText(run);
   const { repeated, shownAgain } = examination;
   const shrinking = shrinkingText(run, examination);
+  const [versions] = truthy(run.logs.map(versionHintFor));
   const hidden = steps.length - STEPS_SHOWN;
   const rare = shownAgain === 0 ? "; timing varies, so read its logs" : "";
   const again = repeated === 0 ? "not yet" : `it showed again in ${shownAgain} of ${counted(repeated, "run")}${rare}`;
@@ -66,6 +68,8 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
     hidden > 0 && `    (${counted(hidden, "earlier step")})`,
     ...steps.slice(-STEPS_SHOWN).map((step) => `    ${stepLine(step)}`),
     ...lieRows(run),
+    run.where && `  where      ${run.where}`,
+    versions && `  versions   ${versions}`,
     parting && `  they part  ${parting}`,
     shrinking && `  shrunk     ${shrinking}`,
     `  repeated   ${again}`,
@@ -73,11 +77,12 @@ function counterexampleOf(run: FailedRun, examination: Examination): Counterexam
   return [[{ text: what, tone: "bad" }], ...rows.map((text) => [{ text, tone: "plain" }])];
 }
 
-function lieRows({ lies = [] }: FailedRun): readonly string[] {
-  const hidden = lies.length - LIES_SHOWN;
-  // The latest lie is the likely cause of a halt. A wrong state more likely comes from one that the others have
-  // accepted.
-  const weightOf = (told: ToldLie) => (told === lies.at(-1) ? 2 : Number(["decided", "accepted"].includes(fateOf(told))));
+function lieRows({ lies = [], lieCount = lies.length }: FailedRun): readonly string[] {
+  const hidden = lieCount - LIES_SHOWN;
+  // The last two lies are the likely causes of a halt, because a liar can get one step further than its victims.
+  // A wrong state more likely comes from a lie that the others have accepted.
+  const weightOf = (told: ToldLie) =>
+    lies.slice(-2).includes(told) ? 2 : Number(["decided", "accepted"].includes(fateOf(told)));
   const shown = lies.toSorted((a, b) => weightOf(a) - weightOf(b)).slice(-LIES_SHOWN);
   const rows = lies
     .filter((told) => shown.includes(told))
@@ -92,5 +97,6 @@ function lieRows({ lies = [] }: FailedRun): readonly string[] {
 function shrinkingText(run: FailedRun, { firstSize, mightBeSmaller }: Examination): string | null {
   const size = sizeOf(run.plan);
   const done = size < firstSize ? `from ${counted(firstSize, "fault")} to ${size}` : null;
+  if (size === 0) return done === null ? "there is nothing to shrink; it needs no fault" : `${done}; it needs no fault`;
   return mightBeSmaller && size > 1 ? `${done ?? "not at all"}; shrinking did not finish, so fewer faults might be enough` : done;
 }

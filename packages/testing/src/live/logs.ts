@@ -26,3 +26,15 @@ export function saveLogs(folder: string, name: string, logs: readonly string[], 
   for (const [id, text] of logs.entries()) writeWhole(at(name, `replica-${id}.log`), text);
   for (const [id, each] of data.entries()) writingTo(at(name), "--folder", () => writeData(at(name, `replica-${id}`), each));
 }
+
+/** A test deletes the folder of each cluster, so its texts must not send the reader there. */
+export function withoutFolder(text: string, dir: string): string {
+  return text.replace(/; see [^;]*\.log/g, "").replaceAll(`${dir}/`, "");
+}
+
+/** What to add to a log or an error in which nodes of CometBFT disagree about a block's time, or null. */
+export function versionHintFor(text: string): string | null {
+  if (!text.includes("invalid block time")) return null;
+  const why = "the nodes compute different block times, as the versions 0.38.26 and 0.38.27 of CometBFT do";
+  return `${why}; both print 0.38.26, but "go version -m <program>" tells them apart`;
+}

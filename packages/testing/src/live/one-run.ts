@@ -1,19 +1,19 @@
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
-import { causeOf } from "@bft/cluster/loop/cause";
+import { causeOf, placeOf, programIn } from "@bft/cluster/loop/cause";
 import { Load } from "@bft/cluster/loop/load";
 import { Player } from "@bft/cluster/loop/player";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
 import { failureIn, headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/symptom";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
-import { range } from "@bft/core";
-import { createNodes, type ToldLie, withoutEscapes } from "@bft/nodes";
+import { range, truthy } from "@bft/core";
+import { askNodes, createNodes, oneLine, type ToldLie, withoutEscapes } from "@bft/nodes";
 import { createCluster } from "@bft/replica";
 import { isAboutToStop } from "../base/signals.js";
 import { idOf } from "../folder/ids.js";
 import { serviceToReplicate } from "../user-code/differences.js";
 import { DATA_BYTES_MAX, type ReplicaData, readData } from "./data.js";
-import { readLog } from "./logs.js";
+import { readLog, withoutFolder } from "./logs.js";
 import type { ClusterSetup } from "./system.js";
 
 /** Another program can take a port between its choice and its use. */
@@ -40,8 +40,11 @@ export interface FailedRun extends Traces {
   readonly failure: string;
   readonly data: readonly ReplicaData[];
   readonly plan: Plan;
-  /** The lies to the application, the latest last. */
+  /** For a crash of a node: the program, the file and the line, as far as its log tells. */
+  readonly where?: string;
+  /** The latest lies to the application, the newest last, and the number of all. */
   readonly lies?: readonly ToldLie[];
+  readonly lieCount?: number;
   readonly parting: ReturnType<typeof partingOf>;
 }
 
@@ -120,8 +123,7 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
   if (ruling.kind === "holds") return ruling;
   const [heights, { nodes, replicas: members }] = await Promise.all([cluster.heights(), cluster.look()]);
   const logs = (await Promise.all(range(heights.length).map((id) => cluster.logOf(id)))).map(readLog);
-  // The cluster's folder is about to be deleted.
-  const portable = (text: string) => text.replace(/; see [^;]*\.log/g, "").replaceAll(`${cluster.dir}/`, "");
+  const portable = (text: string) => withoutFolder(text, cluster.dir);
   if (ruling.kind === "unknown") {
     const what = load.served === 0 ? `no request got through: ${load.lastFailure}` : ruling.why;
     const down = members.filter(({ id, process }) => process === "down" && !player.inEffect.down.includes(id));
@@ -130,14 +132,18 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
   }
   const { checker, replicas } = ruling.violation;
   const failure = failureIn(ruling.violation.verbatim ?? ruling.violation.what);
-  const cause = nodes && checker === "broke" ? causeOf(failure, logs[replicas[0] ?? 0] ?? "") : null;
+  const log = nodes && checker === "broke" ? (logs[replicas[0] ?? 0] ?? "") : null;
+  const cause = log === null ? null : causeOf(failure, log);
+  const [program, place] = log === null ? [] : [programIn(failure), placeOf(failure, log)];
   const violation = { ...ruling.violation, cause };
   const symptom = symptomOf(violation, player.lies.length > 0);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] }, OF_APPLICATION[checker]);
   const parting = checker in OF_APPLICATION ? null : partingOf(violation, lastSeen);
-  const title = portable(withoutEscapes(headlineOf(violation)));
+  const title = portable(withoutEscapes(headlineOf(violation)).replace(/^a program/, (any) => program ?? any));
   const what = portable(cause ? violation.what.replace(/(?<=has failed: ).*(?=; see )/s, () => title) : violation.what);
+  // A liar goes on lying after its step, and a later lie can be the harmful one.
+  const told = nodes ? await askNodes(cluster.dir, "toldLies", null).catch(() => null) : null;
   await killAll(cluster);
   const data = logs.map((_, replica) => readData(cluster.homeOf(replica), DATA_BYTES_MAX / logs.length));
   return {
@@ -151,7 +157,9 @@ async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun
     what,
     parting,
     plan,
-    lies: player.lies,
+    where: portable(withoutEscapes(oneLine(truthy([program && `in ${program}`, place && `at ${place}`]).join(", ")))),
+    lies: told?.latest ?? player.lies,
+    lieCount: told?.count ?? player.lies.length,
     steps,
     logs,
     data,

@@ -1,10 +1,12 @@
 import { counted } from "@bft/basics/format";
 import { sparedText } from "@bft/cluster/folder/spared-text";
-import type { Player } from "@bft/cluster/loop/player";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { objectOf, truthy } from "@bft/core";
 import { addedUp, type LiveCounts } from "../report/live-coverage.js";
+import { versionHintFor, withoutFolder } from "./logs.js";
 import type { ClusterRig } from "./one-run.js";
+
+const OTHER_VERSION = "the cometbft in the PATH might have another version than your chain's go.mod names";
 
 /** What the runs of a search have done, including those that are going on. */
 export class FaultTally {
@@ -14,6 +16,7 @@ export class FaultTally {
   readonly #spared = new Set<string>();
   readonly #liarFailures: string[] = [];
   readonly #active = new Set<ClusterRig>();
+  #invalidBlocks = 0;
   #ended = addedUp([]);
 
   async during(rig: ClusterRig, play: () => Promise<void>): Promise<void> {
@@ -24,15 +27,16 @@ export class FaultTally {
     } finally {
       this.#active.delete(rig);
       this.#ended = addedUp([this.#ended, countsOfRig(rig)]);
-      for (const [name, why] of rig.player.refusals) this.reasons.set(name, why);
-      this.noteUntested(rig.player);
+      for (const [name, why] of rig.player.refusals) this.reasons.set(name, withoutFolder(why, rig.cluster.dir));
+      this.noteUntested(rig);
     }
   }
 
   /** For a replay too, although its faults are not counted. */
-  noteUntested({ spared, liarFailures }: Player): void {
-    for (const file of spared) this.#spared.add(file);
-    this.#liarFailures.push(...liarFailures);
+  noteUntested({ player, cluster }: ClusterRig): void {
+    for (const file of player.spared) this.#spared.add(file);
+    this.#liarFailures.push(...player.liarFailures.map((why) => withoutFolder(why, cluster.dir)));
+    this.#invalidBlocks += player.invalidBlocks;
   }
 
   get spared(): readonly string[] {
@@ -53,6 +57,9 @@ export class FaultTally {
       this.#spared.size > 0 && sparedText(this.spared),
       refusal && `some of the power failures: ${refusal}`,
       firstFailure && `${failures} of a validator that had lied, perhaps because of its own lie; the first: ${firstFailure}`,
+      versionHintFor(this.#liarFailures.join()),
+      this.#invalidBlocks > 0 &&
+        `${counted(this.#invalidBlocks, "false proposal")} that CometBFT itself found invalid, and so kept from the application; ${OTHER_VERSION}`,
     ]);
   }
 

@@ -3,7 +3,8 @@ import { counted, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { drawPlan } from "@bft/cluster/loop/draw";
 import { LieDeck } from "@bft/cluster/loop/lie-deck";
-import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";
+import { drawLongPlan, livesOn, withLieFirst } from "@bft/cluster/loop/lifetime";
+import { RATES } from "@bft/cluster/loop/rates";
 import { sizeOf } from "@bft/cluster/loop/shrink";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
 import { clamp, range, truthy } from "@bft/core";
@@ -14,7 +15,7 @@ import { choicesFor, type LiveOptions } from "../live/choices.js";
 import { type Examiner, examine } from "../live/examine.js";
 import { type LiveFinding, liveFinding, scenarioOf } from "../live/finding.js";
 import { type FormerCrash, formerCrashIn, isSameCrash } from "../live/former-ids.js";
-import { saveLogs } from "../live/logs.js";
+import { saveLogs, withoutFolder } from "../live/logs.js";
 import { type ClusterLauncher, type FailedRun, type LiveRun, runOnce, type UnjudgedRun } from "../live/one-run.js";
 import { readScenario, scenarioText } from "../live/scenario-file.js";
 import { type LiveSize, nameOfSystem, notTestedIn, scenarioFlagsOf } from "../live/system.js";
@@ -78,10 +79,10 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     for (const attempt of range(REPLAYS_MAX, 1)) {
       context.onProgress(() => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`);
       let refusal: string | undefined;
-      const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async ({ player }) => {
-        await player.play(steps);
-        this.#tally.noteUntested(player);
-        [refusal] = player.refusals.values();
+      const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async (rig) => {
+        await rig.player.play(steps);
+        this.#tally.noteUntested(rig);
+        [refusal] = [...rig.player.refusals.values()].map((why) => withoutFolder(why, rig.cluster.dir));
       });
       if (run.kind === "violated") {
         const finding = liveFinding(run, { repeated: attempt, shownAgain: 1 });
@@ -110,12 +111,13 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       const done = `${counted(episodes, "episode")}, ${counted(requests, "request")}`;
       return truthy([time, findings.countsText(), done, isOver() && "finishing the last episode"]).join(" · ");
     });
+    const isLate = () => usedMs() >= RATES.lieIsDue * budget.ms;
     const work = async (job: number) => {
       // On a busy machine, a small budget can be over before the first run has begun.
       for (let count = 0; count === 0 || !isOver(); count++) {
         const spent = count === 0 ? 0 : usedMs() / budget.ms;
         const draw = livesOn({ job, shard: shardIndex, spent }) ? drawLongPlan : drawPlan;
-        await this.#searchOnce(context.seedFor(job, count), draw, isOver, context);
+        await this.#searchOnce(context.seedFor(job, count), draw, { isOver, isLate }, context);
       }
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(context, () => work(job))));
@@ -123,13 +125,27 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     this.#obstacles.push(...truthy([whyNoTest(this.#tally.counts, this.#unjudged - unjudgedReplays)]));
   }
 
-  async #searchOnce(seed: number, draw: typeof drawLongPlan, isOver: () => boolean, context: Context): Promise<void> {
+  async #searchOnce(
+    seed: number,
+    draw: typeof drawLongPlan,
+    time: Record<"isOver" | "isLate", () => boolean>,
+    context: Context,
+  ): Promise<void> {
     const tally = this.#tally;
     const run = await runOnce(this.#live.setup, this.#launch, context.signal, (rig) => {
       const choices = choicesFor(rig.cluster, this.#live, tally.reasons);
       this.#hasAppLies = choices.faults.includes("app-lie");
       const plan = draw(seed, choices, tally.notTried);
-      return tally.during(rig, () => rig.player.playPlan(plan, isOver, this.#deck));
+      const isLieDue = () => choices.faults.includes("lie") && time.isLate() && !tally.counts.faults["lie"];
+      return tally.during(rig, async () => {
+        const { player } = rig;
+        await player.playPlan(plan, () => time.isOver() || isLieDue(), this.#deck);
+        if (time.isOver() || !time.isLate() || player.ruling.kind !== "holds") return;
+        const rest = plan.episodes.slice(player.plan.episodes.length);
+        // Another job might have told the lie meanwhile.
+        const next = isLieDue() ? withLieFirst(seed, choices, rest) : { ...plan, episodes: rest };
+        if (next.episodes.length > 0) await player.playPlan(next, time.isOver, this.#deck);
+      });
     });
     if (run.kind === "violated") this.#add(run, context);
     if (tally.counts.requests === 0) {

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { causeOf } from "@bft/cluster/loop/cause";
+import { causeOf, placeOf, programIn } from "@bft/cluster/loop/cause";
 import { headlineOf, symptomOf } from "@bft/cluster/loop/symptom";
 import { expect } from "chai";
 import { readData, writeData } from "../../src/live/data.js";
@@ -42,6 +42,27 @@ describe("the cause of a node's crash", () => {
     const recovered = ofEngine(`Connection error err="recovered from panic: no money\n${GO_STACK}`);
     for (const failure of [LOST, "recovered from panic: no money"])
       expect(runOf(failure, ofEngine(LOST), recovered).symptom).to.equal("panic: no money, in main.(*App).pay");
+  });
+
+  it("has a file and a line", () => {
+    const recovery =
+      "goroutine 7 [running]:\nserver.handle.func1()\n\t/abci/server.go:1 +0x1\npanic({0x1})\n\t/go/panic.go:7 +0x1";
+    for (const [output, place] of [
+      [NODE, "file:///app.mjs:3"],
+      ['  File "main.py", line 9, in run\n  File "app.py", line 3, in pay\nKeyError: 7', "app.py:3"],
+      ["thread 'main' panicked at src/app.rs:3:9:\nno money", "src/app.rs:3"],
+      [`panic: no money\n\n${recovery}\n${GO_STACK}`, "/src/app.go:12"],
+      ["the ledger is full", null],
+    ])
+      expect(placeOf(LOST, `${output}\n${ofEngine(LOST)}`)).to.equal(place);
+    const failure = 'CONSENSUS FAILURE!!! err="no money"';
+    expect(placeOf(failure, `${failure} stack=${JSON.stringify(`${recovery}\n${GO_STACK}`)}`)).to.equal("/src/app.go:12");
+  });
+
+  it("names the program that has failed", () => {
+    const ofNode = (line: string) => ended(line).replace("the application", "cometbft");
+    const failures = [ofNode("ERROR: failed to create node"), ofNode(LOST), ended("full"), "panic: no money"];
+    expect(failures.map(programIn)).to.deep.equal(["cometbft", "the application", "the application", null]);
   });
 
   it("is the same for all wordings of a wrong hash", () => {

@@ -1,4 +1,5 @@
 import type { Plan } from "@bft/cluster/loop/steps";
+import { range } from "@bft/core";
 import { expect } from "chai";
 import { examine } from "../../src/live/examine.js";
 import { liveFinding } from "../../src/live/finding.js";
@@ -27,6 +28,27 @@ describe("the story of a finding on real processes", () => {
 
   it("says how far it has shrunk", async () => {
     expect(await storyAfter(600_000)).to.include('from 3 faults to 2"');
+  });
+
+  it("says that it needs no fault", () => {
+    const { details } = liveFinding(runOf({ loadSeed: 1, episodes: [] }), { firstSize: 2 });
+    expect(JSON.stringify(details)).to.include("from 2 faults to 0; it needs no fault");
+  });
+
+  it("shows the last lies, and counts all others", () => {
+    const told = {
+      replica: 1,
+      lie: "mine",
+      change: "lied",
+      bytes: "",
+      block: "undecided",
+      acceptedBy: [],
+      refusedBy: [],
+      droppedBy: [],
+    };
+    const lies = range(9).map((height) => ({ ...told, height }));
+    const story = JSON.stringify(liveFinding({ ...runOf({ loadSeed: 1, episodes: [] }), lies, lieCount: 300 }).details);
+    expect(story).to.include("296 other lies not shown").and.include("at height 8, replica 1 lied");
   });
 
   it("says that there was no time to shrink it", async () => {
