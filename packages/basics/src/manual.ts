@@ -62,6 +62,7 @@ export const PAGES = {
   nodes: "nodes/tutorial.md",
   "test-nodes": "nodes/random-faults.md",
   "app-lies-tutorial": "nodes/lying-validator.md",
+  "app-simulation": "nodes/simulation.md",
   "app-lies": "nodes/lies.md",
   crashes: "nodes/crashes.md",
   "power-failures": "nodes/power-failures.md",

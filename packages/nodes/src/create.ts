@@ -13,6 +13,7 @@ import {
   writeWithCopy,
 } from "@bft/replica";
 import { inodeOf, NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
+import { applyGenesisChoices, type GenesisChoices } from "./genesis-file.js";
 import { layoutOf, portCount } from "./layout.js";
 import { loadSystem, requireApp, requireProgram, runUnlessAborted } from "./system.js";
 
@@ -26,11 +27,8 @@ export interface NodesOptions extends Staked {
 }
 
 /** Replaces whatever cluster is in `dir`, but only once the options and the program are known to be usable. */
-export async function createNodes(
-  dir: string,
-  { node, app, stakes, faults: wanted = 1, signal }: NodesOptions,
-): Promise<NodeCluster> {
-  const system = loadSystem(node);
+export async function createNodes(dir: string, options: NodesOptions & GenesisChoices, system = loadSystem(options.node)): Promise<NodeCluster> {
+  const { node, app, stakes, faults: wanted = 1, signal } = options;
   const { title, tolerates, wiring, defaultApp } = system;
   const faults = stakes ? faultyStake(stakes) : wanted;
   const count = stakes?.length ?? (tolerates === "lies" ? 3 : 2) * faults + 1;
@@ -70,6 +68,7 @@ export async function createNodes(
   for (const node of layout.replicas) makeFolder(node.dir);
   try {
     await system.setUp?.({ ...layout, run: (...words) => runUnlessAborted(words, signal) });
+    applyGenesisChoices(layout, options);
   } catch (error) {
     throw new ClusterError("start-failed", `the nodes could not be set up: ${reasonOf(error)}`, { cause: error });
   }

@@ -2,6 +2,7 @@ export { oneLine, withoutEscapes } from "./answers.js";
 export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes, whyNodesStopped } from "./client.js";
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";
+export type { GenesisChoices } from "./genesis-file.js";
 export { evidenceText, forkText, type Loss, refusalText } from "./history.js";
 export type { Turn } from "./interface.js";
 export { addressOf, homeOfNode } from "./layout.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { range, stakeOfOne } from "@bft/core";
 import { ClusterPaths, LOOPBACK } from "@bft/replica";
-import type { NodeCluster, NodesConfig } from "./config.js";
+import type { NodesConfig } from "./config.js";
 import { httpOf } from "./http.js";
 import type { Cluster, Node, NodeSystem } from "./interface.js";
 import { runProgram } from "./system.js";
@@ -14,7 +14,9 @@ export function portCount(replicas: number, wiring: NodeSystem["wiring"]): numbe
   return nodes * PORTS_PER_NODE + { joined: 0, shared: nodes, "per-peer": nodes * nodes }[wiring];
 }
 
-function clientPortOf({ basePort }: NodesConfig, id: number): number {
+type LayoutConfig = Pick<NodesConfig, "basePort" | "replicas" | "stakes" | "app" | "cwd" | "wiring">;
+
+function clientPortOf({ basePort }: LayoutConfig, id: number): number {
   return basePort + id * PORTS_PER_NODE;
 }
 
@@ -33,7 +35,7 @@ export function logOf({ dir }: Node): string {
 }
 
 /** The folders and ports of a cluster, as a node's file sees them. */
-export function layoutOf({ dir, config }: NodeCluster, system: NodeSystem): Cluster {
+export function layoutOf({ dir, config }: Readonly<{ dir: string; config: LayoutConfig }>, system: NodeSystem): Cluster {
   const { length } = config.replicas;
   const firstRelay = config.basePort + 2 * length * PORTS_PER_NODE;
   function nodeOf(id: number): Node {
@@ -61,4 +63,9 @@ export function layoutOf({ dir, config }: NodeCluster, system: NodeSystem): Clus
     },
     run: runProgram,
   };
+}
+
+/** One node that nobody runs, to see which commands a node's file would give it. */
+export function layoutWithoutPorts(system: NodeSystem, app = system.defaultApp ?? ""): Cluster {
+  return layoutOf({ dir: ".bft", config: { basePort: 1, replicas: [{ id: 0 }], app, cwd: ".", wiring: system.wiring } }, system);
 }

@@ -193,6 +193,19 @@ export const nodeFlags = {
   app: textFlag("with --node: the nodes' application; for cometbft, noop (default), kvstore or a command", "<name|command>"),
 };
 
+export const genesisFlags = {
+  genesis: textFlag("for CometBFT: the chain's genesis file; bft replaces its validators", "<file>"),
+  "vote-extensions": switchFlag("for CometBFT: turn on vote extensions from the first block"),
+};
+
+/** The values of `genesisFlags`, as `createNodes` takes them. */
+export function genesisChoicesIn(flags: Readonly<{ genesis?: string | undefined; "vote-extensions"?: boolean | undefined }>) {
+  return {
+    ...(flags.genesis !== undefined && { genesis: flags.genesis }),
+    ...(flags["vote-extensions"] && { voteExtensions: true }),
+  };
+}
+
 export const settingFlags = {
   protocol: protocolFlag(
     "how the replicas agree: pbft, multipaxos, raft, hotstuff, tendermint, bullshark, mysticeti or your own module (default: pbft)",

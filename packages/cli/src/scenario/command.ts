@@ -8,7 +8,7 @@ import { allowCustomModules, allowProgram, allowService } from "@bft/testing/use
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
 import { PROGRAMS } from "../command-line/bundled.js";
 import type { Context } from "../command-line/command.js";
-import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
+import { genesisChoicesIn, numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { kindsWarning } from "../faults/link-faults.js";
 import { running } from "../running/running.js";
@@ -32,6 +32,8 @@ type PlayFlags = LoadFlags &
     node?: string | undefined;
     app?: string | undefined;
     invariant?: string | undefined;
+    genesis?: string | undefined;
+    "vote-extensions"?: boolean | undefined;
   }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
@@ -39,6 +41,8 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
   const { seed, honest, keep = false, node, app, invariant } = flags;
   if (node === undefined && app !== undefined) throw misuse("--app works only with --node");
   if (node === undefined && invariant !== undefined) throw misuse("--invariant works only with --node");
+  if (node === undefined && Object.keys(genesisChoicesIn(flags)).length > 0)
+    throw misuse("--genesis and --vote-extensions work only with --node");
   const nodes = node === undefined ? undefined : loadSystem(node);
   allowCustomModules();
   allowProgram(guest);
@@ -51,7 +55,8 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
   const { stakes, service } = scenario;
   async function stageFor(protocol: ProtocolName): Promise<Stage> {
     if (node !== undefined) {
-      const create = (dir: string) => createNodes(dir, { node, app, faults: scenario.faults, stakes });
+      const create = (dir: string) =>
+        createNodes(dir, { node, app, ...genesisChoicesIn(flags), faults: scenario.faults, stakes });
       const started = await startTemporary(PROGRAMS, create, true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
       output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));

@@ -7,6 +7,7 @@ import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
+import { ENDINGS } from "@bft/testing/folder/saved";
 import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
@@ -16,7 +17,7 @@ import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { debugRows } from "../sim/saved-inputs.js";
 import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
-import { faultsText, liesTexts, loadText, notTriedTexts } from "./live-lines.js";
+import { faultsText, liesTexts, loadText, notTriedTexts, simulationRows } from "./live-lines.js";
 
 const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>> = {
   passed: ["passed", "good"],
@@ -42,15 +43,14 @@ function absentWord({ state }: AbsentFinding, hasSearched: boolean): string {
 const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay prints the report.";
 
 /** The counterexample of one finding, and how to see more. */
-export function entryLines(
-  { protocol, live, singleShot, folder, shards }: TestVerdict,
-  { id, counterexample, what, file, unshrunk }: ReportedFinding,
-): readonly Line[] {
+export function entryLines(verdict: TestVerdict, { id, counterexample, what, file, unshrunk }: ReportedFinding): readonly Line[] {
+  const { protocol, singleShot, folder, shards } = verdict;
   // A job describes no finding if it is ended or out of time, and neither does a shard that knows the finding.
   const told = counterexample.length > 0 ? withTones(counterexample) : what.split("\n").map((text) => [span(text)]);
-  if (live !== undefined) {
+  const again = rowForProcesses(verdict, file);
+  if (again !== null) {
     const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
-    return [...told, [span(`  logs       ${logs}`)], [span(`  play it    ${bft`scenario run ${file}`}${live.scenarioFlags}`)]];
+    return [...told, [span(`  logs       ${logs}`)], [span(again)]];
   }
   const subject = transcriptArguments(file, protocol);
   const play = singleShot === undefined ? [[span(`  play it    ${bft`play`} ${subject}`)]] : [];
@@ -66,11 +66,16 @@ export function entryLines(
   ];
 }
 
-function briefLines({ protocol, live }: TestVerdict, { what, file }: ReportedFinding): readonly Line[] {
+/** The command for a finding of real processes or of an application. Null for a transcript. */
+function rowForProcesses({ live, application }: TestVerdict, file: string): string | null {
+  if (application !== undefined && file.toLowerCase().endsWith(ENDINGS.chain))
+    return `  replay it  ${bft`test`}${application.replayFlags}`;
+  return live === undefined ? null : `  play it    ${bft`scenario run ${file}`}${live.scenarioFlags}`;
+}
+
+function briefLines(verdict: TestVerdict, { what, file }: ReportedFinding): readonly Line[] {
   const command =
-    live === undefined
-      ? `  replay it  ${bft`sim replay`} ${transcriptArguments(file, protocol)}`
-      : `  play it    ${bft`scenario run ${file}`}${live.scenarioFlags}`;
+    rowForProcesses(verdict, file) ?? `  replay it  ${bft`sim replay`} ${transcriptArguments(file, verdict.protocol)}`;
   return [[span(what.split("\n", 1)[0] ?? "")], [span(command)]];
 }
 
@@ -110,7 +115,9 @@ const REPORTS_MAX = 3;
 export function verdictLines(verdict: TestVerdict, width: number): readonly Line[] {
   const fresh = verdict.findings.filter(({ known }) => known === null);
   const firsts = firstOfEachKind(fresh);
-  const reported = distinct([...firsts, ...fresh]).slice(0, Math.max(REPORTS_MAX, firsts.length));
+  // No other command prints the report of a simulated chain.
+  const most = verdict.application === undefined ? Math.max(REPORTS_MAX, firsts.length) : fresh.length;
+  const reported = distinct([...firsts, ...fresh]).slice(0, most);
   const counterexamples = fresh.flatMap((entry) => {
     const lines = reported.includes(entry) ? entryLines(verdict, entry) : briefLines(verdict, entry);
     return [[span(`--- ${entry.id}`, "bad")], ...lines, []];
@@ -119,7 +126,8 @@ export function verdictLines(verdict: TestVerdict, width: number): readonly Line
 }
 
 export function summaryLines(verdict: TestVerdict, width: number): readonly Line[] {
-  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards, live } = verdict;
+  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards, live, application } =
+    verdict;
   const rows = (name: string, texts: readonly (string | false)[], tone: Tone = "plain") =>
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
   const fresh = findings.filter(({ known }) => known === null).map(entryText);
@@ -127,6 +135,8 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const replayRows = (word: string, textOf: (replay: ReplayResult) => string, tone?: Tone) =>
     rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
   const hasSearched = hasTriedAnything(tried);
+  const isOnlySimulated = application !== undefined && live === undefined;
+  const simulated = application && tried.blocks ? simulationRows(application, isOnlySimulated ? sampleText(verdict) : "") : [];
   const scope = shards === null ? "" : `, in ${shardsText(shards)}`;
   const mark = `fix each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
   const related = findings.find(
@@ -154,13 +164,17 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ),
     ...rows("problem", without(obstacles, ...caveats), "warn"),
     ...rows("note", verdict.notes),
-    ...rows("replayed", [replays.length > 0 && replaysText(replays, verdict.format)]),
+    ...rows("replayed", [replays.length > 0 && replaysText(replays, application === undefined ? verdict.format : "finding")]),
     ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
     ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
     ...replayRows("unconfirmed", ({ file, reason }) => `${file}: ${reason}`, "warn"),
     ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
     ...rows("holds", [listed(verdict.singleShot?.holds ?? [])], "good"),
-    ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
+    ...simulated.flatMap(([name, texts]) => rows(name, texts)),
+    ...rows(
+      "searched",
+      hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [!isOnlySimulated && searchedText(verdict)]) : ["nothing"],
+    ),
     ...(live && hasSearched
       ? [...rows("faults", [faultsText(live)]), ...rows("lies", liesTexts(live)), ...rows("load", [loadText(live)])]
       : []),
@@ -214,11 +228,15 @@ function unjudgedTexts({ unconfirmed, unconfirmedRuns }: TestVerdict): readonly 
   return unconfirmed === 0 ? [] : [`${counted(unconfirmed, "more episode")} got no verdict`, ...files];
 }
 
-function searchedText({ tried, cpuMs, live, seeds }: TestVerdict): string {
-  const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
+function sampleText({ seeds }: TestVerdict): string {
+  return `${seeds.length === 1 ? `, with --seed ${seeds.join()}` : ""}; that is a sample, and no proof`;
+}
+
+function searchedText(verdict: TestVerdict): string {
+  const { tried, cpuMs, live } = verdict;
   if (live !== undefined) {
     const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;
-    return `${episodes} on ${counted(tried.clusters ?? 0, "cluster")}${seed}; that is a sample, and no proof`;
+    return `${episodes} on ${counted(tried.clusters ?? 0, "cluster")}${sampleText(verdict)}`;
   }
-  return `${triedText(tried)}, in ${timeSpan(cpuMs)} of CPU time${seed}; that is a sample, and no proof`;
+  return `${triedText(tried)}, in ${timeSpan(cpuMs)} of CPU time${sampleText(verdict)}`;
 }

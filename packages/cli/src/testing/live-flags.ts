@@ -1,13 +1,31 @@
 import { misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { FAULT_NAMES } from "@bft/cluster/loop/rates";
+import { distinct } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { SIMULATED_FAULTS } from "@bft/testing/application/faults";
 import type { LiveSystem } from "@bft/testing/live/system";
 import type { Interfaces } from "@oclif/core";
-import { durationFlag, invariantFlag, listFlag, nodeFlags, switchFlag, textFlag } from "../command-line/flags.js";
+import {
+  durationFlag,
+  genesisChoicesIn,
+  genesisFlags,
+  invariantFlag,
+  listFlag,
+  nodeFlags,
+  switchFlag,
+  textFlag,
+} from "../command-line/flags.js";
 import { loadFlags } from "../scenario/under-load.js";
 
 export const systemFlags = {
   ...nodeFlags,
+  app: textFlag(
+    `the command of your application for CometBFT, around which bft plays the engine (${manualPage("app-simulation")}); with --node, real nodes follow, and it can be a name such as kvstore`,
+    "<name|command>",
+  ),
+  "simulation-only": switchFlag("with --node: test the application only in the simulation of CometBFT", { dependsOn: ["node"] }),
+  ...genesisFlags,
   live: switchFlag("test real processes of the protocol, as --node does, and not the simulator", { exclusive: ["node"] }),
   service: textFlag("with --live: the service to replicate (default: kv)", "<name|./file.js>", { dependsOn: ["live"] }),
 };
@@ -15,11 +33,16 @@ export const systemFlags = {
 export const workloadFlags = {
   ...loadFlags,
   invariant: invariantFlag,
-  within: durationFlag("a standstill of this length is a stall (default: 40s, and more on a busy host)"),
+  within: durationFlag(
+    "a standstill of this length is a stall (default: 40s, and more on a busy host; for a call to a simulated application, 20s)",
+  ),
 };
 
 export const faultFlags = {
-  faults: listFlag(`draw only these faults; --without leaves some out (${FAULT_NAMES.join(", ")})`, "<a,b,…>"),
+  faults: listFlag(
+    `draw only these faults; --without leaves some out (${distinct([...FAULT_NAMES, ...SIMULATED_FAULTS]).join(", ")})`,
+    "<a,b,…>",
+  ),
   "power-failures": switchFlag(
     "also draw power failures, which lose what was not synced (default for etcd and the built-in protocols)",
   ),
@@ -35,12 +58,20 @@ export const liveFlags = { ...workloadFlags, ...faultFlags };
 export type SystemFlags = Omit<Interfaces.InferredFlags<typeof systemFlags>, "json">;
 
 /** Null if the flags ask for the simulator. */
-export function systemIn({ node, app, live, service = "kv" }: SystemFlags, protocol: string | undefined): LiveSystem | null {
+export function systemIn(flags: SystemFlags, protocol: string | undefined): LiveSystem | null {
+  const { node, app, live, service = "kv" } = flags;
   if (node !== undefined && protocol !== undefined)
     throw misuse(`--node takes no protocol; if ${protocol} is the application, write --app before it`);
-  if (node !== undefined) return { node, app };
-  if (app !== undefined) throw misuse("--app works only with --node");
+  if (app !== undefined && (live || protocol !== undefined))
+    throw misuse(`--app names an application for CometBFT, and takes no protocol; put its whole command in quotes`);
+  if (node !== undefined || app !== undefined) return { node: node ?? "cometbft", app, ...genesisChoicesIn(flags) };
+  refuseFlags(flags, Object.keys(genesisFlags), "works only with --app or --node");
   return live ? { protocol: protocol ?? DEFAULT_PROTOCOL, service } : null;
+}
+
+/** Whether the flags ask for the simulation of CometBFT without real nodes. */
+export function isOnlySimulated({ node, app, "simulation-only": isOnly }: SystemFlags): boolean {
+  return isOnly === true || (node === undefined && app !== undefined);
 }
 
 export function refuseFlags(flags: Readonly<Record<string, unknown>>, names: readonly string[], why: string): void {

@@ -4,6 +4,8 @@ import { compileLess } from "@bft/testing/base/compiler";
 import type { ClusterLauncher } from "@bft/testing/live/one-run";
 import type { LiveSystem } from "@bft/testing/live/system";
 import type { TestSubject } from "@bft/testing/pipeline/subject";
+import { ApplicationSubject } from "@bft/testing/subjects/application";
+import { ApplicationAndNodesSubject } from "@bft/testing/subjects/application-and-nodes";
 import { EngineSubject } from "@bft/testing/subjects/engine";
 import { ProtocolSubject } from "@bft/testing/subjects/protocol";
 import { RealClusterSubject } from "@bft/testing/subjects/real-cluster";
@@ -16,7 +18,7 @@ import { describeFinding } from "../explore/finding-lines.js";
 import { type ClusterFlags, testedCluster } from "../explore/flags.js";
 import { running } from "../running/running.js";
 import { phaseLines } from "../sim/program-lines.js";
-import { type LiveFlagValues, liveOptionsOf } from "./live-options.js";
+import { type LiveFlagValues, livePartsOf } from "./live-options.js";
 
 // The only place that chooses a kind of subject. From here on, the pipeline of `@bft/testing` treats all of them alike.
 
@@ -47,9 +49,21 @@ export async function simulatedSubject(
   return engine;
 }
 
-/** For `--node` and `--live`. @throws CliError if the flags don't suit the system */
-export async function realSubject(system: LiveSystem, flags: LiveFlagValues): Promise<TestSubject> {
-  return new RealClusterSubject(await liveOptionsOf(system, flags), launch);
+/** For `--app`, `--node` and `--live`. @throws CliError if the flags don't suit the system */
+export async function subjectOfProcesses(
+  system: LiveSystem,
+  flags: LiveFlagValues,
+  isOnlySimulated: boolean,
+): Promise<TestSubject> {
+  const { real, simulated } = await livePartsOf(system, flags, isOnlySimulated);
+  const nodes = real && new RealClusterSubject(real, launch);
+  const application = simulated && new ApplicationSubject(simulated);
+  const subject =
+    nodes && application
+      ? new ApplicationAndNodesSubject(application, nodes, simulated.faults.length > 0)
+      : (nodes ?? application);
+  if (subject === null) throw new TypeError("the flags have left nothing to test");
+  return subject;
 }
 
 const launch: ClusterLauncher = async (create, keepsLogs, signal) => {

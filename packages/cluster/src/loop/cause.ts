@@ -68,6 +68,13 @@ export function causeOf(failure: string, log: string): LocatedCrash | null {
   return { error: `a program has stopped ${signal ? `by ${signal} ` : ""}${how}`, calls: [] };
 }
 
+/** The last panic or exception in the output of an application that has run alone. */
+export function crashInLog(log: string): LocatedCrash | null {
+  const lines = stripVTControlCharacters(log).split("\n").slice(-LINES_AROUND);
+  const own = ownLines(lines.map((line) => line.slice(0, LINE_MAX)));
+  return own.some((line) => PANIC.test(line)) ? firstCrashIn(own) : lastCrashIn(own);
+}
+
 /** Without the engine's lines, and with the stack traces of Go in the form that `crashIn` reads. */
 function ownLines(lines: readonly string[]): readonly string[] {
   return lines

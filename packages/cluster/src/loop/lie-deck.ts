@@ -28,9 +28,9 @@ interface Card {
 export class LieDeck {
   readonly #cards: readonly Card[];
 
-  /** @param only the name of a built-in lie, or the file of a user's own */
-  constructor(only?: string) {
-    this.#cards = (only === undefined ? APP_LIES.map(({ name }) => name) : [only]).map((name) => {
+  /** @param only the names of built-in lies, or the file of a user's own */
+  constructor(only: string | readonly string[] = APP_LIES.map(({ name }) => name)) {
+    this.#cards = [only].flat().map((name) => {
       const lie = APP_LIES.find((each) => each.name === name);
       const attempts = range(lie ? countVariants(lie) : 1).map(() => 0);
       return { name, needs: lie?.needs ?? [], attempts, fates: {}, missesInRow: 0, whyNot: null };
@@ -46,7 +46,13 @@ export class LieDeck {
     return { lie: card.name, seed: variant + card.attempts.length * random.below(RATES.lieSeeds) };
   }
 
-  note({ lie, told, whyNot, lacking, obstacle }: LieOutcome): void {
+  /** How often the variant of this seed was drawn or skipped. */
+  sweepsOf(lie: string, seed: number): number {
+    const attempts = this.#cards.find(({ name }) => name === lie)?.attempts ?? [];
+    return attempts[seed % attempts.length] ?? 0;
+  }
+
+  note({ lie, told, whyNot, lacking, obstacle }: Omit<LieOutcome, "replica" | "wasRestarted">): void {
     const card = this.#cards.find(({ name }) => name === lie);
     if (card === undefined) return;
     const { attempts, fates } = card;

@@ -1,11 +1,13 @@
 import { spawn } from "node:child_process";
 import { GUARDED, type Turn } from "@bft/nodes";
-import type { RunningCluster } from "./interface.js";
 
 // The commands of `--load` and `--invariant`.
 
+/** Where a command reaches each replica, and where that has its files. */
+export type NodePlaces = Readonly<{ facts: Readonly<{ addresses: readonly string[] }>; homeOf(replica: number): string }>;
+
 export function variablesOf(
-  cluster: Pick<RunningCluster, "facts" | "homeOf">,
+  cluster: NodePlaces,
   replica: number,
   { client, count, seed }: Pick<Turn, "client" | "count" | "seed">,
 ): Readonly<Record<string, string>> {

@@ -1,6 +1,6 @@
-import type { AbciMethod } from "./messages.js";
+import type { AbciMethod, RELAYED } from "./messages.js";
 
-// What the relay does with one call of the engine, over either transport.
+// What the relay does with one call of the engine, and what a client gets for its own, over either transport.
 
 /** CometBFT's own limit for a block is 100 MiB. */
 export const MESSAGE_BYTES_MAX = 128 << 20;
@@ -16,7 +16,7 @@ export type AskApplication = (request: Buffer) => Promise<Buffer | null>;
 export type CallHandler = (request: Buffer, ask: AskApplication, answerBytesMax?: number) => Promise<Buffer | null>;
 
 /** What stands between an engine and its application. */
-export type CallHandlers = Readonly<Record<AbciMethod, CallHandler>>;
+export type CallHandlers = Readonly<Record<(typeof RELAYED)[number], CallHandler>>;
 
 /** How a transport carries one call. `Reply` is an answer or an error, exactly as it has come. */
 export interface CallTransport<Reply> {
@@ -37,4 +37,13 @@ export async function handleCall<Reply>(handler: CallHandler, request: Buffer, t
   }
   const answer = await handler(request, ask, transport.answerBytesMax).catch(() => null);
   return answer === null ? (replies[0] ?? transport.send(null)) : transport.replyWith(answer);
+}
+
+/** Why a call has no answer. `error` is what the application has sent instead, or null if it has hung up. */
+export type NoAnswer = Readonly<{ error: string | null }>;
+
+/** A connection to an application, on which bft makes its own calls. */
+export interface AbciConnection {
+  call(method: AbciMethod, request: Buffer): Promise<Buffer | NoAnswer>;
+  close(): void;
 }

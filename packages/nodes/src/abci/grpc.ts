@@ -1,16 +1,18 @@
 import { type ClientHttp2Session, connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
+import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
-import { type AbciMethod, METHODS } from "./messages.js";
+import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
+import { RELAYED } from "./messages.js";
 
 // ABCI over gRPC: each call is a stream of HTTP/2 with one message in each direction, and a status in its trailers.
 
 /** A message follows one byte that says whether it is compressed, and four bytes with its length. */
 const PREFIX_BYTES = 5;
 /** CometBFT's client keeps gRPC's default limit, and its node ends at a larger answer (abci/client/grpc_client.go). */
-const ANSWER_BYTES_MAX = 4 << 20;
+export const ANSWER_BYTES_MAX = 4 << 20;
+const TOO_LARGE = "its response has more than the 4 MiB that CometBFT takes over gRPC";
 const SESSION = { maxSessionMemory: (2 * MESSAGE_BYTES_MAX) >> 20 };
 
 /** An error has no trailers, because its status is among the headers. */
@@ -30,13 +32,34 @@ export function relayGrpc(engine: Socket, appPort: number, handlers: CallHandler
 
 async function relayCall(stream: ServerHttp2Stream, head: IncomingHttpHeaders, app: ClientHttp2Session, handlers: CallHandlers) {
   const body = await bodyOf(stream);
-  const method = head[":path"]?.split("/").at(-1) ?? "";
+  const method = RELAYED.find((name) => head[":path"]?.endsWith(`/${name}`));
   const request = messageIn(body);
   const send = (other: Buffer | null) => exchange(app, head, other === null ? body : withPrefix(other));
-  const isHandled = request !== null && Object.hasOwn(METHODS, method);
   const transport = { send, answerIn, replyWith, answerBytesMax: ANSWER_BYTES_MAX };
-  const reply = isHandled ? handleCall(handlers[method as AbciMethod], request, transport) : send(null);
+  const reply = request !== null && method !== undefined ? handleCall(handlers[method], request, transport) : send(null);
   respond(stream, await reply);
+}
+
+/** An error comes as a status, with a message in percent-encoding. */
+export function callsOverGrpc(socket: Socket): AbciConnection {
+  const app = connect(`http://${LOOPBACK}:${socket.remotePort}`, { ...SESSION, createConnection: () => socket });
+  app.on("error", () => app.destroy());
+  return {
+    close: () => app.destroy(),
+    async call(method, request) {
+      const head = {
+        ":method": "POST",
+        ":path": `/tendermint.abci.ABCI/${method}`,
+        "content-type": "application/grpc",
+        te: "trailers",
+      };
+      const reply = await exchange(app, head, withPrefix(request)).catch(() => null);
+      const answer = reply && answerIn(reply);
+      if (answer !== null) return answer.length > ANSWER_BYTES_MAX ? { error: TOO_LARGE } : answer;
+      const { "grpc-status": status, "grpc-message": message = `status ${status}` } = { ...reply?.headers, ...reply?.trailers };
+      return { error: status === undefined ? null : (orNull(() => decodeURIComponent(String(message))) ?? String(message)) };
+    },
+  };
 }
 
 function answerIn({ body, trailers }: GrpcReply): Buffer | null {

@@ -1,20 +1,38 @@
 import type { ExtendedCommit, ExtendedVote } from "../interface.js";
 import { bytesAt, encodeField, encodeUnlessEmpty, fieldsOf, integerAt, listAt, withValues } from "./protobuf.js";
 
-// The parts of ABCI 2.0 that a liar reads or changes. The numbers are those in CometBFT's abci/types.proto.
+// The methods of ABCI 2.0, and the parts of their messages that a liar reads or changes.
+// The numbers are those in CometBFT's abci/types.proto.
 
-/** The field of each method in the message `Request`. Its field in `Response` is one more. */
+/** The field of each method in the message `Request`, and CometBFT's connection for it. In `Response`, it is one more. */
 export const METHODS = {
-  CheckTx: 8,
-  PrepareProposal: 16,
-  ProcessProposal: 17,
-  ExtendVote: 18,
-  VerifyVoteExtension: 19,
-  FinalizeBlock: 20,
+  Info: { field: 3, connection: "query" },
+  InitChain: { field: 5, connection: "consensus" },
+  Query: { field: 6, connection: "query" },
+  CheckTx: { field: 8, connection: "mempool" },
+  Commit: { field: 11, connection: "consensus" },
+  ListSnapshots: { field: 12, connection: "snapshot" },
+  OfferSnapshot: { field: 13, connection: "snapshot" },
+  LoadSnapshotChunk: { field: 14, connection: "snapshot" },
+  ApplySnapshotChunk: { field: 15, connection: "snapshot" },
+  PrepareProposal: { field: 16, connection: "consensus" },
+  ProcessProposal: { field: 17, connection: "consensus" },
+  ExtendVote: { field: 18, connection: "consensus" },
+  VerifyVoteExtension: { field: 19, connection: "consensus" },
+  FinalizeBlock: { field: 20, connection: "consensus" },
 } as const;
 
-/** A method of ABCI that the relay can intercept. */
 export type AbciMethod = keyof typeof METHODS;
+
+/** The methods that the relay intercepts. */
+export const RELAYED = [
+  "CheckTx",
+  "PrepareProposal",
+  "ProcessProposal",
+  "ExtendVote",
+  "VerifyVoteExtension",
+  "FinalizeBlock",
+] as const;
 
 /** The answer to ProcessProposal and to VerifyVoteExtension. */
 export const ACCEPTANCE = encodeField(1, 1n);
@@ -22,7 +40,7 @@ export const ACCEPTANCE = encodeField(1, 1n);
 /** The values of the enum `BlockIDFlag`. */
 export const FLAGS = ["unknown", "absent", "commit", "nil"] as const;
 
-const hexOf = (bytes: Buffer) => bytes.toString("hex").toUpperCase();
+export const hexOf = (bytes: Buffer) => bytes.toString("hex").toUpperCase();
 
 /** The first field of each of these messages is all that a liar needs of it. */
 export const checkedTransactionIn = (request: Buffer) => bytesAt(fieldsOf(request), 1);

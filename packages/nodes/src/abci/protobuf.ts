@@ -63,6 +63,24 @@ export function encodeUnlessEmpty(number: number, value: bigint | Uint8Array): B
   return isEmpty ? NO_BYTES : encodeField(number, value);
 }
 
+type Value = Uint8Array | string | bigint | number;
+
+/**
+ * Encodes values by their fields' numbers. As in proto3, a default value is left out, except within a list. So a list
+ * of one value also stands for a field that is there even if it is empty.
+ */
+export function encodeMessage(fields: Readonly<Record<number, Value | readonly Value[]>>): Buffer {
+  const plain = (value: Value) =>
+    typeof value === "string" ? Buffer.from(value) : typeof value === "number" ? BigInt(value) : value;
+  const isList = (value: Value | readonly Value[]): value is readonly Value[] => Array.isArray(value);
+  const parts = Object.entries(fields).flatMap(([number, value]) =>
+    isList(value)
+      ? value.map((each) => encodeField(Number(number), plain(each)))
+      : encodeUnlessEmpty(Number(number), plain(value)),
+  );
+  return Buffer.concat(parts);
+}
+
 /** The message with other values for one field. All other fields keep their bytes and their order. */
 export function withValues(fields: readonly Field[], wanted: number, values: readonly Uint8Array[]): Buffer {
   const before = fields.filter(({ number }) => number < wanted).map(({ raw }) => raw);

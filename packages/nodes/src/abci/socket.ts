@@ -1,16 +1,16 @@
 import { connect, type Socket } from "node:net";
 import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
-import { type AbciMethod, METHODS } from "./messages.js";
-import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.js";
+import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
+import { METHODS, RELAYED } from "./messages.js";
+import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.js";
 
 // ABCI's socket protocol: each message follows its length, and the answers come in the order of the requests.
 // An application can keep its answers in a buffer until it gets the request Flush.
 
 const LENGTH_BYTES_MAX = 10;
 const FLUSH = withLength(encodeField(2, NO_BYTES));
-const METHOD_NAMES = Object.keys(METHODS) as readonly AbciMethod[];
+const EXCEPTION = 1;
 
 /** Carries one connection of the engine to the application. If either side hangs up, so does the other. */
 export function relaySocket(engine: Socket, appPort: number, handlers: CallHandlers): void {
@@ -25,7 +25,7 @@ export function relaySocket(engine: Socket, appPort: number, handlers: CallHandl
 
   function replyTo(frame: Buffer): Promise<Buffer> {
     const { number, body } = contentOf(frame);
-    const method = METHOD_NAMES.find((name) => METHODS[name] === number);
+    const method = RELAYED.find((name) => METHODS[name].field === number);
     if (method === undefined || body === null) return exchange(frame);
     let isBeforeEnginesFlush = true;
     const reply = handleCall(handlers[method], body, {
@@ -50,6 +50,33 @@ export function relaySocket(engine: Socket, appPort: number, handlers: CallHandl
   engine.on("close", () => app.destroy());
   // An application's last answer can be an exception that says why it hangs up.
   app.on("close", () => setImmediate(() => engine.end()));
+}
+
+/** Like CometBFT, this sends Flush after each request, and takes a call as done when both are answered. */
+export function callsOverSocket(socket: Socket): AbciConnection {
+  const waiting: ((frame: Buffer | null) => void)[] = [];
+  const nextFrame = () => new Promise<Buffer | null>((resolve) => waiting.push(resolve));
+  onFrames(socket, (frame) => waiting.shift()?.(frame));
+  // A reset frees the application's port at once, so that it can listen there again after a restart.
+  const close = () => void (socket.destroyed || socket.resetAndDestroy());
+  socket.on("end", close).on("close", () => {
+    for (const resolve of waiting.splice(0)) resolve(null);
+  });
+  return {
+    close,
+    async call(method, request) {
+      if (socket.destroyed) return { error: null };
+      const { field } = METHODS[method];
+      socket.write(Buffer.concat([withLength(encodeField(field, request)), FLUSH]));
+      const [answered, flushed] = [nextFrame(), nextFrame()];
+      const frame = await answered;
+      if (frame === null) return { error: null };
+      const { number, body } = contentOf(frame);
+      if (number === field + 1 && body !== null) return (await flushed) === null ? { error: null } : body;
+      const exception = number === EXCEPTION && body !== null ? orNull(() => bytesAt(fieldsOf(body), 1).toString()) : null;
+      return { error: exception ?? `its response has the field ${number}, but that of ${method} is ${field + 1}` };
+    },
+  };
 }
 
 /** A request or a response has exactly one field, whose number says what it is. */

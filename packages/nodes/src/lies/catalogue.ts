@@ -1,5 +1,5 @@
 import { FORGERIES, MINORITIES, REPEATED_VOTES } from "./commits.js";
-import { FALSE_EXTENSIONS } from "./extensions.js";
+import { FALSE_EXTENSIONS, PLAUSIBLE_EXTENSIONS } from "./extensions.js";
 import type { AppLie } from "./lie.js";
 import {
   EXCESSES,
@@ -7,6 +7,7 @@ import {
   INVALID_TRANSACTIONS,
   MUTATIONS,
   OMISSIONS,
+  PLAUSIBLE_TRANSACTIONS,
   REORDERINGS,
   REPETITIONS,
 } from "./transactions.js";
@@ -41,6 +42,12 @@ export const APP_LIES: readonly AppLie[] = [
     proposal: MUTATIONS,
     lacks: NO_TRANSACTIONS,
   },
+  {
+    name: "tx-plausible",
+    summary: "changes a number in a transaction to one that might be valid",
+    proposal: PLAUSIBLE_TRANSACTIONS,
+    lacks: "it had no transaction with a number",
+  },
   { name: "tx-oversize", summary: "proposes a huge transaction, or a thousand", proposal: EXCESSES, lacks: NO_TRANSACTIONS },
   {
     name: "tx-injected",
@@ -68,6 +75,13 @@ export const APP_LIES: readonly AppLie[] = [
     extension: FALSE_EXTENSIONS,
     needs: ["extensions"],
     lacks: NO_EXTENSION,
+  },
+  {
+    name: "extension-plausible",
+    summary: "signs a vote extension with a false number that might be valid",
+    extension: PLAUSIBLE_EXTENSIONS,
+    needs: ["extensions"],
+    lacks: "its vote extension has no number that bft can find",
   },
   {
     name: "extension-late",

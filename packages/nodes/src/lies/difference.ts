@@ -7,7 +7,7 @@ import { isText } from "./structure.js";
 const SHOWN = { text: { bytes: 64, before: 24 }, binary: { bytes: 14, before: 2 } };
 
 /** Text in quotes, or else hexadecimal digits. It begins shortly before the byte `at`. */
-function excerptOf(bytes: Buffer, at: number): string {
+export function excerptOf(bytes: Buffer, at: number): string {
   if (bytes.length === 0) return "empty";
   const isQuoted = isText(bytes);
   const { bytes: size, before } = isQuoted ? SHOWN.text : SHOWN.binary;

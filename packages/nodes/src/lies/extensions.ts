@@ -1,7 +1,17 @@
 import { counted } from "@bft/basics/format";
 import { NO_BYTES } from "../abci/protobuf.js";
 import type { LieVariant } from "./lie.js";
-import { cut, hugeNumber, type Mutation, negativeNumber, omitField, padBy, randomBytes, zeroNumber } from "./mutations.js";
+import {
+  cut,
+  hugeNumber,
+  type Mutation,
+  negativeNumber,
+  omitField,
+  PLAUSIBLE_NUMBERS,
+  padBy,
+  randomBytes,
+  zeroNumber,
+} from "./mutations.js";
 
 // The variants of a false vote extension. CometBFT signs each of them, so only its content can give it away.
 
@@ -9,8 +19,8 @@ const GARBAGE_BYTES = 40;
 const LARGE_BYTES = 100_000;
 
 function mutated(mutation: Mutation): LieVariant<Buffer> {
-  return (extension, random) => {
-    const changed = mutation(extension, random);
+  return (extension, random, { field }) => {
+    const changed = mutation(extension, random, field);
     return changed && { value: changed.value, text: `${changed.text} its vote extension` };
   };
 }
@@ -26,3 +36,5 @@ export const FALSE_EXTENSIONS: readonly LieVariant<Buffer>[] = [
     othersExtension && { value: othersExtension, text: "copied another validator's vote extension" },
   ...[cut, zeroNumber, negativeNumber, hugeNumber, omitField, padBy(LARGE_BYTES)].map(mutated),
 ];
+
+export const PLAUSIBLE_EXTENSIONS = PLAUSIBLE_NUMBERS.map(mutated);

@@ -27,20 +27,21 @@ export interface ProposalTurn {
   readonly signed?: ExtendedCommit;
   /** The signed commit, if the present lie has falsified that extension. */
   readonly tainted: FalseCommit | null;
-  /** What the application proposes for another commit. Null if it gives no answer. */
-  prepareWith(commit: ExtendedCommit): Promise<Txs | null>;
 }
 
-type FalseCommit = Falsehood<ExtendedCommit> & { readonly seed: number };
+/** Yields each commit for which it needs the application's proposal, and gets null if the application gives none. */
+type Asking<Result> = Generator<ExtendedCommit, Result, Txs | null>;
+
+export type FalseCommit = Falsehood<ExtendedCommit> & { readonly seed: number };
 
 /** What the liar proposes instead. See `ToldLie` for the fields. */
 export type FalseProposal = Falsehood<Txs> & Readonly<{ seed: number; isExact: boolean }>;
 
 /** Returns why the lie has no chance, if it has none. */
-export async function falseProposal(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
-  const injected = lie.commit || lie.smuggles ? await withFalseCommit(lie, turn) : lie.lacks;
+export function* falseProposal(lie: AppLie, turn: ProposalTurn): Asking<FalseProposal | string> {
+  const injected = lie.commit || lie.smuggles ? yield* withFalseCommit(lie, turn) : lie.lacks;
   const first = typeof injected === "string" ? null : injected;
-  const truth = first?.value ?? (lie.proposal ? await trueProposal(lie, turn) : turn.honest);
+  const truth = first?.value ?? (lie.proposal ? yield* trueProposal(lie, turn) : turn.honest);
   let tooLarge: string | null = null;
   function isUsable(txs: Txs): boolean {
     const size = sizeOfProposal(txs);
@@ -54,19 +55,31 @@ export async function falseProposal(lie: AppLie, turn: ProposalTurn): Promise<Fa
   return tooLarge ?? (first === null ? injected : "the false commit has not changed the proposal");
 }
 
+/** `falseProposal` for a liar that waits for its application. */
+export async function askForFalseProposal(
+  lie: AppLie,
+  turn: ProposalTurn,
+  prepareWith: (commit: ExtendedCommit) => Promise<Txs | null>,
+) {
+  const asking = falseProposal(lie, turn);
+  let step = asking.next();
+  while (!step.done) step = asking.next(await prepareWith(step.value));
+  return step.value;
+}
+
 /** A lie that signs a false extension builds on that vote. Without it, the others could refuse the wrong thing. */
 function trueCommit(lie: AppLie, { commit, signed = commit }: ProposalTurn): ExtendedCommit {
   return lie.extension ? signed : commit;
 }
 
-async function trueProposal(lie: AppLie, turn: ProposalTurn): Promise<Txs> {
+function* trueProposal(lie: AppLie, turn: ProposalTurn): Asking<Txs> {
   const { honest, commit, scene } = turn;
   const truth = trueCommit(lie, turn);
   if (truth === commit || honest.every((tx) => isAmong(tx, scene.mempool))) return honest;
-  return spliced(honest, commit, truth) ?? (await turn.prepareWith(truth)) ?? honest;
+  return spliced(honest, commit, truth) ?? (yield truth) ?? honest;
 }
 
-async function withFalseCommit(lie: AppLie, turn: ProposalTurn): Promise<FalseProposal | string> {
+function* withFalseCommit(lie: AppLie, turn: ProposalTurn): Asking<FalseProposal | string> {
   const { honest, commit, scene } = turn;
   const injects = (txs: Txs) => txs.some((tx) => !isAmong(tx, scene.mempool));
   if (!injects(honest)) return "its application adds no transaction of its own, and so injects no commit";
@@ -81,7 +94,7 @@ async function withFalseCommit(lie: AppLie, turn: ProposalTurn): Promise<FalsePr
   const splicesFirst = Math.floor(seed / (lie.commit ?? lie.extension ?? [null]).length) % 2 === 0;
   if (bySplicing && splicesFirst) return { value: bySplicing, text, seed, isExact: true };
 
-  const written = await turn.prepareWith(value);
+  const written = yield value;
   if (written && hasCommit(written, value) && !areSame(written, honest)) return { value: written, text, seed, isExact: true };
   if (bySplicing) return { value: bySplicing, text, seed, isExact: true };
   if (!written || !injects(written)) return "its own application has refused the false commit, in a format that bft cannot write";

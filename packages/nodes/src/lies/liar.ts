@@ -5,17 +5,15 @@ import * as abci from "../abci/messages.js";
 import type { ExtendedCommit } from "../interface.js";
 import { asAbsent } from "./commits.js";
 import { differenceOfBytes, differenceOfProposals } from "./difference.js";
-import { falseProposal, type ProposalTurn } from "./false-proposal.js";
-import { type AppLie, areSame, type ChainFeature, falsify, isAmong, partOf, type Scene } from "./lie.js";
+import { askForFalseProposal, type ProposalTurn } from "./false-proposal.js";
+import { type AppLie, areSame, type ChainFeature, falseExtension, isAmong, partOf, type Scene } from "./lie.js";
 import { LiarMemory } from "./memory.js";
-import type { ToldLie } from "./told.js";
+import { type NewLie, type ToldLie, toldLie } from "./told.js";
 
 // A liar stands between an unchanged engine and an unchanged application. It changes the application's answers, and the
 // engine signs them. It also hides its lies from its own application: a bug would otherwise end the liar before any
 // honest validator has got the lie. Only a decided block reaches every application.
 
-/** A vote must fit into a message of 1 MiB, or the liar's engine panics when it writes its own log. */
-const EXTENSION_BYTES_MAX = 900_000;
 const TOLD_MAX = 100;
 const REASON_MAX = 300;
 
@@ -107,8 +105,8 @@ export class Liar {
 
     const prepareWith = (other: ExtendedCommit) => ask(abci.withCommit(request, other)).then((it) => it && abci.proposalIn(it));
     const bytesMax = Math.min(blockBytesMax, answerBytesMax);
-    const turn = { scene, seed: seedOf(order), honest, bytesMax, commit, signed, tainted, prepareWith };
-    const falsehood = await falseProposal(order.lie, turn).catch(failureText);
+    const turn = { scene, seed: seedOf(order), honest, bytesMax, commit, signed, tainted };
+    const falsehood = await askForFalseProposal(order.lie, turn, prepareWith).catch(failureText);
     if (typeof falsehood === "string") return miss(order, falsehood);
     const { value: txs, text: change, seed, isExact } = falsehood;
     this.#note(order, { part: "proposal", height, change, seed, isExact, bytes: differenceOfProposals(honest, txs) }, txs);
@@ -145,7 +143,7 @@ export class Liar {
     memory.olderExtension = honest;
     if (order?.lie.extension === undefined) return null;
 
-    const falsehood = falseExtension(order, honest, scene);
+    const falsehood = extensionFor(order, honest, scene);
     if (falsehood === null && partOf(order.lie) !== "extension") return null;
     if (falsehood === null || typeof falsehood === "string") return miss(order, falsehood ?? order.lie.lacks);
     const { value, text: change, seed } = falsehood;
@@ -155,18 +153,9 @@ export class Liar {
     return abci.withExtension(answer, value);
   }
 
-  #note(order: LieOrder, what: Pick<ToldLie, "part" | "height" | "change" | "seed" | "isExact" | "bytes">, txs: OpenLie["txs"]) {
+  #note(order: LieOrder, what: NewLie, txs: OpenLie["txs"]) {
     const { lie } = order;
-    const { mustBeRefused = false } = lie;
-    const unanswered = {
-      wasLate: false,
-      wasInvalid: false,
-      refusedBy: [],
-      acceptedBy: [],
-      droppedBy: [],
-      block: "undecided",
-    } as const;
-    const told: ToldLie = { replica: this.#world.replica, lie: lie.name, ...what, mustBeRefused, ...unanswered };
+    const told = toldLie(this.#world.replica, lie, what);
     order.told = [...order.told, told].slice(-TOLD_MAX);
     if (what.part === partOf(lie)) order.count += 1;
     this.#open = [...this.#open, { told, txs }].slice(-TOLD_MAX);
@@ -194,10 +183,9 @@ export class Liar {
 }
 
 /** Null if the lie changes nothing, and a text if it fails. */
-function falseExtension(order: LieOrder, honest: Buffer, scene: Scene) {
-  const isUsable = (other: Buffer) => !other.equals(honest) && other.length <= EXTENSION_BYTES_MAX;
+function extensionFor(order: LieOrder, honest: Buffer, scene: Scene) {
   try {
-    return falsify(order.lie.extension ?? [], honest, isUsable, { seed: seedOf(order), scene });
+    return falseExtension(order.lie, honest, { seed: seedOf(order), scene });
   } catch (error) {
     return failureText(error);
   }

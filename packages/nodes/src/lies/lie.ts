@@ -17,6 +17,8 @@ export interface Scene {
   readonly olderCommit: ExtendedCommit | null;
   readonly olderExtension: Buffer | null;
   readonly othersExtension: Buffer | null;
+  /** Which field a lie changes, counted round the fields that it can change. Without this number, the seed chooses. */
+  readonly field?: number;
 }
 
 /** A false value. `text` says what the liar did, such as "left out all transactions". */
@@ -70,6 +72,13 @@ export function falsify<Value>(
     if (falsehood && isUsable(falsehood.value)) return { ...falsehood, seed };
   }
   return null;
+}
+
+/** A vote must fit into a message of 1 MiB, or the liar's engine panics when it writes its own log. */
+const EXTENSION_BYTES_MAX = 900_000;
+
+export function falseExtension({ extension = [] }: AppLie, honest: Buffer, turn: Readonly<{ seed: number; scene: Scene }>) {
+  return falsify(extension, honest, (other) => !other.equals(honest) && other.length <= EXTENSION_BYTES_MAX, turn);
 }
 
 export function isAmong(tx: Buffer, txs: readonly Buffer[]): boolean {

@@ -1,17 +1,21 @@
-import { counted } from "@bft/basics/format";
+import { counted, shorten } from "@bft/basics/format";
 import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
 import { encodeField } from "../abci/protobuf.js";
 import type { Falsehood } from "./lie.js";
 import { isText, type Piece, piecesOf, withField } from "./structure.js";
 
-/** A small change of real bytes. Its text lacks only its object, as in "flipped a bit in". Null if it doesn't apply. */
-export type Mutation = (bytes: Buffer, random: Random) => Falsehood<Buffer> | null;
+/**
+ * A small change of real bytes. Its text lacks only its object, as in "flipped a bit in". Null if it doesn't apply.
+ * @param field see `Scene`
+ */
+export type Mutation = (bytes: Buffer, random: Random, field?: number) => Falsehood<Buffer> | null;
 
 /** No schema uses this field, and most decoders of Protocol Buffers skip it. */
 const UNKNOWN_FIELD = 1999;
 const WORD_BYTES = 8;
 const TRIES = 8;
+const DIGITS_SHOWN = 24;
 /** Above 8 bits, and above 16. */
 const STRETCHES = [300, 70_000];
 
@@ -62,12 +66,16 @@ export function siblingsOf(bytes: Buffer): (count: number) => Buffer {
   return (count) => withNumber?.(BigInt(count)) ?? padded(bytes, count);
 }
 
+function fieldAmong<Item>(items: readonly Item[], random: Random, field: number | undefined): Item {
+  return (field === undefined ? undefined : items[field % items.length]) ?? random.pick(items);
+}
+
 /** Finds a missing check of a range, an overflow, or a division by zero. */
 function setNumber(values: readonly bigint[], byte: number): Mutation {
-  return (bytes, random) => {
+  return (bytes, random, field) => {
     const number = random.pick(values);
     const setters = truthy(piecesOf(bytes).map(({ withNumber }) => withNumber));
-    if (setters.length > 0) return { value: random.pick(setters)(number), text: `set a number to ${number} in` };
+    if (setters.length > 0) return { value: fieldAmong(setters, random, field)(number), text: `set a number to ${number} in` };
     if (isText(bytes)) return null;
     // A format with fixed widths often ends with its numbers.
     const end = bytes.length - WORD_BYTES * random.below(Math.ceil(bytes.length / WORD_BYTES));
@@ -81,13 +89,31 @@ export const zeroNumber = setNumber([0n], 0x00);
 export const negativeNumber = setNumber([-1n, -1_000_000n], 0x80);
 export const hugeNumber = setNumber([2n ** 63n - 1n, 2n ** 64n - 1n], 0xff);
 
+/** The numbers above are outside of most valid ranges. A false number that is valid gets further, and does more harm. */
+export const PLAUSIBLE_NUMBERS: readonly Mutation[] = [
+  (number: bigint) => 1_000n * number,
+  () => 1n,
+  (number: bigint) => number + 1n,
+  (number: bigint) => number - 1n,
+  (number: bigint) => 2n * number,
+].map((change) => (bytes, random, field) => {
+  const numbers = piecesOf(bytes).flatMap(({ number, withNumber }) =>
+    number !== undefined && withNumber ? { number, withNumber } : [],
+  );
+  if (numbers.length === 0) return null;
+  const { number, withNumber } = fieldAmong(numbers, random, field);
+  return {
+    value: withNumber(change(number)),
+    text: `changed the number ${shorten(`${number}`, DIGITS_SHOWN)} to ${shorten(`${change(number)}`, DIGITS_SHOWN)} in`,
+  };
+});
+
 function changePiece(text: string, change: (piece: Piece) => Buffer): Mutation {
-  return (bytes, random) => {
+  return (bytes, random, field) => {
+    const pieces = piecesOf(bytes);
+    const chosen = field === undefined || pieces.length === 0 ? [] : [fieldAmong(pieces, random, field)];
     // For example, a repeated key changes nothing in JSON.
-    const value = random
-      .sample(piecesOf(bytes), TRIES)
-      .map(change)
-      .find((each) => !each.equals(bytes));
+    const value = [...chosen, ...random.sample(pieces, TRIES)].map(change).find((each) => !each.equals(bytes));
     return value === undefined ? null : { value, text };
   };
 }

@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
+import { membersAt } from "../abci/json.js";
 import { bytesAt, encodeField, fieldsOf, NO_BYTES, withValues } from "../abci/protobuf.js";
 
 // Random bytes seldom get past a parser, but a small change that keeps the format does. So these functions guess the
@@ -17,7 +18,8 @@ export interface Piece {
   omitted(): Buffer;
   repeated(): Buffer;
   emptied(): Buffer;
-  /** Only a number has this. */
+  /** Only a number has these. `number` is its whole part. */
+  readonly number?: bigint;
   readonly withNumber?: (value: bigint) => Buffer;
 }
 
@@ -52,13 +54,13 @@ function piecesOfText(bytes: Buffer, wrap: Wrap<Buffer>): readonly Piece[] {
   // A word takes the separator before it along. A number can be the end of a word, as in "k5".
   return Array.from(text.matchAll(/([^\w-]?)([\w-]+)/g), ({ index, 0: whole, 1: separator = "", 2: word = "" }): Piece => {
     const replacedBy = (other: string) => wrap(Buffer.from(text.slice(0, index) + other + text.slice(index + whole.length)));
-    const [before, rest] = /^(\D*?)-?\d+(\D*)$/.exec(word)?.slice(1) ?? [];
+    const [before, digits = "0", rest] = /^(\D*?)(-?\d+)(\D*)$/.exec(word)?.slice(1) ?? [];
     const isNumber = before === "" || (before !== undefined && !/(?<![\w-])-?\d/.test(text));
     return {
       omitted: () => replacedBy(""),
       repeated: () => replacedBy(whole + whole),
       emptied: () => replacedBy(separator),
-      ...(isNumber && { withNumber: (value) => replacedBy(`${separator}${before}${value}${rest}`) }),
+      ...(isNumber && { number: BigInt(digits), withNumber: (value) => replacedBy(`${separator}${before}${value}${rest}`) }),
     };
   });
 }
@@ -73,7 +75,8 @@ function piecesOfMessage(message: Buffer, wrap: Wrap<Buffer>, depth: number): re
       repeated: () => replacedBy(Buffer.concat([raw, raw])),
       emptied: () => withValue(typeof value === "bigint" ? 0n : NO_BYTES),
     };
-    if (typeof value === "bigint") return { ...piece, withNumber: (other: bigint) => withValue(BigInt.asIntN(64, other)) };
+    if (typeof value === "bigint")
+      return { ...piece, number: value, withNumber: (other: bigint) => withValue(BigInt.asIntN(64, other)) };
     if (value === null) return piece;
     const inner = piecesOfMessage(value, withValue, depth + 1);
     const isWords = isText(value) && (inner.length === 0 || value[0] !== 0x0a);
@@ -81,13 +84,6 @@ function piecesOfMessage(message: Buffer, wrap: Wrap<Buffer>, depth: number): re
   });
 }
 
-/** A string, a word or number, or a punctuation mark. */
-const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"[\]{},:]+|\S/g;
-
-/** Where an element of an array, or a key with its value, stands in a text. */
-type Member = Readonly<{ start: number; valueStart: number; end: number }>;
-
-/** Each change is made in the text, because parsing it would round large numbers, and lose spaces and escapes. */
 function piecesOfJson(bytes: Buffer, wrap: Wrap<Buffer>): readonly Piece[] {
   const isBracket = bytes[0] === 0x7b || bytes[0] === 0x5b;
   if (!isBracket || orNull(() => JSON.parse(bytes.toString())) === null) return [];
@@ -106,35 +102,17 @@ function piecesBelow(text: string, at: number, wrap: Wrap<string>, depth: number
     const withValue = (other: string) => replaced(valueStart, end, other);
     const quote = value.startsWith('"') ? '"' : "";
     const next = members[index + 1];
+    const digits = /^-?\d+|(?<=^")-?\d+(?="$)/.exec(value)?.[0];
     const piece: Piece = {
       // A member takes one of its commas along.
       omitted: () => (next ? replaced(start, next.start) : replaced(members[index - 1]?.end ?? start, end)),
       // A repeated key would mean the same.
       repeated: () => withValue(isArray ? `${value},${value}` : value),
       emptied: () => withValue("null"),
-      ...(/^-?\d|^"-?\d+"$/.test(value) && { withNumber: (other) => withValue(`${quote}${other}${quote}`) }),
+      ...(digits !== undefined && { number: BigInt(digits), withNumber: (other) => withValue(`${quote}${other}${quote}`) }),
     };
     return [piece, ...piecesBelow(text, valueStart, wrap, depth + 1)];
   });
-}
-
-/** The text must be valid JSON, with an opening bracket at `open`. */
-function membersAt(text: string, open: number): readonly Member[] {
-  const members: Member[] = [];
-  let [depth, previous] = [0, ","];
-  for (const { 0: token, index } of text.slice(open + 1).matchAll(JSON_TOKEN)) {
-    const at = open + 1 + index;
-    const isClosing = token === "]" || token === "}";
-    if (depth === 0 && isClosing) break;
-    if (token !== ",") {
-      const member = depth === 0 && previous === "," ? undefined : members.pop();
-      const valueStart = depth === 0 && previous === ":" ? at : (member?.valueStart ?? at);
-      members.push({ start: member?.start ?? at, valueStart, end: at + token.length });
-    }
-    depth += Number(token === "[" || token === "{") - Number(isClosing);
-    previous = token;
-  }
-  return members;
 }
 
 /**

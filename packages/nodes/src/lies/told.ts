@@ -1,5 +1,6 @@
 import { replicasNamed } from "@bft/basics/format";
 import { truthy } from "@bft/core";
+import type { AppLie } from "./lie.js";
 
 /** One false proposal or vote extension, and what has been seen of it since. */
 export interface ToldLie {
@@ -30,6 +31,14 @@ export interface ToldLie {
    * has `replaced` the vote in a later round.
    */
   block: "undecided" | "has it" | "lacks it" | "own" | "replaced";
+}
+
+/** What a liar knows of its lie when it tells it. */
+export type NewLie = Pick<ToldLie, "part" | "height" | "change" | "seed" | "isExact" | "bytes">;
+
+export function toldLie(replica: number, { name, mustBeRefused = false }: AppLie, what: NewLie): ToldLie {
+  const verdicts = { refusedBy: [], acceptedBy: [], droppedBy: [] };
+  return { replica, lie: name, ...what, mustBeRefused, wasLate: false, wasInvalid: false, ...verdicts, block: "undecided" };
 }
 
 /** What the others have made of a lie, in one word. */

@@ -2,7 +2,16 @@ import { counted } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { NO_BYTES } from "../abci/protobuf.js";
 import { isAmong, type LieVariant, type Scene } from "./lie.js";
-import { type Mutation, padBy, padded, randomBytes, SMALL_MUTATIONS, siblingsOf, stretch } from "./mutations.js";
+import {
+  type Mutation,
+  PLAUSIBLE_NUMBERS,
+  padBy,
+  padded,
+  randomBytes,
+  SMALL_MUTATIONS,
+  siblingsOf,
+  stretch,
+} from "./mutations.js";
 
 // The variants of the lies about a proposal's transactions. Most mistakes that they find have the same cause: the
 // application expects of each block what only its own CheckTx and PrepareProposal ensure.
@@ -70,7 +79,7 @@ function ofClient(mutation: Mutation): LieVariant<Txs> {
   return (txs, random, scene) => {
     const index = txs.findLastIndex((tx) => isAmong(tx, scene.mempool));
     const original = txs[index] ?? scene.executed;
-    const changed = original && mutation(original, random);
+    const changed = original && mutation(original, random, scene.field);
     if (!changed) return null;
     if (index < 0) return adding(txs, changed.value, `${changed.text} a copy of an earlier transaction, and added it`);
     return { value: txs.with(index, changed.value), text: `${changed.text} a client's transaction` };
@@ -95,11 +104,20 @@ export const EXCESSES: Variants = [
   },
 ];
 
-export const INJECTED_MUTATIONS: Variants = [...SMALL_MUTATIONS, padBy(LARGE_BYTES)].map((mutation) => (txs, random, scene) => {
-  const own = ofApplication(txs, scene);
-  const tx = own.length > 0 ? random.pick(own) : null;
-  const changed = tx && mutation(tx, random);
-  return (
-    changed && { value: txs.with(txs.indexOf(tx), changed.value), text: `${changed.text} the application's own transaction` }
-  );
-});
+function ofInjected(mutation: Mutation): LieVariant<Txs> {
+  return (txs, random, scene) => {
+    const own = ofApplication(txs, scene);
+    const tx = own.length > 0 ? random.pick(own) : null;
+    const changed = tx && mutation(tx, random, scene.field);
+    return (
+      changed && { value: txs.with(txs.indexOf(tx), changed.value), text: `${changed.text} the application's own transaction` }
+    );
+  };
+}
+
+export const INJECTED_MUTATIONS: Variants = [...SMALL_MUTATIONS, padBy(LARGE_BYTES)].map(ofInjected);
+
+export const PLAUSIBLE_TRANSACTIONS: Variants = PLAUSIBLE_NUMBERS.flatMap((mutation) => [
+  ofClient(mutation),
+  ofInjected(mutation),
+]);

@@ -92,7 +92,7 @@ const heightOf = async (node: Node) => Number((await rpc<Status>(node, "status")
 const withDetails = (error: Error, details: ErrorDetails) => Object.assign(error, details);
 
 /** An operation is a text, or bytes such as `base64:AAEC`. */
-function transactionOf(operation: string): string {
+export function transactionOf(operation: string): string {
   return /^base64:([A-Za-z\d+/]+={0,2})$/.exec(operation)?.[1] ?? Buffer.from(operation).toString("base64");
 }
 

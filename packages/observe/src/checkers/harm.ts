@@ -12,6 +12,12 @@ const HARMS: Readonly<Record<string, Harm>> = {
   "not-executed": "wrong-answer",
   liveness: "stall",
   broke: "crash",
+  // These are checks of an application for CometBFT.
+  "wrong-hash": "fork",
+  crash: "crash",
+  "invalid-response": "crash",
+  "proposal-size": "crash",
+  recovery: "crash",
 };
 
 const TWO_QUORUMS = "two batches could get a quorum in the same view";

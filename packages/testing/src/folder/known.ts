@@ -8,7 +8,7 @@ import { pathsIn, readBounded } from "./files.js";
 import { type FindingSignature, idOf } from "./ids.js";
 
 const BYTES_MAX = 1 << 20;
-const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}(?:-\d{1,6})?\*?)(?:\.txt|\.yaml)?(?:[\s:,;#]+(.*))?$/is;
+const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}(?:-\d{1,6})?\*?)(?:\.txt|\.yaml|\.json)?(?:[\s:,;#]+(.*))?$/is;
 
 /** After the id of a stall, this also marks the stalls that differ only in the faults that they need. */
 export const ANY_FAULTS = "*";
@@ -44,10 +44,12 @@ export function plainMark(mark: string): string {
  * Two bugs can have the same id, so a mark stands for the bug in the transcript that has its name. The mark has lapsed
  * if that transcript no longer fails, or if only later ones with this id are left. A later one, such as `<id>-2.txt`,
  * can show another bug, and so needs a mark with its own name.
- * @param replays of transcripts only, because a scenario on real processes can pass by luck
+ * Scenarios don't count, because real processes can pass by luck.
  */
 export function lapsedMarks(known: ReadonlyMap<string, string>, replays: readonly Replayed[]): readonly string[] {
-  const files = replays.map((replay) => ({ ...replay, ...partsOf(path.basename(replay.file)) }));
+  const files = replays
+    .filter(({ file }) => !/\.ya?ml$/i.test(file))
+    .map((replay) => ({ ...replay, ...partsOf(path.basename(replay.file)) }));
   const showsNoBug = ({ outcome, reason }: Replayed) =>
     outcome === "passed" || (outcome === "stale" && uncheckedIn(reason) === null);
   return [...known.keys()].filter((mark) => {

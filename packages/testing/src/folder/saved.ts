@@ -5,8 +5,8 @@ import { isLitter } from "@bft/basics/files";
 import { without } from "@bft/core";
 import { pathsIn, readBounded } from "./files.js";
 
-/** The simulator replays transcripts, and real clusters play scenarios. */
-export const ENDINGS = { transcript: ".txt", scenario: ".yaml" } as const;
+/** The simulator replays transcripts, real clusters play scenarios, and the simulation of CometBFT plays chains. */
+export const ENDINGS = { transcript: ".txt", scenario: ".yaml", chain: ".json" } as const;
 
 /** The kind of file in which a subject saves its findings. */
 export type SavedFormat = keyof typeof ENDINGS;
@@ -22,18 +22,22 @@ export function readSaved(folder: string, file: string): string {
   return readBounded(path.join(pathsIn(folder).findings, file), FILE_BYTES_MAX);
 }
 
-/** The names below `findings`, in order: those of this format, and all others. */
-export function savedFilesIn(folder: string, format: SavedFormat): Readonly<Record<"own" | "others", readonly string[]>> {
+/** The names below `findings`, in order: those of these formats, and all others. */
+export function savedFilesIn(
+  folder: string,
+  ...formats: readonly (SavedFormat | undefined)[]
+): Readonly<Record<"own" | "others", readonly string[]>> {
   const { findings } = pathsIn(folder);
   const paths = existsSync(findings) ? filesBelow(findings) : [];
   const files = paths.map((file) => path.relative(findings, file)).sort();
-  const own = files.filter((file) => formatOf(folder, file) === format);
+  const own = files.filter((file) => formats.some((format) => formatOf(folder, file) === format));
   return { own, others: without(files, ...own) };
 }
 
 /** Null for a file that `bft` can't replay. A transcript can also have a name without an ending. */
 export function formatOf(folder: string, file: string): SavedFormat | null {
   if (/\.ya?ml$/i.test(file)) return "scenario";
+  if (/\.json$/i.test(file)) return "chain";
   if (/\.txt$/i.test(file)) return "transcript";
   if (path.extname(file) !== "") return null;
   const text = orNull(() => readSaved(folder, file)) ?? "";

@@ -9,10 +9,14 @@ const BYTES_MAX = 8 << 20;
 
 /** The end of a replica's output. */
 export function readLog(file: string): string {
+  return readLogFrom(file, 0);
+}
+
+export function readLogFrom(file: string, start: number): string {
   const size = sizeOfFile(file);
-  if (size === 0) return "";
+  if (size <= start) return "";
   using log = openFile(file);
-  const bytes = Buffer.alloc(Math.min(size, BYTES_MAX));
+  const bytes = Buffer.alloc(Math.min(size - start, BYTES_MAX));
   readSync(log.fd, bytes, { position: size - bytes.length });
   return bytes.toString();
 }

@@ -5,13 +5,15 @@ import { CLIENTS, type LoadOptions } from "@bft/cluster/loop/load";
 import { type Staked, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { loadSystem } from "@bft/nodes";
+import { type GenesisChoices, loadSystem } from "@bft/nodes";
 import { HOME, protocolFromHere, wordsIn } from "../folder/places.js";
 
 const NAME_LENGTH_MAX = 100;
 
+export type NodeSystemChoice = Readonly<{ node: string; app: string | undefined }> & GenesisChoices;
+
 /** Unchanged nodes, or bft's own replicas. */
-export type LiveSystem = Readonly<{ node: string; app: string | undefined } | { protocol: string; service: string }>;
+export type LiveSystem = NodeSystemChoice | Readonly<{ protocol: string; service: string }>;
 
 /** The size of a cluster. Stakes, if there are any, decide f. */
 export type LiveSize = Staked & { readonly faults: number };
@@ -46,9 +48,14 @@ export function folderOfSystem(system: LiveSystem): string {
 /** The flags with which `bft scenario run` plays a finding. */
 export function scenarioFlagsOf({ system, load, invariant }: ClusterSetup): string {
   const clients = load.clients !== CLIENTS && `${load.clients}`;
-  const flags = { ...("node" in system && system), load: load.command, clients, invariant };
+  const { node, app, genesis, voteExtensions } = "node" in system ? system : ({} as Partial<NodeSystemChoice>);
+  return flagsText({ node, app, genesis, "vote-extensions": voteExtensions, load: load.command, clients, invariant });
+}
+
+/** Each flag that has a value, with a space before it. */
+export function flagsText(flags: Readonly<Record<string, string | boolean | null | undefined>>): string {
   return Object.entries(flags)
-    .flatMap(([name, value]) => (value ? ` --${name} ${shellWord(value)}` : []))
+    .flatMap(([name, value]) => (value ? ` --${name}${value === true ? "" : ` ${shellWord(value)}`}` : []))
     .join("");
 }
 

@@ -62,7 +62,7 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   /** Takes the result of a saved file, which has this `text`. Of several files with one id, the first counts. */
   addReplay(file: string, { finding, text, ...result }: SubjectReplay<F> & { readonly text: string }): void {
     this.replays.push({ file, ...result });
-    if (this.#subject.format === "transcript") this.#lapsed = lapsedMarks(this.#known, this.replays);
+    this.#lapsed = lapsedMarks(this.#known, this.replays);
     for (const group of this.#groups.values()) this.#judge(group);
     if (finding === undefined) return;
     const present = this.#groups.get(finding.id);
@@ -83,9 +83,10 @@ export class FindingStore<F extends TestFinding> implements FindingSink<F> {
   #addFirst(finding: F): void {
     // A file with this id can be there already, if its replay has not failed. The new run then gets `<id>-2`.
     // Under the name of a lapsed mark, the file would revive that mark in the next test.
-    const ofMarks = this.#lapsed.map((mark) => mark.replace(ANY_FAULTS, "") + ENDINGS.transcript);
+    const format = finding.format ?? this.#subject.format;
+    const ofMarks = this.#lapsed.map((mark) => mark.replace(ANY_FAULTS, "") + ENDINGS[format]);
     const isFree = (name: string) => !ofMarks.includes(name) && this.replays.every(({ file }) => file.toLowerCase() !== name);
-    const file = fileNameFor(finding.id, this.#subject.format, isFree);
+    const file = fileNameFor(finding.id, format, isFree);
     const text = this.#subject.serialize(finding, this.#saving);
     const group = this.#newGroup(finding, { file, text, isReplayed: false });
     group.runs = 1;

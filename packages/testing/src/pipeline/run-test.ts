@@ -123,7 +123,7 @@ async function replaySaved<F extends TestFinding>(
     const result = await subject.replay(file, text, context);
     return result && { ...result, text };
   };
-  for (const file of savedFilesIn(folder, subject.format).own) {
+  for (const file of savedFilesIn(folder, subject.format, subject.otherFormat).own) {
     if (signal.aborted) return;
     context.onProgress(() => `replaying ${file}`);
     const result = await replay(file).catch(unreadable);
@@ -181,7 +181,7 @@ function beginReport(subject: TestSubject, { folder, budget, seed, shard, releas
     format,
     hashVariesWithBuild,
     seed: seed ?? drawSeed(),
-    notReplayed: savedFilesIn(folder.path, format).others,
+    notReplayed: savedFilesIn(folder.path, format, subject.otherFormat).others,
   };
 }
 

@@ -23,6 +23,8 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
   /** All options that change the search. Shards belong together only if these give the same JSON. */
   readonly options: object;
   readonly format: SavedFormat;
+  /** Set if some of its findings have that `format` instead. */
+  readonly otherFormat?: SavedFormat;
   /** Set if two builds of the same source can have different hashes. */
   readonly hashVariesWithBuild?: boolean;
   /** Set if `serialize` is quick. Otherwise, a file gets only the first run, and in the end the best one. */
@@ -60,6 +62,7 @@ export type TimeToDescribe = "enough" | "little" | "seconds";
 export interface TestFinding extends FindingSignature {
   /** From `idOf`. */
   readonly id: string;
+  readonly format?: SavedFormat;
   /** What people read in place of the symptom. */
   readonly title: string;
   /** The violation, with its replicas and numbers. It names no path of this computer. */

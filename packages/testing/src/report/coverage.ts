@@ -2,12 +2,13 @@ import { compact, counted } from "@bft/basics/format";
 import { distinct, sum, truthy } from "@bft/core";
 import { type FieldCount, mergedFields } from "@bft/search/field-counts";
 import type { UnusedCode } from "../user-code/simulated-module.js";
+import { type ApplicationCoverage, combinedApplication } from "./application-coverage.js";
 import type { SearchEffort } from "./effort.js";
 import { combinedLive, type LiveCoverage } from "./live-coverage.js";
 import { combinedSingleShot, type SingleShotCoverage } from "./single-shot-coverage.js";
 
 /** A protocol with a log gets views and whole runs, and a single-shot protocol states and samples. */
-const UNITS = ["views", "runs", "states", "samples", "clusters"] as const;
+const UNITS = ["views", "runs", "states", "samples", "clusters", "blocks"] as const;
 
 /** How many of each a search has tried. A missing unit means none. */
 export type TriedCounts = Readonly<Partial<Record<(typeof UNITS)[number], number>>>;
@@ -37,6 +38,7 @@ export interface TestCoverage {
   readonly notes?: readonly string[] | undefined;
   readonly singleShot?: SingleShotCoverage | undefined;
   readonly live?: LiveCoverage | undefined;
+  readonly application?: ApplicationCoverage | undefined;
 }
 
 export const NO_COVERAGE: TestCoverage = {
@@ -78,6 +80,7 @@ export function combinedCoverage(parts: readonly TestCoverage[]): TestCoverage {
     notes: distinct(parts.flatMap(({ notes = [] }) => notes)),
     singleShot,
     live: combinedLive(truthy(parts.map(({ live }) => live))),
+    application: combinedApplication(truthy(parts.map(({ application }) => application))),
   };
 }
 

@@ -15,6 +15,8 @@ const EFFORT_MIN = {
   attacks: 1_000,
   /** On real processes, this takes a few minutes. With fewer, several kinds of faults are usually not even drawn. */
   episodes: 10,
+  /** In the simulation of CometBFT. With fewer, not even each variant of the lies is told. */
+  blocks: 200,
 };
 
 /** How much a search has tried. Unlike its time, that means the same on each machine. */

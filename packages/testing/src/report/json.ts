@@ -29,6 +29,7 @@ export function verdictJson(verdict: TestVerdict) {
     obstacles: verdict.obstacles,
     processorMs: verdict.cpuMs,
     live: verdict.live,
+    application: verdict.application,
     interrupted: verdict.isInterrupted,
   };
 }

@@ -1,6 +1,6 @@
 import { distinct, objectOf, sum } from "@bft/core";
 
-type Tallies = Readonly<Record<string, number>>;
+export type Tallies = Readonly<Record<string, number>>;
 
 /** What has happened to real processes. */
 export interface LiveCounts {
@@ -44,18 +44,28 @@ export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
   };
 }
 
-function sumsOf(parts: readonly Tallies[]): Tallies {
+export function sumsOf(parts: readonly Tallies[]): Tallies {
   return objectOf(distinct(parts.flatMap(Object.keys)), (name) => sum(parts, (part) => part[name] ?? 0));
+}
+
+export function liesAddedUp(parts: readonly Pick<LiveCoverage, "lies">[]): Readonly<Record<string, Tallies>> {
+  const names = distinct(parts.flatMap((part) => Object.keys(part.lies ?? {})));
+  return objectOf(names, (name) => sumsOf(parts.map((part) => part.lies?.[name] ?? {})));
 }
 
 export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | undefined {
   const [first] = parts;
   const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
   const spared = distinct(parts.flatMap((part) => part.spared ?? []));
-  const names = distinct(parts.flatMap((part) => Object.keys(part.lies ?? {})));
-  const lies = objectOf(names, (name) => sumsOf(parts.map((part) => part.lies?.[name] ?? {})));
+  const lies = liesAddedUp(parts);
   return (
-    first && { ...first, ...addedUp(parts), whyNot, ...(spared.length > 0 && { spared }), ...(names.length > 0 && { lies }) }
+    first && {
+      ...first,
+      ...addedUp(parts),
+      whyNot,
+      ...(spared.length > 0 && { spared }),
+      ...(Object.keys(lies).length > 0 && { lies }),
+    }
   );
 }
 
@@ -64,10 +74,9 @@ export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | und
  * @param failsIfShort false excuses a fault that only lacked the time to be drawn, unless it is a lie
  */
 export function missedFaults(
-  { requested = [], episodes, faults, whyNot }: LiveCoverage,
+  { requested = [], faults, whyNot }: Pick<LiveCoverage, "requested" | "faults" | "whyNot">,
   failsIfShort: boolean,
 ): readonly string[] {
-  if (episodes === 0) return [];
   return requested
     .filter((name) => !faults[name] && (failsIfShort || name in whyNot || name === "lie" || name === "app-lie"))
     .map((name) => `you asked for the fault ${name}, but it never happened: ${whyNot[name] ?? "the budget was too small"}`);

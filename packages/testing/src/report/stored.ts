@@ -2,6 +2,7 @@ import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { UNCONFIRMED_NAME } from "../folder/files.js";
+import { APPLICATION_COUNTS } from "./application-coverage.js";
 import type { TestCoverage } from "./coverage.js";
 import type { ReportedFinding, TestReport } from "./report.js";
 
@@ -73,6 +74,15 @@ const LIVE = v.object({
   scenarioFlags: text,
 });
 
+const APPLICATION = v.object({
+  ...v.entriesFromList(APPLICATION_COUNTS, natural),
+  faults: v.record(text, natural),
+  lies: v.record(text, v.record(text, natural)),
+  whyNot: v.record(text, text),
+  requested: list(text),
+  replayFlags: text,
+});
+
 export const STORED_REPORT = v.object({
   test: v.object({
     protocol: text,
@@ -93,7 +103,7 @@ export const STORED_REPORT = v.object({
   replays: list(REPLAY),
   findings: list(FINDING),
   tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
-  effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "attacks", "episodes"]), count: natural })),
+  effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "attacks", "episodes", "blocks"]), count: natural })),
   unconfirmedRuns: v.optional(
     list(
       v.object({
@@ -113,6 +123,7 @@ export const STORED_REPORT = v.object({
   unused: list(v.object({ messages: list(text), stretches: list(boundedStretch), hasExecuted: v.optional(v.boolean()) })),
   obstacles: list(text),
   live: v.optional(LIVE),
+  application: v.optional(APPLICATION),
 });
 
 /** A report as it is in the file of a shard. */
@@ -144,6 +155,7 @@ export function toStored(report: TestReport): StoredReport {
     processorMs: report.cpuMs,
     classic: coverage.singleShot,
     live: coverage.live,
+    application: coverage.application,
   };
 }
 
@@ -154,16 +166,16 @@ function storedFinding({ isReplayed, text, counterexample, ...finding }: Reporte
 
 /** The field `tried`, which the JSON of a verdict has too. */
 export function storedCounts(coverage: Pick<TestCoverage, "tried" | "unconfirmed" | "unexamined">): StoredReport["tried"] {
-  const { views = 0, states = 0, runs = 0, samples = 0, clusters = 0 } = coverage.tried;
+  const { views = 0, states = 0, runs = 0, samples = 0, clusters = 0, blocks = 0 } = coverage.tried;
   const { unconfirmed, unexamined } = coverage;
-  return { views: views + states, runs: runs + samples + clusters, unconfirmed, unexamined };
+  return { views: views + states + blocks, runs: runs + samples + clusters, unconfirmed, unexamined };
 }
 
 export function fromStored(stored: StoredReport): TestReport {
   return {
     test: stored.test,
     shard: stored.shard,
-    format: stored.live === undefined ? "transcript" : "scenario",
+    format: stored.live ? "scenario" : stored.application ? "chain" : "transcript",
     hashVariesWithBuild: stored.isProgram,
     seed: stored.seed,
     endedAt: stored.endedAt,
@@ -182,7 +194,7 @@ function findingIn({ transcript, keptText, story, formerIds = [], ...finding }: 
 }
 
 function coverageIn(stored: StoredReport): TestCoverage {
-  const { effort, notTried, notTested, obstacles, notes = [], classic, live } = stored;
+  const { effort, notTried, notTested, obstacles, notes = [], classic, live, application } = stored;
   const { views, runs, unconfirmed, unexamined } = stored.tried;
   const common = {
     effort,
@@ -196,7 +208,8 @@ function coverageIn(stored: StoredReport): TestCoverage {
     unusedCode: stored.unused,
     hasFailed: false,
   };
-  if (live !== undefined) return { ...common, tried: { clusters: runs }, live, hasFailed: obstacles.length > 0 };
+  if (live || application)
+    return { ...common, tried: { clusters: runs, blocks: views }, live, application, hasFailed: obstacles.length > 0 };
   if (classic === undefined) return { ...common, tried: { views, runs } };
   return { ...common, tried: { states: views, samples: runs }, singleShot: classic };
 }

@@ -69,7 +69,7 @@ export function verdictOf(
   const paths = pathsIn(folder);
   const located = <T extends { file: string }>(each: T): T => ({ ...each, file: path.join(paths.findings, each.file) });
   const replays = replaysOf(reports).map(located);
-  const lapsed = format === "transcript" ? lapsedMarks(known, replays) : [];
+  const lapsed = lapsedMarks(known, replays);
   const marks = marksInForce(known, lapsed);
   const findings = findingsOf([...reports, ...strays]).map((each) => ({ ...located(each), known: whyKnown(each, marks) }));
   const { effort, unusedCode, hasFailed, ...coverage } = combinedCoverage(reports.map((report) => report.coverage));
@@ -85,9 +85,11 @@ export function verdictOf(
   const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
   // A test that has failed, or was interrupted, is no pass anyway.
   const isStrict = failsIfShort && !hasNewFinding && !isInterrupted;
+  const { live, application } = coverage;
   const gaps = truthy([
     ...coverage.obstacles,
-    ...(coverage.live === undefined || hasNewFinding ? [] : missedFaults(coverage.live, failsIfShort)),
+    ...(live === undefined || live.episodes === 0 || hasNewFinding ? [] : missedFaults(live, failsIfShort)),
+    ...(application === undefined || application.blocks === 0 || hasNewFinding ? [] : missedFaults(application, failsIfShort)),
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
     ...replays.map(

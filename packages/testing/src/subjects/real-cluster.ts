@@ -61,7 +61,8 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     const { setup, faults, requested } = live;
     this.name = nameOfSystem(setup.system);
     this.title = this.name;
-    this.options = { ...setup, system: undefined, faults, requested };
+    const { genesis, voteExtensions } = "node" in setup.system ? setup.system : { genesis: undefined, voteExtensions: undefined };
+    this.options = { ...setup, system: undefined, genesis, voteExtensions, faults, requested };
     this.#live = live;
     this.#launch = launch;
     this.#deck = new LieDeck(setup.lie);

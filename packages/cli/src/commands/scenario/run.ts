@@ -4,7 +4,7 @@ import { manualPage } from "@bft/basics/manual";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";
-import { fileFlag, invariantFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
+import { fileFlag, genesisFlags, invariantFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines, withoutLiesLines } from "../../scenario/lines.js";
@@ -30,6 +30,7 @@ export default command({
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
     ...nodeFlags,
+    ...genesisFlags,
     ...loadFlags,
     invariant: invariantFlag,
     page: fileFlag("write a page that shows each run"),

@@ -11,9 +11,17 @@ import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { clusterFlags, failIfShortFlag } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
 import { junitFlag } from "../../testing/announce.js";
-import { faultFlags, liveFlags, refuseFlags, systemFlags, systemIn, workloadFlags } from "../../testing/live-flags.js";
+import {
+  faultFlags,
+  isOnlySimulated,
+  liveFlags,
+  refuseFlags,
+  systemFlags,
+  systemIn,
+  workloadFlags,
+} from "../../testing/live-flags.js";
 import { testAndAnnounce } from "../../testing/run.js";
-import { realSubject, simulatedSubject } from "../../testing/subjects.js";
+import { simulatedSubject, subjectOfProcesses } from "../../testing/subjects.js";
 
 const BUDGET_MS = 60_000;
 const LIVE_BUDGET_MS = 300_000;
@@ -25,7 +33,7 @@ function withNote<Flag extends { summary?: string }>(flag: Flag, note: string): 
 }
 
 export default command({
-  summary: "search a protocol, an engine or real nodes for bugs, and save each finding",
+  summary: "search a protocol, an engine, an application or real nodes for bugs, and save each finding",
   description: [
     `The command replays the findings that are saved beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}). Replays don't count against the budget. Nor do shrinking and explaining, which in the simulator take at most 30s, or half as long as a longer search, up to 3m.`,
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so (${manualPage("classics-search")}).`,
@@ -34,6 +42,7 @@ export default command({
     `With --json, a single-shot protocol adds the key classic (${manualPage("classics-search")}).`,
     "With --json, real processes add live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, spared, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
     "Exit codes: 0 if the test has passed; 1 for a finding that is not marked as known; 2 if it could not test, has searched too little, or is inconclusive (a run got no verdict); 130 if you interrupted it before any such finding.",
+    `With --app, the command plays CometBFT around real processes of your application, and checks what the specification of ABCI requires of it. A finding is a file with the chain's steps, which replays exactly (${manualPage("app-simulation")}). With --node, this simulation gets the first fifth of the budget. With --json, it adds application: {chains, blocks, sent, succeeded, invariants, faults, lies, whyNot, requested, replayFlags}.`,
     `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}).`,
     `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants-reference")} has its JSON and exit codes.`,
   ],
@@ -41,7 +50,8 @@ export default command({
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
     "bft test ./mine.ts --work 60 --seed 7 # the same findings on every host, however busy it is",
     "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
-    "bft test --node cometbft --app ./my-app --budget 10m # random faults on real nodes, under load",
+    "bft test --app ./my-app # play CometBFT around your application, with lies and faults",
+    "bft test --node cometbft --app ./my-app --budget 10m # the same, and then random faults on real nodes",
     "bft test raft --live # the same on bft's own replicas",
     "bft test ./mine.ts --replay-only # only replay the saved findings",
     "bft test phase-king --replicas 3 --f 1 # a single-shot protocol, with one replica too few",
@@ -51,14 +61,14 @@ export default command({
   givesVerdict: true,
   args: {
     protocol: optionalArg(
-      'your own module, the program of an engine, such as ./replica or "python3 replica.py", or a built-in name; omit it with --node',
+      'your own module, the program of an engine, such as ./replica or "python3 replica.py", or a built-in name; omit it with --app or --node',
     ),
   },
   flags: {
     budget: durationFlag(
       "search for this wall-clock time (default: 1m; on real processes, 5m; with --mutants, see below; up to five times as long if the search would be too short)",
     ),
-    work: withNote(workFlag, "not for real processes"),
+    work: withNote(workFlag, "not for real nodes or --live"),
     "replay-only": switchFlag("replay the saved findings, and search for no new ones"),
     jobs: numberFlag(
       "number of threads (default: one per core; with --work, 1), or of real clusters at a time (default: 1)",
@@ -71,7 +81,7 @@ export default command({
       Number.MAX_SAFE_INTEGER,
     ),
     folder: textFlag("where findings are saved (default: bft-test/<name>, beside the protocol)", "<folder>"),
-    without: withNote(without, "on real processes, leave out a fault instead"),
+    without: withNote(without, "with --app, --node or --live, leave out a fault instead"),
     ...flagsFor("the cluster", {
       f,
       stakes: withNote(stakes, "not for single-shot protocols, or nodes without voting power"),
@@ -82,8 +92,8 @@ export default command({
       shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
     }),
     ...flagsFor("protocols and engines in the simulator", simulatorFlags),
-    ...flagsFor("real processes", { ...systemFlags, ...workloadFlags }),
-    ...flagsFor("faults of real processes", faultFlags),
+    ...flagsFor("applications and real processes", { ...systemFlags, ...workloadFlags }),
+    ...flagsFor("their faults", faultFlags),
     ...flagsFor("mutants", mutantFlags),
   },
   run(context) {
@@ -91,16 +101,18 @@ export default command({
     const budgetOr = (usualMs: number) => (flags["replay-only"] ? clockBudget(0) : (budgetIn(flags) ?? defaultBudget(usualMs)));
     const system = systemIn(flags, args.protocol);
     if (system !== null) {
-      refuseFlags(flags, ["work"], "is for the simulator, because real processes never repeat a run; use --budget");
+      const isSimulated = isOnlySimulated(flags);
+      if (!isSimulated)
+        refuseFlags(flags, ["work"], "is for the simulator, because real processes never repeat a run; use --budget");
       const folder = nearby(flags.folder ?? folderOfSystem(system));
-      const budget = budgetOr(LIVE_BUDGET_MS);
-      const load = () => realSubject(system, flags);
+      const budget = budgetOr(isSimulated ? BUDGET_MS : LIVE_BUDGET_MS);
+      const load = () => subjectOfProcesses(system, flags, isSimulated);
       return testAndAnnounce({ name: nameOfSystem(system), folder, budget, jobs: flags.jobs ?? 1, load }, flags, context);
     }
 
     if (args.protocol === undefined)
       throw misuse(`name what to test, as in: ${bft`test ./mine.ts`}, or: ${bft`test --node cometbft`}`);
-    refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --node");
+    refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --app or --node");
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));
     if (flags.mutants) return testMutants(protocol, folder, flags, context);

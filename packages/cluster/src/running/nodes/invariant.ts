@@ -4,7 +4,7 @@ import { BROKEN, type InvariantRun, type InvariantRuns, judgeInvariant } from ".
 import { type CheckLine, reportOf } from "../../check/report.js";
 import { replicasOf } from "../../model/nodes.js";
 import type { ClusterReport, RunningCluster } from "../interface.js";
-import { startCommand, variablesOf } from "../user-command.js";
+import { type NodePlaces, startCommand, variablesOf } from "../user-command.js";
 
 const RUN_MS = 60_000;
 const OUTPUT_MAX = 1_000;
@@ -16,12 +16,19 @@ export async function checkInvariant(cluster: RunningCluster, command: string, s
   const answering = honest.filter(({ process, height, hasHalted }) => process === "running" && height !== null && !hasHalted);
   const results: InvariantRuns[] = [];
   // One after the other, because a command might use a file or an account of its own.
-  for (const { replica } of answering) {
-    const run = (count: number) => runOnce(command, variablesOf(cluster, replica, { client: 0, count, seed: 0 }), signal);
-    const first = await run(0);
-    results.push({ replica, runs: first.ending === BROKEN ? [first, await run(1)] : [first] });
-  }
+  for (const { replica } of answering) results.push(await runInvariant(command, cluster, replica, signal));
   return judgeInvariant(results);
+}
+
+export async function runInvariant(
+  command: string,
+  cluster: NodePlaces,
+  replica: number,
+  signal?: AbortSignal,
+): Promise<InvariantRuns> {
+  const run = (count: number) => runOnce(command, variablesOf(cluster, replica, { client: 0, count, seed: 0 }), signal);
+  const first = await run(0);
+  return { replica, runs: first.ending === BROKEN ? [first, await run(1)] : [first] };
 }
 
 export function withInvariant(report: ClusterReport, invariant: CheckLine): ClusterReport {

@@ -1,0 +1,261 @@
+import { without } from "@bft/core";
+import { sizeOfProposal } from "../abci/messages.js";
+import { encodeMessage, type Field, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
+import { excerptOf } from "../lies/difference.js";
+import type { AppLie } from "../lies/lie.js";
+import { ChainEnd, InvalidValue } from "./checks.js";
+import { bytesOfOperation, Disturbances } from "./disturbances.js";
+import { type Genesis, NANOS_PER_MS, type ValidatorKey } from "./genesis.js";
+import { type DecidedBlock, type FirstAnswer, Ledger } from "./ledger.js";
+import { type LieAttempt, SimulatedLiar } from "./liar.js";
+import { keyOfTx } from "./mempool.js";
+import { hasSucceeded, SimulatedNode } from "./node.js";
+import { encodeNanos, hasExtensions } from "./params.js";
+import type { HeightContext } from "./precommits.js";
+import { catchUp, initChain, startNew, wipe } from "./recovery.js";
+import { type Decision, Rounds } from "./rounds.js";
+import type { ChainConditions, HeightStep } from "./steps.js";
+import { type EngineTask, together } from "./task.js";
+import { encodeValidator, powerOf } from "./validators.js";
+
+const DEFAULT_MS = 1_000;
+const LONG_GAP_MS = 60_000;
+const DUPLICATE_VOTE = 1;
+/** The bytes that a block needs for each piece of evidence, at most. */
+const EVIDENCE_BYTES_MAX = 500;
+
+export interface ChainOptions {
+  readonly genesis: Genesis;
+  /** One for each node. */
+  readonly keys: readonly ValidatorKey[];
+  readonly conditions: ChainConditions;
+  /** The lies that steps can name. */
+  readonly lies: readonly AppLie[];
+  /** The transport's limit for a response, which is known once the applications run. */
+  answerBytesMax(): number;
+  readonly allowsRepeats: boolean;
+}
+
+/** What a step has really done. */
+export interface HeightResult {
+  readonly faults: readonly ("outage" | "kill" | "wipe" | "state-sync" | "lie" | "rounds" | "queries" | "long-gaps")[];
+  /** Of the clients' transactions, how many have succeeded in the block. */
+  readonly succeeded: number;
+  /** The size of the transactions that an honest application has added to the block. */
+  readonly injectedBytes: number;
+}
+
+/**
+ * Plays CometBFT 0.38 around the applications of all nodes, one height for each step. It does only what that engine can
+ * do to an honest application while less than a third of the power lies.
+ *
+ * The machine is pure: the same steps and replies give the same effects. A task throws a `Breach` if a check fails, and
+ * a `ChainEnd` if the chain cannot go on. Either ends the chain.
+ */
+export class SimulatedChain {
+  readonly ledger: Ledger;
+  readonly nodes: readonly SimulatedNode[];
+  /** The latest transaction of a client that the application has refused, and where. */
+  lastRefusal: string | null = null;
+  readonly #options: ChainOptions;
+  readonly #liar: SimulatedLiar | null;
+  /** The liar is the last, so that the first answer to a call is an honest node's. */
+  readonly #inOrder: readonly SimulatedNode[];
+  readonly #succeeded = new Set<string>();
+  /** The heights for which a block has evidence. */
+  readonly #proven = new Set<number>();
+  #clockMs: number;
+
+  constructor(options: ChainOptions) {
+    const { genesis, keys, conditions, lies } = options;
+    this.#options = options;
+    this.#clockMs = conditions.startMs;
+    this.ledger = new Ledger(genesis, conditions);
+    this.nodes = keys.map((key, id) => new SimulatedNode(id, key, this.ledger));
+    const liar = this.nodes.find(({ id }) => id === conditions.liar);
+    this.#liar = liar === undefined ? null : new SimulatedLiar(liar, lies);
+    this.#inOrder = liar === undefined ? this.nodes : [...without(this.nodes, liar), liar];
+  }
+
+  /** Each wish to lie so far, and what has come of it. */
+  get attempts(): readonly LieAttempt[] {
+    return this.#liar?.attempts ?? [];
+  }
+
+  get mayLie(): boolean {
+    return this.#liar?.mayLie() === true;
+  }
+
+  get hasExtensions(): boolean {
+    return hasExtensions(this.ledger.params, this.ledger.height);
+  }
+
+  /** The wall clock of the validators at the latest block. */
+  get clockMs(): number {
+    return this.#clockMs;
+  }
+
+  *boot(): EngineTask {
+    const [info = []] = yield* together(this.#inOrder, startNew);
+    this.ledger.appVersion = integerAt(info, 3);
+    yield* together(this.#inOrder, initChain);
+    this.#validate("InitChain", this.ledger.first, 0, (fields) => this.ledger.begin(fields));
+  }
+
+  *play(step: HeightStep): EngineTask<HeightResult> {
+    const { ledger } = this;
+    const faults: HeightResult["faults"][number][] = [];
+    for (const { node, query } of step.queries ?? [])
+      if (this.nodes[node]) yield* this.nodes[node].call("Query", Buffer.from(query, "base64"));
+    if (!ledger.isQuorum(this.nodes))
+      throw new ChainEnd("the application has given a third of the power to validators that bft doesn't run");
+    const others = this.#inOrder.filter(({ id }) => id !== step.absent);
+    const nodes = ledger.isQuorum(others) && others.some((node) => node !== this.#liar?.node) ? others : this.#inOrder;
+    if (nodes.length < this.nodes.length) faults.push("outage");
+    yield* together(nodes, (node) => this.#rejoin(node));
+
+    const wiped = nodes.find(({ id }) => id === step.wipe?.node);
+    const peer = nodes.find((node) => node !== wiped && !node.isTainted);
+    const joined = wiped && peer && (yield* wipe(wiped, peer, step.wipe?.syncs === true));
+    if (joined) faults.push(joined);
+    if (joined) wiped.commit = ledger.blocks.at(-1)?.commit ?? wiped.commit;
+
+    const txs = (step.txs ?? []).map(bytesOfOperation);
+    yield* together(
+      nodes.filter(({ id }) => id !== step.unheard),
+      (node) => this.#submit(node, txs),
+    );
+
+    const liar = this.mayLie && nodes.some((node) => node === this.#liar?.node) ? this.#liar : null;
+    const at: HeightContext = { ledger, step, nodes, liar, calls: new Disturbances(step) };
+    const evidence = this.#evidenceFor(step);
+    if (evidence.length > 0) faults.push("lie");
+    const rounds = new Rounds(at, {
+      timeFor: this.#advanceClock(step),
+      evidence,
+      answerBytesMax: this.#options.answerBytesMax(),
+    });
+    const decision = yield* rounds.decide();
+    const sizes = yield* this.#execute(decision, at);
+    if (at.calls.hasKilled) faults.push("kill");
+    if (at.calls.hasMadeNoise) faults.push("queries");
+    if (rounds.played > 1) faults.push("rounds");
+    if ((step.ms ?? 0) >= LONG_GAP_MS) faults.push("long-gaps");
+    return { faults, ...sizes };
+  }
+
+  *#rejoin(node: SimulatedNode): EngineTask {
+    const latest = this.ledger.blocks.at(-1);
+    if (latest === undefined || node.height === latest.height) return;
+    yield* catchUp(node);
+    node.commit = latest.commit;
+    if (node === this.#liar?.node) this.#liar.signed = null;
+  }
+
+  *#submit(node: SimulatedNode, txs: readonly Buffer[]): EngineTask {
+    for (const tx of txs) {
+      const isAccepted = yield* node.submit(tx);
+      if (isAccepted === false) this.lastRefusal = `CheckTx has refused ${excerptOf(tx, 0)}`;
+      if (isAccepted !== null && node === this.#liar?.node) this.#liar.memory.noteCheck(tx, !isAccepted);
+    }
+  }
+
+  /**
+   * The first block has the time of the genesis, and each other one the median of the times in its commit (MedianTime in
+   * state/state.go). So it is later than the one before, has nanoseconds, and depends on the proposer.
+   */
+  #advanceClock({ ms = DEFAULT_MS }: HeightStep): (proposer: SimulatedNode) => bigint {
+    const { blocks, genesisTime } = this.ledger;
+    this.#clockMs += Math.max(1, ms);
+    const time = BigInt(this.#clockMs) * NANOS_PER_MS;
+    return ({ address }) => (blocks.length === 0 ? genesisTime : time + (BigInt(`0x${address}`) % NANOS_PER_MS));
+  }
+
+  /** Messages `Misbehavior`, for double votes that are not yet proven or expired (evidence/verify.go). */
+  #evidenceFor({ evidence: ages = [] }: HeightStep): readonly Buffer[] {
+    const { blocks, params } = this.ledger;
+    const liar = this.#liar;
+    const now = blocks.at(-1)?.time ?? 0n;
+    const fitting = ages.slice(0, Number(params.evidenceBytes / BigInt(EVIDENCE_BYTES_MAX)));
+    return fitting
+      .toSorted((a, b) => b - a)
+      .flatMap((age) => {
+        const block = blocks.at(-age);
+        const validator = block?.validators.members.find(({ address }) => address === liar?.node.address);
+        if (!block || !validator || !liar?.mayLie(block.validators) || this.#proven.has(block.height)) return [];
+        if (age > params.evidenceAgeBlocks && now - block.time > params.evidenceAgeNanos) return [];
+        this.#proven.add(block.height);
+        const total = powerOf(block.validators.members);
+        return encodeMessage({
+          1: DUPLICATE_VOTE,
+          2: encodeValidator(validator),
+          3: block.height,
+          4: encodeNanos(block.time),
+          5: total,
+        });
+      });
+  }
+
+  *#execute(decision: Decision, { nodes, calls }: HeightContext): EngineTask<Pick<HeightResult, "succeeded" | "injectedBytes">> {
+    const { ledger } = this;
+    const { told, mempool, commit } = decision;
+    const block: DecidedBlock = { ...decision.block, commit, first: null, appVersion: 0n };
+    for (const { told: other } of this.attempts.slice(-2))
+      if (other?.part === "proposal" && other.height === block.height) other.block = other === told ? "has it" : "lacks it";
+    const [witness] = nodes;
+    const spent = witness && told && !this.#options.allowsRepeats ? yield* this.#spentAmong(block.txs, witness) : [];
+
+    ledger.blocks.push(block);
+    yield* together(nodes, (node) =>
+      node.execute(block, (method, request) => calls.callFor(block.height, node, method, request)),
+    );
+    this.#validate("FinalizeBlock", block.first, block.height, (fields) => ledger.apply(block, fields));
+    if (told === null) this.#liar?.memory.noteBlock(block.txs);
+
+    const results = listAt(block.first?.fields ?? [], 2);
+    const offered = new Set(mempool.map(keyOfTx));
+    const hasWorked = (_: Buffer, index: number) => hasSucceeded(results[index] ?? NO_BYTES);
+    const again = block.txs.find((tx, index) => hasWorked(tx, index) && spent.includes(keyOfTx(tx)));
+    if (witness && again) {
+      const deed = "has let a transaction succeed a second time, although its CheckTx refuses it";
+      throw witness.breach("repeated-transactions", "FinalizeBlock", deed, {
+        details: excerptOf(again, 0),
+        height: block.height,
+      });
+    }
+    const succeeded = block.txs
+      .filter(hasWorked)
+      .map(keyOfTx)
+      .filter((tx) => offered.has(tx));
+    for (const tx of succeeded) this.#succeeded.add(tx);
+    const failed = block.txs.find((tx, index) => !hasWorked(tx, index) && offered.has(keyOfTx(tx)));
+    if (failed) this.lastRefusal = `FinalizeBlock has returned an error for ${excerptOf(failed, 0)}`;
+    const injected = told === null ? block.txs.filter((tx) => !offered.has(keyOfTx(tx))) : [];
+    return { succeeded: succeeded.length, injectedBytes: sizeOfProposal(injected) };
+  }
+
+  /** The transactions that have succeeded before, and that the application's own CheckTx now refuses. */
+  *#spentAmong(txs: readonly Buffer[], node: SimulatedNode): EngineTask<readonly string[]> {
+    const spent: string[] = [];
+    for (const tx of txs.filter((each) => this.#succeeded.has(keyOfTx(each))))
+      if (integerAt(yield* node.call("CheckTx", encodeMessage({ 1: tx })), 1) !== 0n) spent.push(keyOfTx(tx));
+    return spent;
+  }
+
+  /** All nodes have given the same answer, so CometBFT's validation of it stands once. */
+  #validate(
+    method: "InitChain" | "FinalizeBlock",
+    first: FirstAnswer | null,
+    height: number,
+    use: (fields: readonly Field[]) => void,
+  ): void {
+    const node = this.nodes[first?.node ?? -1];
+    if (first === null || node === undefined) throw new TypeError(`no node has answered ${method}`);
+    try {
+      use(first.fields);
+    } catch (error) {
+      const why = error instanceof InvalidValue ? error.message : "an update is no message";
+      throw node.breach("invalid-response", method, `has returned what CometBFT refuses from ${method} (${why})`, { height });
+    }
+  }
+}

@@ -1,0 +1,75 @@
+import { getOrCreate } from "@bft/core";
+import { encodeMessage, type Field } from "../abci/protobuf.js";
+import { transactionOf } from "../systems/cometbft.js";
+import { INFO, type SimulatedNode } from "./node.js";
+import { restart } from "./recovery.js";
+import type { ConsensusCall, HeightStep } from "./steps.js";
+import type { EngineTask } from "./task.js";
+
+export const bytesOfOperation = (operation: string) => Buffer.from(transactionOf(operation), "base64");
+
+type VotingCall = Exclude<ConsensusCall, "FinalizeBlock" | "Commit">;
+
+/** Makes the consensus calls of one height, and puts the step's kill and its other calls next to them. */
+export class Disturbances {
+  hasKilled = false;
+  hasMadeNoise = false;
+  readonly #step: HeightStep;
+  /** By node, the calls that CometBFT makes again when it replays its write-ahead log (catchupReplay in consensus/replay.go). */
+  readonly #written = new Map<SimulatedNode, (readonly [VotingCall, Buffer])[]>();
+
+  constructor(step: HeightStep) {
+    this.#step = step;
+  }
+
+  /** A call before the decision. */
+  *call(node: SimulatedNode, method: VotingCall, request: Buffer): EngineTask<readonly Field[]> {
+    if (yield* this.#killAt(node, method, request, node.ledger.height)) yield* this.recover(node);
+    const answer = yield* node.call(method, request);
+    getOrCreate(this.#written, node, () => []).push([method, request]);
+    yield* this.#noiseAfter(node, method, node.ledger.height);
+    return answer;
+  }
+
+  /** Restarts a node within the height. It signs nothing new for the calls that it repeats, so their answers don't count. */
+  *recover(node: SimulatedNode): EngineTask {
+    yield* restart(node);
+    for (const [method, request] of this.#written.get(node) ?? []) yield* node.call(method, request);
+  }
+
+  /** A call for a block that the node has stored. Null after a kill, because the handshake then executes that block. */
+  *callFor(
+    height: number,
+    node: SimulatedNode,
+    method: "FinalizeBlock" | "Commit",
+    request: Buffer,
+  ): EngineTask<readonly Field[] | null> {
+    if (yield* this.#killAt(node, method, request, height)) {
+      yield* restart(node, method === "Commit" ? height : node.height);
+      return null;
+    }
+    const answer = yield* node.call(method, request, height);
+    yield* this.#noiseAfter(node, method, height);
+    return answer;
+  }
+
+  /** Makes the call whose answer the kill loses, if the step kills the node at this call. */
+  *#killAt(node: SimulatedNode, method: ConsensusCall, request: Buffer, height: number): EngineTask<boolean> {
+    const { kill } = this.#step;
+    if (this.hasKilled || kill?.node !== node.id || kill.method !== method) return false;
+    this.hasKilled = true;
+    if (kill.micros === undefined) yield* node.call(method, request, height);
+    else yield* node.perform({ kind: "interrupt", node: node.id, method, request, micros: kill.micros }, height);
+    return true;
+  }
+
+  /** Any client can cause these calls at any time, by the RPC methods abci_info, abci_query and check_tx. */
+  *#noiseAfter(node: SimulatedNode, method: ConsensusCall, height: number): EngineTask {
+    const { noise } = this.#step;
+    if (this.hasMadeNoise || noise?.node !== node.id || noise.method !== method) return;
+    this.hasMadeNoise = true;
+    yield* node.call("Info", INFO, height);
+    yield* node.call("Query", Buffer.from(noise.query, "base64"), height);
+    yield* node.call("CheckTx", encodeMessage({ 1: bytesOfOperation(noise.tx) }), height);
+  }
+}

@@ -1,0 +1,61 @@
+import { sizeOfProposal } from "../abci/messages.js";
+import { type Field, integerAt } from "../abci/protobuf.js";
+
+// The list and the cache of CometBFT's mempool, with its default limits (mempool/clist_mempool.go).
+
+const TXS_MAX = 5_000;
+const TX_BYTES_MAX = 1 << 20;
+const CACHED_MAX = 10_000;
+
+export const keyOfTx = (tx: Buffer) => tx.toString("latin1");
+
+export class Mempool {
+  readonly #waiting = new Map<string, Readonly<{ tx: Buffer; gas: bigint }>>();
+  /** The waiting transactions, and those that have succeeded in a block. The application isn't asked about them again. */
+  readonly #cache = new Set<string>();
+
+  get txs(): readonly Buffer[] {
+    return Array.from(this.#waiting.values(), ({ tx }) => tx);
+  }
+
+  /** Whether the transaction gets as far as CheckTx. */
+  admits(tx: Buffer, room: number): boolean {
+    const fits = tx.length <= TX_BYTES_MAX && sizeOfProposal([tx]) <= room;
+    return fits && this.#waiting.size < TXS_MAX && !this.#cache.has(keyOfTx(tx));
+  }
+
+  /** Keeps or removes a transaction after CheckTx, be it the first call or a later one. */
+  note(tx: Buffer, answer: readonly Field[], blockGas: bigint): void {
+    const gas = integerAt(answer, 5);
+    const key = keyOfTx(tx);
+    const isValid = integerAt(answer, 1) === 0n && (blockGas === -1n || (gas >= 0n && gas <= blockGas));
+    if (!isValid) this.#waiting.delete(key);
+    else if (!this.#waiting.has(key)) this.#waiting.set(key, { tx, gas });
+    this.#remember(key, isValid);
+  }
+
+  noteExecuted(tx: Buffer, hasSucceeded: boolean): void {
+    const key = keyOfTx(tx);
+    this.#waiting.delete(key);
+    this.#remember(key, hasSucceeded);
+  }
+
+  /** ReapMaxBytesMaxGas: the oldest transactions, up to the first that doesn't fit. -1 means no limit. */
+  reap(bytesMax: number, gasMax: bigint): readonly Buffer[] {
+    const txs: Buffer[] = [];
+    const used = { bytes: 0, gas: 0n };
+    for (const { tx, gas } of this.#waiting.values()) {
+      used.bytes += sizeOfProposal([tx]);
+      used.gas += gas;
+      if ((bytesMax >= 0 && used.bytes > bytesMax) || (gasMax >= 0n && used.gas > gasMax)) break;
+      txs.push(tx);
+    }
+    return txs;
+  }
+
+  #remember(key: string, isKept: boolean): void {
+    if (isKept) this.#cache.add(key);
+    else this.#cache.delete(key);
+    if (this.#cache.size > CACHED_MAX) this.#cache.delete(this.#cache.values().next().value ?? "");
+  }
+}

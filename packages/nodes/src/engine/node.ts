@@ -1,0 +1,152 @@
+import { orNull } from "@bft/basics/errors";
+import { counted } from "@bft/basics/format";
+import type { AbciMethod } from "../abci/messages.js";
+import { encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
+import type { ExtendedCommit } from "../interface.js";
+import { excerptOf } from "../lies/difference.js";
+import { type AppCheck, Breach, ChainEnd } from "./checks.js";
+import type { ValidatorKey } from "./genesis.js";
+import { type BlockOutcome, type DecidedBlock, differenceOf, type FirstAnswer, type Ledger, outcomeOf } from "./ledger.js";
+import { Mempool } from "./mempool.js";
+import { roomInBlock } from "./params.js";
+import { type AppEffect, type AppFailure, type EngineTask, perform } from "./task.js";
+
+/** The request to Info, with the versions that CometBFT 0.38.27 names. */
+export const INFO = encodeMessage({ 1: "0.38.26", 2: 11, 3: 8, 4: "2.0.0" });
+const RECHECK = 1;
+const STATUS = { accept: 1n, reject: 2n };
+
+/** One thing that has happened to an application, while its chain worked on `height`. */
+export type LoggedEffect = Readonly<{ effect: AppEffect; height: number; answer: Buffer | null }>;
+
+export const hasSucceeded = (result: Buffer) => integerAt(fieldsOf(result), 1) === 0n;
+
+/** One node of the simulated CometBFT: its calls to its application, and the checks of single responses. */
+export class SimulatedNode {
+  readonly id: number;
+  readonly key: ValidatorKey;
+  readonly address: string;
+  readonly ledger: Ledger;
+  /** All that its application has been through since its folder was new. */
+  log: LoggedEffect[] = [];
+  mempool = new Mempool();
+  /** The latest block that its application has committed, or 0. */
+  height = 0;
+  /** It lacks the blocks below this height, because of `retain_height` or state sync. */
+  base = 0;
+  /** The precommits that it has for its latest block. Nodes differ in them. */
+  commit: ExtendedCommit = { round: 0, votes: [] };
+  /** Set once a liar has given its application a false commit. No honest node gets one, so what follows is no finding. */
+  isTainted = false;
+
+  constructor(id: number, key: ValidatorKey, ledger: Ledger) {
+    this.id = id;
+    this.key = key;
+    this.address = key.address;
+    this.ledger = ledger;
+  }
+
+  /** @param deed what the application has done, as in "has returned no results" */
+  breach(check: AppCheck, method: AbciMethod | null, deed: string, more: BreachDetails = {}): Error {
+    const { details, other, failure } = more;
+    if (this.isTainted || other?.isTainted) return new ChainEnd("the liar's own application has failed after a false commit");
+    const what = `at height ${more.height ?? this.ledger.height}, the application of replica ${this.id} ${deed}${details ? `: ${details}` : ""}`;
+    const nodes = other === undefined || other.id === this.id ? [this.id] : [this.id, other.id];
+    return new Breach(check, { symptom: `the application ${deed}`, what, nodes, method, ...(failure && { failure }) });
+  }
+
+  *perform(effect: AppEffect, height = this.ledger.height): EngineTask<Buffer> {
+    const reply = yield* perform(effect);
+    this.log.push({ effect, height, answer: Buffer.isBuffer(reply) ? reply : null });
+    if (Buffer.isBuffer(reply)) return reply;
+    const more = { details: reply.text, failure: reply, height };
+    if (effect.kind === "start") throw this.breach("crash", null, "does not start again", more);
+    const { method } = effect;
+    if (reply.kind === "silent") throw this.breach("hang", method, `does not answer ${method}`, more);
+    throw this.breach(
+      "crash",
+      method,
+      reply.kind === "error" ? `has returned an error from ${method}` : `has crashed in ${method}`,
+      more,
+    );
+  }
+
+  *call(method: AbciMethod, request: Buffer = NO_BYTES, height = this.ledger.height): EngineTask<readonly Field[]> {
+    const answer = yield* this.perform({ kind: "call", node: this.id, method, request }, height);
+    const fields = orNull(() => fieldsOf(answer));
+    if (fields === null)
+      throw this.breach("invalid-response", method, `has answered ${method} with bytes that are no message`, { height });
+    return fields;
+  }
+
+  /** CometBFT panics at the status UNKNOWN, and takes any other for a refusal. */
+  accepts(method: "ProcessProposal" | "VerifyVoteExtension", answer: readonly Field[]): boolean {
+    if (integerAt(answer, 1) === 0n)
+      throw this.breach("invalid-response", method, `has answered ${method} with the status UNKNOWN`);
+    return integerAt(answer, 1) === STATUS.accept;
+  }
+
+  /** Whether CheckTx has accepted a client's transaction. Null if the mempool has not asked it. */
+  *submit(tx: Buffer): EngineTask<boolean | null> {
+    const { params, validators } = this.ledger;
+    if (!this.mempool.admits(tx, roomInBlock(params, validators.members.length))) return null;
+    const answer = yield* this.call("CheckTx", encodeMessage({ 1: tx }));
+    this.mempool.note(tx, answer, params.blockGas);
+    return integerAt(answer, 1) === 0n;
+  }
+
+  /** ApplyBlock in state/execution.go. `call` returns null if a restart has executed the block instead. */
+  *execute(block: DecidedBlock, call: BlockCall = (method, request) => this.call(method, request, block.height)): EngineTask {
+    const answer = yield* call("FinalizeBlock", block.request);
+    if (answer === null) return;
+    const results = listAt(answer, 2);
+    if (results.length !== block.txs.length) {
+      const details = `${counted(results.length, "result")} for ${counted(block.txs.length, "transaction")}`;
+      const deed = "has returned a wrong number of results from FinalizeBlock";
+      throw this.breach("invalid-response", "FinalizeBlock", deed, { details, height: block.height });
+    }
+    const outcome = orNull(() => outcomeOf(answer));
+    if (outcome === null)
+      throw this.breach("invalid-response", "FinalizeBlock", "has returned a result that is no message", {
+        height: block.height,
+      });
+    block.first ??= { node: this.id, fields: answer, outcome };
+    this.requireSame("FinalizeBlock", block.first, outcome, block.height);
+
+    const committed = yield* call("Commit", NO_BYTES);
+    if (committed === null) return;
+    this.height = block.height;
+    const retained = Number(integerAt(committed, 3));
+    if (retained <= block.height) this.base = Math.max(this.base, retained);
+    for (const [index, tx] of block.txs.entries()) this.mempool.noteExecuted(tx, hasSucceeded(results[index] ?? NO_BYTES));
+    for (const tx of this.mempool.txs) {
+      const again = yield* this.call("CheckTx", encodeMessage({ 1: tx, 2: RECHECK }), block.height);
+      this.mempool.note(tx, again, this.ledger.params.blockGas);
+    }
+  }
+
+  requireSame(method: "InitChain" | "FinalizeBlock", first: FirstAnswer, outcome: BlockOutcome, height: number): void {
+    const part = differenceOf(first.outcome, outcome);
+    if (part === null) return;
+    const whose = first.node === this.id ? "it had returned before" : `replica ${first.node} has`;
+    const [got, wanted] = [outcome[part], first.outcome[part]];
+    const at = got.findIndex((byte, index) => byte !== wanted[index]);
+    const details = `${excerptOf(got, at)}, but ${whose} ${excerptOf(wanted, at)}`;
+    const other = { id: first.node, isTainted: false };
+    throw this.breach("wrong-hash", method, `has returned ${part === "app hash" ? "another" : "other"} ${part} from ${method}`, {
+      details,
+      other,
+      height,
+    });
+  }
+}
+
+type BlockCall = (method: "FinalizeBlock" | "Commit", request: Buffer) => EngineTask<readonly Field[] | null>;
+
+/** `other` is the node whose answer differs, or whose message was refused. */
+type BreachDetails = Readonly<{
+  details?: string;
+  other?: Pick<SimulatedNode, "id" | "isTainted">;
+  failure?: AppFailure;
+  height?: number;
+}>;

@@ -1,0 +1,100 @@
+import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt } from "../abci/protobuf.js";
+import { InvalidValue } from "./checks.js";
+import { KEY_TYPES } from "./validators.js";
+
+// The consensus parameters, and CometBFT's rules for them (types/params.go).
+
+const BLOCK_BYTES_MAX = 104_857_600n;
+const NANOS_PER_SECOND = 1_000_000_000n;
+/** What MaxDataBytes reserves for a block's frame, header and commit, and for each vote in it (types/block.go). */
+const RESERVED_BYTES = { block: 11 + 626 + 94, vote: 3_358 };
+
+export interface ConsensusParams {
+  readonly blockBytes: bigint;
+  readonly blockGas: bigint;
+  readonly evidenceAgeBlocks: bigint;
+  readonly evidenceAgeNanos: bigint;
+  readonly evidenceBytes: bigint;
+  readonly keyTypes: readonly string[];
+  readonly appVersion: bigint;
+  /** The first height with vote extensions, or 0 for none. */
+  readonly extensionsHeight: bigint;
+}
+
+/** The messages `Timestamp` and `Duration`. */
+export function encodeNanos(nanos: bigint): Buffer {
+  return encodeMessage({ 1: nanos / NANOS_PER_SECOND, 2: nanos % NANOS_PER_SECOND });
+}
+
+export function encodeParams(params: ConsensusParams): Buffer {
+  return encodeMessage({
+    1: [encodeMessage({ 1: params.blockBytes, 2: params.blockGas })],
+    2: [encodeMessage({ 1: params.evidenceAgeBlocks, 2: [encodeNanos(params.evidenceAgeNanos)], 3: params.evidenceBytes })],
+    3: [encodeMessage({ 1: params.keyTypes })],
+    4: [encodeMessage({ 1: params.appVersion })],
+    5: [encodeMessage({ 1: params.extensionsHeight })],
+  });
+}
+
+/** Update. Each group of parameters that the message has replaces that group whole, also with its zeros. */
+export function withParams(params: ConsensusParams, update: Buffer): ConsensusParams {
+  const [block, evidence, validator, version, abci] = [1, 2, 3, 4, 5].map((field) =>
+    listAt(fieldsOf(update), field).map(fieldsOf).at(-1),
+  );
+  const age = fieldsOf(bytesAt(evidence ?? [], 2));
+  return {
+    ...params,
+    ...(block && { blockBytes: integerAt(block, 1), blockGas: integerAt(block, 2) }),
+    ...(evidence && {
+      evidenceAgeBlocks: integerAt(evidence, 1),
+      evidenceAgeNanos: integerAt(age, 1) * NANOS_PER_SECOND + integerAt(age, 2),
+      evidenceBytes: integerAt(evidence, 3),
+    }),
+    ...(validator && { keyTypes: listAt(validator, 1).map(String) }),
+    ...(version && { appVersion: integerAt(version, 1) }),
+    ...(abci && { extensionsHeight: integerAt(abci, 1) }),
+  };
+}
+
+const blockBytesOf = ({ blockBytes }: ConsensusParams) => (blockBytes === -1n ? BLOCK_BYTES_MAX : blockBytes);
+
+/** ValidateBasic. */
+export function requireValidParams(params: ConsensusParams): void {
+  const { keyTypes, evidenceBytes } = params;
+  const rules = {
+    "block.max_bytes must be -1, or from 1 to 104857600": blockBytesOf(params) > 0n && blockBytesOf(params) <= BLOCK_BYTES_MAX,
+    "block.max_gas must be at least -1": params.blockGas >= -1n,
+    "evidence.max_age_num_blocks must be positive": params.evidenceAgeBlocks > 0n,
+    "evidence.max_age_duration must be positive": params.evidenceAgeNanos > 0n,
+    "evidence.max_bytes must be from 0 to block.max_bytes": evidenceBytes >= 0n && evidenceBytes <= blockBytesOf(params),
+    "vote_extensions_enable_height must not be negative": params.extensionsHeight >= 0n,
+    "validator.pub_key_types must name known types of keys":
+      keyTypes.length > 0 && keyTypes.every((type) => KEY_TYPES.some(({ name }) => name === type)),
+  };
+  const [broken] = Object.entries(rules).find(([, holds]) => !holds) ?? [];
+  if (broken !== undefined) throw new InvalidValue(broken);
+}
+
+/** ValidateUpdate, for parameters that the block at `height` has changed. */
+export function requireValidChange(before: ConsensusParams, after: ConsensusParams, height: number): void {
+  requireValidParams(after);
+  if (before.extensionsHeight === after.extensionsHeight) return;
+  if (hasExtensions(before, height)) throw new InvalidValue("vote_extensions_enable_height cannot change once it is reached");
+  if (hasExtensions(after, height)) throw new InvalidValue("vote_extensions_enable_height must be a later height");
+}
+
+export function hasExtensions({ extensionsHeight }: ConsensusParams, height: number): boolean {
+  return extensionsHeight > 0n && height >= extensionsHeight;
+}
+
+/** The bytes of a block that its transactions and its evidence cannot use. */
+export function reservedBytes(validators: number): number {
+  return RESERVED_BYTES.block + validators * RESERVED_BYTES.vote;
+}
+
+/** MaxDataBytesNoEvidence, at which CometBFT panics if it is negative. */
+export function roomInBlock(params: ConsensusParams, validators: number): number {
+  const room = Number(blockBytesOf(params)) - reservedBytes(validators);
+  if (room < 0) throw new InvalidValue("block.max_bytes is too small for a block's header and commit");
+  return room;
+}

@@ -1,0 +1,143 @@
+import { once } from "node:events";
+import { cpSync, rmSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { setTimeout } from "node:timers/promises";
+import { sizeOfFile } from "@bft/basics/files";
+import { timeSpan } from "@bft/basics/format";
+import { LOOPBACK } from "@bft/replica";
+import type { AbciConnection, NoAnswer } from "../abci/calls.js";
+import { callsOverGrpc } from "../abci/grpc.js";
+import { type AbciMethod, METHODS } from "../abci/messages.js";
+import { NO_BYTES } from "../abci/protobuf.js";
+import { callsOverSocket } from "../abci/socket.js";
+import type { AppEffect, AppFailure, AppReply } from "../engine/task.js";
+import type { Command, Node } from "../interface.js";
+import { logOf } from "../layout.js";
+import { type ProcessGroup, startGroup } from "../process-groups.js";
+
+/** In the order in which CometBFT opens them (proxy/multi_app_conn.go). */
+const CONNECTIONS = ["query", "snapshot", "mempool", "consensus"] as const;
+const POLL_MS = 5;
+const START_MS = 60_000;
+const KILLED_WITHIN_MS = 10_000;
+/** An application can close its connection first, and print its error afterwards. */
+const LAST_WORDS_MS = 200;
+/** A wait is counted in ticks, so that the time for which bft was suspended doesn't count. */
+const TICKS = 20;
+
+/** `engine` is not run. It says how the application listens, and `port` says where. */
+export type AppCommands = Readonly<{ commands: readonly Command[]; engine: Command; port: number }>;
+
+/** The process of one node's application, which carries out the engine's effects. */
+export class AppProcess {
+  readonly node: Node;
+  /** A copy of the node's folder as it was set up. */
+  readonly template: string;
+  /** Null until the first start. */
+  isGrpc: boolean | null = null;
+  /** Where the output of the latest start begins in the log. */
+  logStart = 0;
+  readonly #dir: string;
+  readonly #app: AppCommands;
+  #groups: ProcessGroup[] = [];
+  #connections = new Map<string, AbciConnection>();
+  /** How one of its programs has ended, once it has. */
+  #ending: string | null = null;
+
+  /** @param dir the cluster's folder */
+  constructor(dir: string, node: Node, app: AppCommands) {
+    this.#dir = dir;
+    this.node = node;
+    this.#app = app;
+    this.template = `${node.dir}.new`;
+    cpSync(node.dir, this.template, { recursive: true, verbatimSymlinks: true });
+  }
+
+  async perform(effect: AppEffect, withinMs: number, signal: AbortSignal): Promise<AppReply> {
+    if (effect.kind === "start") return this.#start(effect.wipes, Math.max(withinMs, START_MS), signal);
+    const answer = this.#send(effect.method, effect.request);
+    if (effect.kind === "call") return this.#replyFor(await unlessSilent(answer, withinMs), withinMs);
+    // No timer is exact enough for this.
+    await Promise.resolve();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, effect.micros / 1_000);
+    await this.kill();
+    return NO_BYTES;
+  }
+
+  async kill(): Promise<void> {
+    const groups = this.#groups.splice(0);
+    for (const group of groups) group.signal("SIGKILL");
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
+    await Promise.all(groups.map((group) => group.terminate(KILLED_WITHIN_MS)));
+  }
+
+  #send(method: AbciMethod, request: Buffer): Promise<Buffer | NoAnswer> {
+    return this.#connections.get(METHODS[method].connection)?.call(method, request) ?? Promise.resolve({ error: null });
+  }
+
+  async #replyFor(answer: Buffer | NoAnswer | null, withinMs: number): Promise<AppReply> {
+    if (Buffer.isBuffer(answer)) return answer;
+    if (answer === null) return { kind: "silent", text: `bft has waited for ${timeSpan(withinMs)}` };
+    await Promise.race([...this.#groups.map(({ ended }) => ended), setTimeout(LAST_WORDS_MS)]);
+    if (answer.error !== null) return { kind: "error", text: answer.error };
+    return { kind: "ended", text: this.#ending === null ? "it has closed the connection" : `it has ended with ${this.#ending}` };
+  }
+
+  async #start(wipes: boolean, withinMs: number, signal: AbortSignal): Promise<AppReply> {
+    const { node } = this;
+    const { commands, engine, port } = this.#app;
+    await this.kill();
+    if (wipes) {
+      for (const path of [node.dir, logOf(node)]) rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+      cpSync(this.template, node.dir, { recursive: true, verbatimSymlinks: true });
+    }
+    this.logStart = sizeOfFile(logOf(node));
+    this.#ending = null;
+    const dial = (to: number) => this.#dial(to, withinMs, signal);
+    for (const command of commands) {
+      const words = [...command.words, ...((await command.moreWords?.()) ?? [])];
+      const group = await startGroup(this.#dir, { cwd: node.dir, ...command, words }, logOf(node));
+      this.#groups.push(group);
+      void group.ended.then((how) => this.#groups.includes(group) && this.#noteEnding(how));
+      // To open the application's own port, the first connection does.
+      if (command.opens === undefined || (command.opens === port && this.isGrpc !== null)) continue;
+      const probe = await dial(command.opens);
+      if ("kind" in probe) return probe;
+      probe.destroy();
+    }
+    this.isGrpc ??= [...engine.words, ...((await engine.moreWords?.()) ?? [])].some((word) => /^(--abci=)?grpc$/.test(word));
+    for (const name of CONNECTIONS) {
+      const socket = await dial(port);
+      if ("kind" in socket) return socket;
+      this.#connections.set(name, (this.isGrpc ? callsOverGrpc : callsOverSocket)(socket));
+    }
+    return NO_BYTES;
+  }
+
+  #noteEnding(how: string): void {
+    this.#ending ??= how;
+  }
+
+  async #dial(port: number, withinMs: number, signal: AbortSignal): Promise<Socket | AppFailure> {
+    for (let waitedMs = 0; waitedMs < withinMs && this.#ending === null; waitedMs += POLL_MS) {
+      const socket = connect({ host: LOOPBACK, port, noDelay: true, allowHalfOpen: true });
+      if (await once(socket, "connect").catch(() => null)) return socket;
+      await setTimeout(POLL_MS, null, { signal });
+    }
+    if (this.#ending !== null) return { kind: "ended", text: `it has ended with ${this.#ending}` };
+    return { kind: "silent", text: `it has not opened its port within ${timeSpan(withinMs)}` };
+  }
+}
+
+function unlessSilent<Answer>(answer: Promise<Answer>, withinMs: number): Promise<Answer | null> {
+  return new Promise((resolve) => {
+    let ticks = 0;
+    const timer = setInterval(() => ++ticks >= TICKS && finish(null), withinMs / TICKS);
+    function finish(value: Answer | null): void {
+      clearInterval(timer);
+      resolve(value);
+    }
+    void answer.then(finish);
+  });
+}

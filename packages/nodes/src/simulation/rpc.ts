@@ -1,0 +1,134 @@
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server } from "node:http";
+import { text } from "node:stream/consumers";
+import { reasonOf } from "@bft/basics/errors";
+import { LOOPBACK } from "@bft/replica";
+import { hexOf } from "../abci/messages.js";
+import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
+import { NANOS_PER_MS } from "../engine/genesis.js";
+import { INFO, type SimulatedNode } from "../engine/node.js";
+
+// As much of CometBFT's RPC as a load and an invariant need to read the application's state, by URL or by JSON-RPC.
+
+export const RPC_METHODS = ["health", "status", "abci_info", "abci_query"] as const;
+const REQUEST_BYTES_MAX = 4 << 20;
+const ERRORS = { noMethod: -32601, internal: -32603 };
+
+type Params = Readonly<Record<string, unknown>>;
+
+/** What the server of one node asks. */
+export interface RpcBackend {
+  /** @throws if no chain is running */
+  node(): SimulatedNode;
+  call(method: "Info" | "Query", request: Buffer): Promise<readonly Field[]>;
+  onUnknown(method: string): void;
+}
+
+export async function serveRpc(port: number, backend: RpcBackend): Promise<Server> {
+  const server = createServer(async (request, response) => {
+    const answer = await answerTo(request, backend);
+    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ jsonrpc: "2.0", ...answer }));
+  });
+  await once(server.listen(port, LOOPBACK), "listening");
+  return server;
+}
+
+async function answerTo(request: IncomingMessage, backend: RpcBackend): Promise<object> {
+  let id: unknown = -1;
+  try {
+    if (Number(request.headers["content-length"]) > REQUEST_BYTES_MAX) throw new Error("the request is too large");
+    const url = new URL(request.url ?? "", `http://${LOOPBACK}`);
+    const body = await text(request);
+    const isJson = url.pathname === "/" && body !== "";
+    const call = isJson ? JSON.parse(body) : { id, method: url.pathname.slice(1), params: paramsInUrl(`${url.search}&${body}`) };
+    id = call.id;
+    const method = RPC_METHODS.find((name) => name === call.method);
+    if (method !== undefined) return { id, result: await ANSWERS[method](backend, call.params ?? {}) };
+    backend.onUnknown(String(call.method ?? "a batch"));
+    return {
+      id,
+      error: {
+        code: ERRORS.noMethod,
+        message: "Method not found",
+        data: `the simulation of bft answers only ${RPC_METHODS.join(", ")}`,
+      },
+    };
+  } catch (error) {
+    return { id, error: { code: ERRORS.internal, message: "Internal error", data: reasonOf(error) } };
+  }
+}
+
+/** In a URL, bytes are hexadecimal digits after 0x, or a string in quotes. In JSON, `data` is always hexadecimal. */
+function paramsInUrl(query: string): Params {
+  const entries = [...new URLSearchParams(query)].map(([name, value]) => {
+    const bytes = /^0x/i.test(value)
+      ? Buffer.from(value.slice(2), "hex")
+      : Buffer.from(value.startsWith('"') ? JSON.parse(value) : value);
+    return [name, bytes.toString(name === "data" ? "hex" : "utf8")];
+  });
+  return Object.fromEntries(entries);
+}
+
+const base64At = (fields: readonly Field[], number: number) => bytesAt(fields, number).toString("base64") || null;
+const textAt = (fields: readonly Field[], number: number) => bytesAt(fields, number).toString();
+
+const ANSWERS: Record<(typeof RPC_METHODS)[number], (backend: RpcBackend, params: Params) => object | Promise<object>> = {
+  health: () => ({}),
+
+  status(backend) {
+    const { ledger, height, address, key } = backend.node();
+    const block = ledger.blockAt(height);
+    return {
+      node_info: { network: ledger.genesis.chainId, version: textAt(fieldsOf(INFO), 1) },
+      sync_info: {
+        latest_block_hash: hexOf(block?.hash ?? NO_BYTES),
+        latest_app_hash: hexOf((ledger.blockAt(height - 1) ?? ledger).first?.outcome["app hash"] ?? NO_BYTES),
+        latest_block_height: `${height}`,
+        latest_block_time: new Date(Number((block?.time ?? 0n) / NANOS_PER_MS)).toISOString(),
+        catching_up: false,
+      },
+      validator_info: {
+        address,
+        pub_key: { type: "tendermint/PubKeyEd25519", value: key.publicKey.toString("base64") },
+        voting_power: `${ledger.powerOf([{ address }])}`,
+      },
+    };
+  },
+
+  async abci_info(backend) {
+    const info = await backend.call("Info", INFO);
+    const numbers = { app_version: `${integerAt(info, 3)}`, last_block_height: `${integerAt(info, 4)}` };
+    return { response: { data: textAt(info, 1), version: textAt(info, 2), ...numbers, last_block_app_hash: base64At(info, 5) } };
+  },
+
+  async abci_query(backend, params) {
+    const named = Array.isArray(params) ? { path: params[0], data: params[1], height: params[2], prove: params[3] } : params;
+    const { path, data, height, prove } = named;
+    const request = {
+      1: Buffer.from(String(data ?? ""), "hex"),
+      2: String(path ?? ""),
+      3: BigInt(String(height ?? 0)),
+      4: Number(String(prove) === "true"),
+    };
+    const answer = await backend.call("Query", encodeMessage(request));
+    const ops = listAt(fieldsOf(bytesAt(answer, 8)), 1)
+      .map(fieldsOf)
+      .map((op) => ({ type: textAt(op, 1), key: base64At(op, 2), data: base64At(op, 3) }));
+    const texts = {
+      log: textAt(answer, 3),
+      info: textAt(answer, 4),
+      index: `${integerAt(answer, 5)}`,
+      height: `${integerAt(answer, 9)}`,
+      codespace: textAt(answer, 10),
+    };
+    return {
+      response: {
+        code: Number(integerAt(answer, 1)),
+        ...texts,
+        key: base64At(answer, 6),
+        value: base64At(answer, 7),
+        proofOps: ops.length > 0 ? { ops } : null,
+      },
+    };
+  },
+};

@@ -1,0 +1,159 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import type { Server } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ANSWER_BYTES_MAX } from "../abci/grpc.js";
+import { createNodes, type NodesOptions } from "../create.js";
+import { type ChainOptions, SimulatedChain } from "../engine/chain.js";
+import { keyFrom, readGenesis } from "../engine/genesis.js";
+import type { HeightStep } from "../engine/steps.js";
+import type { EngineTask } from "../engine/task.js";
+import type { GenesisChoices } from "../genesis-file.js";
+import type { Cluster, NodeSystem } from "../interface.js";
+import { layoutOf, logOf } from "../layout.js";
+import { AppProcess } from "./app-process.js";
+import { type ChainOrigin, commandsOf, readOrigin, simulatedSystem, writeOrigin } from "./homes.js";
+import { type RpcBackend, serveRpc } from "./rpc.js";
+
+/** What differs between the chains on one testbed. */
+export type ChainPlan = Pick<ChainOptions, "conditions" | "lies" | "allowsRepeats"> & Readonly<{ origin: ChainOrigin }>;
+
+/**
+ * The driver of the simulated engine: one process of the application for each node, in a temporary folder, and a server
+ * for each node's RPC. It runs one chain after the other.
+ *
+ * Tasks run one at a time, and a query over RPC is a task. So no query comes within a height unless a step says so.
+ */
+export class Testbed {
+  readonly system: NodeSystem;
+  readonly layout: Cluster;
+  /** What the nodes were set up with. */
+  readonly origin: ChainOrigin;
+  /** How long a call may take. */
+  withinMs = 0;
+  /** The queries that have come over RPC, and the methods that it lacks. Their reader empties both. */
+  readonly queries: NonNullable<HeightStep["queries"]> = [];
+  readonly unknownMethods = new Set<string>();
+  readonly #home: string;
+  readonly #signal: AbortSignal;
+  readonly #processes: readonly AppProcess[];
+  readonly #servers: Server[] = [];
+  #chain: SimulatedChain | null = null;
+  /** Once a task has thrown, so does each later one, until the chain is stopped. */
+  #latest: Promise<unknown> = Promise.resolve();
+
+  private constructor(home: string, system: NodeSystem, layout: Cluster, signal: AbortSignal) {
+    this.#home = home;
+    this.system = system;
+    this.layout = layout;
+    this.#signal = signal;
+    this.origin = readOrigin(layout.replicas);
+    this.#processes = layout.replicas.map((node) => {
+      const commands = commandsOf(system, node, layout);
+      if (commands === null) throw new Error(`replica ${node.id} has no application of its own`);
+      return new AppProcess(join(home, ".bft"), node, commands);
+    });
+    signal.addEventListener("abort", this.#killAll);
+  }
+
+  static async open(options: NodesOptions & GenesisChoices & Readonly<{ signal: AbortSignal }>): Promise<Testbed> {
+    const home = mkdtempSync(join(tmpdir(), "bft-own-"));
+    let testbed: Testbed | null = null;
+    try {
+      const system = simulatedSystem(options.node);
+      const layout = layoutOf(await createNodes(join(home, ".bft"), options, system), system);
+      testbed = new Testbed(home, system, layout, options.signal);
+      for (const { id, clientPort } of layout.replicas)
+        testbed.#servers.push(await serveRpc(clientPort, testbed.#backendFor(id)));
+      return testbed;
+    } catch (error) {
+      await testbed?.close();
+      rmSync(home, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  /** Ends the present chain. The new one has not yet booted. */
+  async newChain({ origin, ...plan }: ChainPlan): Promise<SimulatedChain> {
+    await this.stop();
+    writeOrigin(
+      this.#processes.map(({ node, template }) => ({ ...node, dir: template })),
+      origin,
+    );
+    const keys = origin.keys.map((seed) => keyFrom(Buffer.from(seed, "base64")));
+    const answerBytesMax = () => (this.#processes.some(({ isGrpc }) => isGrpc) ? ANSWER_BYTES_MAX : Number.POSITIVE_INFINITY);
+    this.#chain = new SimulatedChain({ ...plan, genesis: readGenesis(origin.genesis), keys, answerBytesMax });
+    return this.#chain;
+  }
+
+  run<Result>(task: EngineTask<Result>): Promise<Result> {
+    const result = this.#latest.then(() => this.#drive(task));
+    this.#latest = result;
+    return result;
+  }
+
+  /** Throws if a query over RPC has failed. */
+  settled(): Promise<unknown> {
+    return this.#latest;
+  }
+
+  async stop(): Promise<void> {
+    this.#chain = null;
+    await this.#latest.catch(() => null);
+    await this.#killAll();
+    this.#latest = Promise.resolve();
+    this.queries.length = 0;
+  }
+
+  /** The file with a node's output, and where the output of its latest start begins. */
+  logOf(id: number): Readonly<{ file: string; start: number }> {
+    const process = this.#processes[id];
+    if (process === undefined) throw new RangeError(`there is no replica ${id}`);
+    return { file: logOf(process.node), start: process.logStart };
+  }
+
+  /** Its texts must not send the reader to a folder that is deleted. */
+  withoutFolder(text: string): string {
+    return text.replaceAll(`${this.#home}/.bft/`, "");
+  }
+
+  async close(): Promise<void> {
+    this.#signal.removeEventListener("abort", this.#killAll);
+    for (const server of this.#servers) server.close().closeAllConnections();
+    await this.#killAll();
+    await this.stop();
+    rmSync(this.#home, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  readonly #killAll = () => Promise.all(this.#processes.map((process) => process.kill()));
+
+  async #drive<Result>(task: EngineTask<Result>): Promise<Result> {
+    let step = task.next();
+    while (!step.done) {
+      this.#signal.throwIfAborted();
+      const replies = step.value.map((effect) => this.#processes[effect.node]?.perform(effect, this.withinMs, this.#signal));
+      // No process may still be starting when an error ends the chain.
+      await Promise.allSettled(replies);
+      this.#signal.throwIfAborted();
+      step = task.next((await Promise.all(replies)).flatMap((reply) => reply ?? []));
+    }
+    return step.value;
+  }
+
+  #backendFor(id: number): RpcBackend {
+    const node = () => {
+      const present = this.#chain?.nodes[id];
+      if (present === undefined) throw new Error("the node is not running");
+      return present;
+    };
+    return {
+      node,
+      call: (method, request) => {
+        const task = node().call(method, request);
+        if (method === "Query") this.queries.push({ node: id, query: request.toString("base64") });
+        return this.run(task);
+      },
+      onUnknown: (method) => this.unknownMethods.add(method),
+    };
+  }
+}

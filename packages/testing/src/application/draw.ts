@@ -1,0 +1,178 @@
+import type { Random } from "@bft/basics/random";
+import { range, sum } from "@bft/core";
+import {
+  type ChainConditions,
+  CONSENSUS_CALLS,
+  encodeMessage,
+  type HeightStep,
+  type LieWish,
+  reservedBytes,
+} from "@bft/nodes/simulation";
+import type { SimulatedFault } from "./faults.js";
+import type { LieChoice } from "./lie-choice.js";
+import { CHAIN_RATES as RATES } from "./rates.js";
+
+type Behaviour = keyof typeof RATES.chances | "evidence";
+
+/** The fault by which the user, or the draw of a chain, can leave out each behaviour. */
+const FAULT_OF: Readonly<Record<Behaviour, readonly SimulatedFault[]>> = {
+  proposal: ["app-lie"],
+  extension: ["app-lie"],
+  pair: ["app-lie"],
+  lost: ["rounds"],
+  late: ["rounds"],
+  noise: ["queries"],
+  absent: ["outage"],
+  gap: ["long-gaps"],
+  kill: ["kill"],
+  wipe: ["wipe", "state-sync"],
+  evidence: ["lie"],
+};
+
+/** After the lies have had their first turns, the first chain has these at one height each. */
+const OPENING: readonly Behaviour[] = ["noise", "lost", "late", "absent", "kill", "gap", "wipe"];
+const OPENING_BEGINS = 3;
+
+/** What the draw of a chain must know. */
+export interface ChainChoices {
+  readonly faults: readonly SimulatedFault[];
+  readonly stakes: readonly number[];
+  readonly lies: LieChoice;
+  readonly isOpening: boolean;
+  readonly nowMs: number;
+  /** The most bytes that one transaction, or what the application injects, has needed. Null if the limits must stay. */
+  readonly largestBytes: number | null;
+}
+
+/** What the draw of a step must know about the running chain. */
+export interface ChainView {
+  readonly mayLie: boolean;
+  readonly hasExtensions: boolean;
+  /** How far the chain's clock is behind the wall clock. */
+  readonly lagMs: number;
+  readonly mayRestart: boolean;
+  /** From the load, as material for further calls. */
+  readonly latestTx: string | undefined;
+  readonly latestQuery: string | undefined;
+}
+
+/** Draws the conditions of one chain, and then its steps. */
+export class ChainDraw {
+  readonly conditions: ChainConditions;
+  readonly heights: number;
+  readonly #random: Random;
+  readonly #choices: ChainChoices;
+  readonly #faults: readonly SimulatedFault[];
+  readonly #crowd: (typeof RATES.crowds)[keyof typeof RATES.crowds];
+  readonly #ids: readonly number[];
+  #count = 0;
+  #planned: LieWish | undefined;
+  #absent: number | undefined;
+
+  constructor(random: Random, choices: ChainChoices) {
+    const { faults, stakes, isOpening, nowMs, largestBytes } = choices;
+    this.#random = random;
+    this.#choices = choices;
+    this.#ids = range(stakes.length);
+    this.#faults = faults.filter(() => isOpening || faults.length === 1 || !random.chance(RATES.faultLeftOut));
+    this.heights = isOpening ? RATES.openingHeights : random.pick(RATES.heights);
+    this.#crowd = RATES.crowds[isOpening ? "usual" : random.pick(RATES.crowdOfChain)];
+    const liars = this.#ids.filter((id) => 3 * (stakes[id] ?? 0) < sum(stakes, (stake) => stake));
+    const isPast = this.#faults.includes("long-gaps") && (isOpening || random.chance(RATES.pastChain));
+    const isSmall = this.#faults.includes("small-limits") && !isOpening && random.chance(RATES.smallLimits);
+    const { times, bytes } = RATES.roomInSmallBlock;
+    this.conditions = {
+      ...(liars.length > 0 && { liar: random.pick(liars) }),
+      startMs: isPast ? nowMs - RATES.pastMs : nowMs,
+      ...(isSmall && largestBytes !== null && { blockBytes: reservedBytes(stakes.length) + bytes + times * largestBytes }),
+      ...(!isPast && { followsClock: true }),
+    };
+  }
+
+  /** Which clients send before the next step, and how many transactions each. */
+  drawClients(clients: number): Readonly<{ clients: readonly number[]; each: number }> {
+    const random = this.#random;
+    const isFirst = this.#choices.isOpening && this.#count <= OPENING_BEGINS;
+    const count = Math.min(clients, isFirst ? 2 : random.pick(this.#crowd.clients));
+    return { clients: random.sample(range(clients), count), each: random.pick(this.#crowd.each) };
+  }
+
+  drawStep(view: ChainView): HeightStep {
+    const random = this.#random;
+    this.#count += 1;
+    const node = () => random.pick(this.#ids);
+    const method = () => random.pick(CONSENSUS_CALLS);
+    const has = (behaviour: Behaviour) => this.#has(behaviour, view);
+    const step: HeightStep = { ...(view.mayLie && this.#drawLies(view)) };
+
+    const gapMs = has("gap") ? random.pick(RATES.gapsMs) : 0;
+    if (this.conditions.followsClock) step.ms = Math.max(1, view.lagMs);
+    else if (gapMs > 0 && 2 * gapMs < view.lagMs) step.ms = gapMs;
+    if (has("lost")) step.lost = range(1 + random.below(2)).map(() => this.#drawLostRound());
+    if (has("late")) Object.assign(step, { late: node() }, random.chance(RATES.votesNil) && { votesNil: true });
+    if (this.#faults.includes("rounds") && random.chance(RATES.lacksVotes)) step.lacksVotes = true;
+    if (this.#faults.includes("rounds") && random.chance(RATES.unheard)) step.unheard = node();
+    if (this.#absent === undefined || !random.chance(RATES.staysAbsent)) this.#absent = has("absent") ? node() : undefined;
+    if (this.#absent !== undefined) step.absent = this.#absent;
+    if (has("noise")) step.noise = { node: node(), method: method(), ...this.#drawNoise(view) };
+    if (has("kill")) {
+      const micros = random.chance(RATES.withinCall) && { micros: random.below(random.pick(RATES.killMicros)) };
+      // Only these calls come at each node and height.
+      step.kill = {
+        node: node(),
+        method: random.chance(RATES.killAtBlock) ? random.pick(["FinalizeBlock", "Commit"]) : method(),
+        ...micros,
+      };
+    }
+    if (has("wipe")) {
+      const syncs = random.pick(FAULT_OF.wipe.filter((fault) => this.#faults.includes(fault))) === "state-sync";
+      step.wipe = { node: node(), ...(syncs && { syncs }) };
+    }
+    if (has("evidence")) step.evidence = range(1 + random.below(2)).map(() => 1 + random.below(RATES.evidence.ageMax));
+    return step;
+  }
+
+  #has(behaviour: Behaviour, { mayRestart }: ChainView): boolean {
+    if (!FAULT_OF[behaviour].some((fault) => this.#faults.includes(fault))) return false;
+    const { isOpening } = this.#choices;
+    if (isOpening && OPENING[this.#count - OPENING_BEGINS] === behaviour) return true;
+    if (behaviour === "evidence")
+      return this.#count > RATES.evidence.after * this.heights && this.#random.chance(isOpening ? 1 : RATES.evidence.chance);
+    // The more blocks a node replays, or a snapshot has, the more a wipe shows.
+    if (behaviour === "wipe" && this.#count === this.heights - 1) return true;
+    if ((behaviour === "kill" || behaviour === "wipe") && !mayRestart) return false;
+    if (isOpening && (behaviour === "proposal" || behaviour === "extension")) return this.#count > 1;
+    return this.#random.chance(RATES.chances[behaviour]);
+  }
+
+  /** The second lie of a pair is planned for the next height. */
+  #drawLies(view: ChainView): Pick<HeightStep, "proposal" | "extension"> {
+    const random = this.#random;
+    const { lies } = this.#choices;
+    let proposal = this.#planned;
+    let next = view.hasExtensions && this.#has("pair", view) ? lies.drawPair(random) : null;
+    if (proposal === undefined && this.#has("proposal", view)) {
+      const drawn = lies.draw("proposal", random);
+      if (drawn.extension !== undefined && view.hasExtensions) next = drawn;
+      else proposal = drawn.proposal;
+    }
+    next ??= view.hasExtensions && this.#has("extension", view) ? lies.draw("extension", random) : {};
+    this.#planned = next.proposal;
+    const sparing = (wish: LieWish) => (random.chance(RATES.spared) ? { ...wish, spared: random.pick(this.#ids) } : wish);
+    return { ...(proposal && { proposal: sparing(proposal) }), ...(next.extension && { extension: sparing(next.extension) }) };
+  }
+
+  #drawLostRound(): NonNullable<HeightStep["lost"]>[number] {
+    const random = this.#random;
+    const late = random.sample(this.#ids, Math.min(this.#ids.length, random.pick([1, 1, 2, this.#ids.length])));
+    return { late, ...(random.chance(RATES.locks) && { locks: random.pick(this.#ids) }) };
+  }
+
+  /** A query of the load, or else one for a key of a transaction, as on real nodes. */
+  #drawNoise({ latestTx, latestQuery }: ChainView): Readonly<{ query: string; tx: string }> {
+    const random = this.#random;
+    const garbage = `base64:${Buffer.from(range(1 + random.below(RATES.garbageBytes)).map(() => random.below(256))).toString("base64")}`;
+    const ofKey = encodeMessage({ 1: latestTx?.replace(/=.*/s, "").slice(0, RATES.garbageBytes) ?? "" }).toString("base64");
+    return { query: random.pick([latestQuery ?? ofKey, ofKey]), tx: random.pick([latestTx ?? garbage, garbage]) };
+  }
+}

@@ -1,0 +1,94 @@
+import { symptomOf } from "@bft/cluster/loop/symptom";
+import { withoutDetails } from "@bft/counterexamples";
+import { oneLine } from "@bft/nodes";
+import { type Diagnosis, diagnose, type HeightStep } from "@bft/nodes/simulation";
+import { idOf } from "../folder/ids.js";
+import type { TestFinding } from "../pipeline/subject.js";
+import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.js";
+
+const SYMPTOM_MAX = 200;
+
+/** A finding of the simulation of CometBFT. */
+export interface ChainFinding extends TestFinding {
+  readonly format: "chain";
+  readonly run: BrokenChain;
+  /** Only for a wrong hash. */
+  readonly diagnosis: Diagnosis | null;
+  /** The number of heights before shrinking. */
+  readonly firstHeights: number;
+  /** Whether the same steps don't always fail, so that a replay without a failure proves nothing. */
+  readonly varies: boolean;
+}
+
+/** How a chain has ended, without replicas, heights and bytes. Users keep hashes of this text, so never reword it. */
+export function symptomOfChain({ breach, crash }: BrokenChain): string {
+  const { check, symptom, failure } = breach;
+  // One cause can show in the hash of one block, and in the results of another.
+  if (check === "wrong-hash")
+    return breach.method === "InitChain"
+      ? "replicas have different results for InitChain"
+      : "replicas have different results for a block";
+  if (check === "invariant") return withoutDetails(symptom).slice(0, SYMPTOM_MAX);
+  const cause = crash ?? (failure?.kind === "error" ? { error: failure.text, calls: [] } : null);
+  if (cause === null) return symptom;
+  const violation = { checker: "broke", what: cause.error, replicas: [], height: null, cause };
+  return `${symptom}: ${symptomOf(violation, true)}`;
+}
+
+/** Whether two chains have ended alike, as far as one can tell without experiments. */
+export function endAlike(one: BrokenChain, other: BrokenChain): boolean {
+  return one.breach.check === other.breach.check && symptomOfChain(one) === symptomOfChain(other);
+}
+
+export function withoutFields({ steps, ...start }: ChainScript, fields: readonly (keyof HeightStep)[]): ChainScript {
+  const kept = (step: HeightStep) => Object.entries(step).filter(([name]) => !fields.some((field) => field === name));
+  return { ...start, steps: steps.map((step) => Object.fromEntries(kept(step))) };
+}
+
+/** A refusal or a broken invariant doesn't name its cause, so the faults without which it doesn't come stand in for that. */
+const NEEDS: Readonly<Record<string, readonly (keyof HeightStep)[]>> = {
+  "a restart": ["kill", "wipe"],
+  "a false extension": ["extension"],
+  "a false proposal": ["proposal"],
+};
+const VAGUE_CHECKS = ["honest-proposals", "honest-extensions", "proposal-verdicts", "extension-verdicts", "invariant"];
+
+export function needsExperiments({ breach }: BrokenChain): boolean {
+  return VAGUE_CHECKS.includes(breach.check) || (breach.check === "wrong-hash" && breach.method === "FinalizeBlock");
+}
+
+/** Gives a broken chain its id. That can take experiments, which also leave a simpler chain. */
+export async function identify(rig: ChainRig, first: BrokenChain): Promise<ChainFinding> {
+  const firstHeights = first.script.steps.length;
+  if (!needsExperiments(first)) return chainFinding(first, { needs: [], firstHeights });
+  if (first.breach.check === "wrong-hash") {
+    const diagnosis = await rig.testbed.run(diagnose(first.chain, first.breach.nodes)).finally(() => rig.testbed.stop());
+    return chainFinding(first, { needs: diagnosis.causes, firstHeights, diagnosis });
+  }
+  const again = await replayChain(rig, first.script);
+  if (again.kind !== "broken" || !endAlike(again, first))
+    return chainFinding(first, { needs: ["luck"], firstHeights, varies: true });
+  let run: BrokenChain = again;
+  const needs: string[] = [];
+  for (const [need, fields] of Object.entries(NEEDS)) {
+    if (!run.script.steps.some((step) => fields.some((field) => field in step))) continue;
+    const outcome = await replayChain(rig, withoutFields(run.script, fields));
+    if (outcome.kind === "broken" && endAlike(outcome, run)) run = outcome;
+    else needs.push(need);
+  }
+  return chainFinding(run, { needs, firstHeights });
+}
+
+export function chainFinding(
+  run: BrokenChain,
+  known: Pick<ChainFinding, "needs" | "firstHeights"> & Partial<Pick<ChainFinding, "diagnosis" | "varies">>,
+): ChainFinding {
+  const { needs, firstHeights, diagnosis = null } = known;
+  const { check, message: what, symptom: words, failure } = run.breach;
+  const signature = { checker: check, symptom: symptomOfChain(run), needs };
+  const error = run.crash?.error ?? (failure?.kind === "error" ? failure.text : null);
+  const title = check === "wrong-hash" ? signature.symptom : error === null ? words : `${words}: ${oneLine(error)}`;
+  const isTimed = run.script.steps.some(({ kill }) => kill?.micros !== undefined);
+  const varies = known.varies === true || needs.includes("non-determinism") || isTimed;
+  return { ...signature, id: idOf(signature, check), title, what, format: "chain", run, diagnosis, firstHeights, varies };
+}

@@ -1,0 +1,22 @@
+import { resolve } from "node:path";
+import { isCustomModule } from "@bft/core";
+import { APP_LIES, loadOwnLie } from "@bft/nodes/faults";
+import type { AppLie } from "@bft/nodes/simulation";
+import type { ClusterSetup, NodeSystemChoice } from "../live/system.js";
+import type { SimulatedFault } from "./faults.js";
+
+/** What the user asks of the simulation of CometBFT. */
+export interface ApplicationOptions {
+  readonly setup: ClusterSetup & { readonly system: NodeSystemChoice };
+  readonly faults: readonly SimulatedFault[];
+  /** The faults that the flags name. */
+  readonly requested: readonly SimulatedFault[];
+  readonly allowsRepeats: boolean;
+  /** The flags with which `bft test` replays the findings. */
+  readonly replayFlags: string;
+}
+
+/** The built-in lies, and the user's own if `--behaviour` names a file. */
+export function liesFor({ setup: { lie } }: ApplicationOptions): readonly AppLie[] {
+  return lie !== undefined && isCustomModule(lie) ? [...APP_LIES, loadOwnLie(resolve(lie), lie)] : APP_LIES;
+}

@@ -1,0 +1,118 @@
+import { counted, printable, printableLines, shorten, timeSpan } from "@bft/basics/format";
+import { listed, truthy } from "@bft/core";
+import { fateText, toldText, wasAgreedTo } from "@bft/nodes";
+import {
+  APP_CHECKS,
+  bytesOfOperation,
+  callText,
+  excerptOf,
+  HASH_CAUSES,
+  type HeightStep,
+  type LoggedEffect,
+} from "@bft/nodes/simulation";
+import type { CounterexampleLines } from "../report/report.js";
+import type { ChainFinding } from "./finding.js";
+
+const SHOWN = { calls: 8, steps: 5, lies: 3, txs: 3, frames: 4, columns: 400 };
+
+/** The report begins with what has broken, and then says how that came about. */
+export function chainReport(finding: ChainFinding): CounterexampleLines {
+  const { run, diagnosis, firstHeights, varies, needs } = finding;
+  const { breach, crash, lastWords, script } = run;
+  const rows = (name: string, texts: readonly (string | false | null | undefined)[]) =>
+    truthy(texts).map((text, index) => `  ${(index === 0 ? name : "").padEnd(11)}${shorten(printable(text), SHOWN.columns)}`);
+  const { length } = script.steps;
+  const lines = [
+    ...rows("error", [crash?.error.trim(), lastWords && `its last line was: ${lastWords}`]),
+    ...rows("where", [
+      crash?.place,
+      crash && crash.calls.length > 0 && `in ${crash.calls.slice(0, SHOWN.frames).join(", called by ")}`,
+    ]),
+    ...rows("rule", [APP_CHECKS[breach.check]]),
+    ...rows(
+      "cause",
+      diagnosis?.causes.map((cause) => `${cause}: ${HASH_CAUSES[cause]}`) ?? [
+        needs.includes("luck") &&
+          "the same steps don't always fail, so the application depends on something else, such as the clock",
+      ],
+    ),
+    ...rows("chain", stepTexts(finding)),
+    ...rows("lies", lieTexts(finding)),
+    ...callGroups(finding).flatMap(({ node, texts }) => rows(`replica ${node}`, texts)),
+    ...rows("shrunk", [length < firstHeights && `from ${counted(firstHeights, "height")} to ${length}`]),
+    ...rows("varies", [varies && "a replay can need several runs"]),
+  ];
+  const headline = printableLines(breach.message)
+    .split("\n")
+    .map((text) => [{ text, tone: "bad" }]);
+  return [...headline, ...lines.map((text) => [{ text, tone: "plain" }])];
+}
+
+function stepTexts({ run: { script, chain } }: ChainFinding): readonly string[] {
+  const { blockBytes } = script.conditions;
+  const texts = script.steps.flatMap((step, index) => {
+    const text = stepText(step, script.conditions.liar);
+    return text === "" ? [] : `height ${chain.ledger.genesis.initialHeight + index}: ${text}`;
+  });
+  const hidden = texts.length - SHOWN.steps;
+  return truthy([
+    blockBytes !== undefined && `block.max_bytes is ${blockBytes}`,
+    hidden > 0 && `(${counted(hidden, "earlier height")} with steps)`,
+    ...texts.slice(-SHOWN.steps),
+  ]);
+}
+
+/** The lies have rows of their own. A step is only a wish, so its words don't claim that a round was lost. */
+function stepText(
+  { wipe, absent, txs = [], ms = 0, evidence, lost, late, kill, noise, lacksVotes }: HeightStep,
+  liar: number | undefined,
+): string {
+  const sample = txs.slice(0, SHOWN.txs).map((tx) => excerptOf(bytesOfOperation(tx), 0));
+  const parts = truthy([
+    wipe && `replica ${wipe.node} loses its data`,
+    absent !== undefined && `replica ${absent} is cut off`,
+    txs.length > 0 && `clients send ${listed(txs.length > SHOWN.txs ? [...sample, `${txs.length - SHOWN.txs} more`] : sample)}`,
+    ms >= 60_000 && `${ms >= 86_400_000 ? counted(Math.round(ms / 86_400_000), "day") : timeSpan(ms)} later`,
+    evidence && `replica ${liar} has voted twice`,
+    lost && `the messages of ${counted(lost.length, "round")} are slow`,
+    late !== undefined && `replica ${late} gets the proposal late`,
+    lacksVotes && "the last precommits get lost",
+    noise && `replica ${noise.node} gets a query and CheckTx after ${noise.method}`,
+    kill && `replica ${kill.node} is killed ${kill.micros === undefined ? "after" : "during"} ${kill.method}`,
+  ]);
+  return parts.join("; ");
+}
+
+/** The last lies are the likely causes of a crash, and those that were accepted the likely causes of a wrong state. */
+function lieTexts({ run: { chain } }: ChainFinding): readonly string[] {
+  const all = chain.attempts.flatMap(({ told }) => told ?? []);
+  const likely = all.filter((told) => wasAgreedTo(told) || all.slice(-2).includes(told)).slice(-SHOWN.lies);
+  const hidden = all.length - likely.length;
+  // The chain has ended within the last lie, so the usual words on a missing verdict would mislead.
+  const texts = likely.flatMap((told) => {
+    const hasFate = told.block === "has it" || told.acceptedBy.length + told.refusedBy.length > 0;
+    const fate = hasFate ? `; ${fateText(told).replace(/; (the liar has seen no|another block was decided).*/, "")}` : "";
+    return [`${told.lie}: ${toldText(told)}${fate}`, `  ${told.bytes}`];
+  });
+  return [...(hidden > 0 ? [`(${counted(hidden, "other lie")})`] : []), ...texts];
+}
+
+/** The last calls of each replica that is involved, without those that seldom matter. */
+function callGroups({
+  run: { breach, chain },
+  diagnosis,
+}: ChainFinding): readonly Readonly<{ node: number; texts: readonly string[] }>[] {
+  const isRoutine = ({ effect }: LoggedEffect, next: LoggedEffect | undefined) =>
+    next !== undefined &&
+    effect.kind === "call" &&
+    ["CheckTx", "Query", "VerifyVoteExtension", "ExtendVote"].includes(effect.method) &&
+    effect.method !== breach.method;
+  const textsOf = (log: readonly LoggedEffect[], count: number) =>
+    log.slice(-count).map((entry) => `${entry.height}: ${callText(entry, chain)}`);
+  if (diagnosis !== null && !diagnosis.causes.includes("non-determinism"))
+    return [{ node: diagnosis.node, texts: textsOf(diagnosis.history, SHOWN.calls) }];
+  return breach.nodes.map((node, index) => {
+    const log = (chain.nodes[node]?.log ?? []).filter((entry, at, all) => !isRoutine(entry, all[at + 1]));
+    return { node, texts: textsOf(log, index === 0 ? SHOWN.calls - 2 * breach.nodes.length : 2) };
+  });
+}

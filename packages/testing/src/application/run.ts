@@ -1,0 +1,163 @@
+import { reasonOf } from "@bft/basics/cli-error";
+import { printable, shorten } from "@bft/basics/format";
+import { manualPage } from "@bft/basics/manual";
+import { judgeInvariant } from "@bft/cluster/check/nodes/invariant";
+import { crashInLog, type LocatedCrash } from "@bft/cluster/loop/cause";
+import { runInvariant } from "@bft/cluster/running/nodes/invariant";
+import { listed, range, truthy } from "@bft/core";
+import { oneLine } from "@bft/nodes";
+import {
+  type AppLie,
+  Breach,
+  type ChainConditions,
+  ChainEnd,
+  type ChainOrigin,
+  type HeightResult,
+  type HeightStep,
+  RPC_METHODS,
+  type SimulatedChain,
+  type Testbed,
+} from "@bft/nodes/simulation";
+import { isAboutToStop } from "../base/signals.js";
+import { readLog, readLogFrom } from "../live/logs.js";
+import { placesOf } from "./load.js";
+import type { ApplicationOptions } from "./options.js";
+
+const LAST_WORDS_MAX = 300;
+
+/** All that decides which calls an application gets. */
+export type ChainScript = Readonly<{ origin: ChainOrigin; conditions: ChainConditions; steps: readonly HeightStep[] }>;
+
+/** What all chains of one worker run on. */
+export interface ChainRig {
+  readonly testbed: Testbed;
+  readonly options: ApplicationOptions;
+  readonly lies: readonly AppLie[];
+  readonly signal: AbortSignal;
+}
+
+/** A chain that has ended with a failed check. `script` ends with the step at which it has. */
+export interface BrokenChain {
+  readonly breach: Breach;
+  readonly script: ChainScript;
+  readonly chain: SimulatedChain;
+  readonly crash: LocatedCrash | null;
+  /** The last line that the application has printed, if it has crashed without a trace. */
+  readonly lastWords: string | null;
+  readonly logs: readonly string[];
+}
+
+/** How the life of one chain has ended. A chain is `cut` if it could not go on, for no fault of the application. */
+export type ChainOutcome =
+  | Readonly<{ kind: "holds"; chain: SimulatedChain }>
+  | Readonly<{ kind: "cut"; why: string }>
+  | (BrokenChain & Readonly<{ kind: "broken" }>);
+
+/** Plays the steps of one chain, and remembers them. */
+export class ChainPlayer {
+  readonly chain: SimulatedChain;
+  readonly steps: HeightStep[] = [];
+  /** Why a check of the invariant has had no verdict. */
+  readonly doubts: string[] = [];
+  readonly #rig: ChainRig;
+
+  constructor(rig: ChainRig, chain: SimulatedChain) {
+    this.#rig = rig;
+    this.chain = chain;
+  }
+
+  /** @param asked the queries that have already come over RPC. A replay makes them at the beginning of this step */
+  play(step: HeightStep, asked: HeightStep["queries"] = []): Promise<HeightResult> {
+    this.steps.push({ ...(asked.length > 0 && { queries: asked }), ...step });
+    return this.#rig.testbed.run(this.chain.play(step));
+  }
+
+  /** Checks the invariant for this node or, if that is behind or lies, for another. */
+  async check(wanted: number): Promise<void> {
+    const { testbed, options, signal } = this.#rig;
+    const { invariant } = options.setup;
+    const { nodes, ledger } = this.chain;
+    const fitting = nodes.filter(({ height, isTainted }) => height === ledger.height - 1 && !isTainted);
+    const node = fitting.find(({ id }) => id === wanted) ?? fitting[0];
+    if (invariant === undefined || node === undefined) return;
+    Object.assign(this.steps.at(-1) ?? {}, { check: node.id });
+    testbed.unknownMethods.clear();
+    const line = judgeInvariant([await runInvariant(invariant, placesOf(testbed), node.id, signal)]);
+    await testbed.settled();
+    if (line.verdict === "holds") return;
+    const why = line.why ?? "";
+    if (line.verdict !== "violated" || testbed.unknownMethods.size > 0) return void this.doubts.push(whyUnknown(testbed) ?? why);
+    const what = `at height ${node.height}, the invariant is violated ${testbed.withoutFolder(why)}`;
+    const symptom = `the invariant fails: ${oneLine(why.replace(/^at replica \d+: |\n.*/gs, ""))}`;
+    throw new Breach("invariant", { what, symptom, nodes: [node.id], method: null });
+  }
+}
+
+/** Null unless a command has asked for a method of RPC that the simulation lacks. */
+export function whyUnknown({ unknownMethods }: Testbed): string | null {
+  if (unknownMethods.size === 0) return null;
+  const asked = shorten(printable(listed([...unknownMethods])), LAST_WORDS_MAX);
+  return `your command has called ${asked}, but the simulation answers only ${listed(RPC_METHODS)}`;
+}
+
+/** Starts a chain, lets `play` use it, and stops it. @throws if the application doesn't start, or at the signal */
+export async function runChain(
+  rig: ChainRig,
+  start: Omit<ChainScript, "steps">,
+  play: (player: ChainPlayer) => Promise<void>,
+): Promise<ChainOutcome> {
+  const { testbed, options, lies, signal } = rig;
+  const chain = await testbed.newChain({ ...start, lies, allowsRepeats: options.allowsRepeats });
+  const player = new ChainPlayer(rig, chain);
+  try {
+    await testbed.run(chain.boot());
+    await play(player);
+    await testbed.settled();
+    return { kind: "holds", chain };
+  } catch (error) {
+    if (error instanceof ChainEnd) return { kind: "cut", why: error.message };
+    if (!(error instanceof Breach)) throw error;
+    // A signal that is meant for all processes of a job looks like a crash.
+    if (error.failure?.text.includes("SIG")) await isAboutToStop(() => signal.aborted);
+    signal.throwIfAborted();
+    const output = outputOf(error, testbed);
+    if (error.method === null && error.failure !== null && player.steps.length === 0) throw startFailure(error, output);
+    // A query over RPC might have been the last thing.
+    const queries = error.method === "Query" ? testbed.queries.splice(0) : [];
+    const steps = [...player.steps, ...(queries.length > 0 ? [{ queries }] : [])];
+    const logs = range(chain.nodes.length).map((id) => readLog(testbed.logOf(id).file));
+    return { kind: "broken", breach: error, script: { ...start, steps }, chain, ...output, logs };
+  } finally {
+    await testbed.stop();
+  }
+}
+
+function outputOf({ failure, nodes: [id = 0] }: Breach, testbed: Testbed): Pick<BrokenChain, "crash" | "lastWords"> {
+  if (failure === null) return { crash: null, lastWords: null };
+  const { file, start } = testbed.logOf(id);
+  const log = testbed.withoutFolder(readLogFrom(file, start));
+  // An application that answers with an error, or hangs, might have logged another one long before.
+  const logged = failure.kind === "silent" ? null : crashInLog(log);
+  const isRelated = failure.kind === "ended" || logged?.error.includes(failure.text.trim());
+  const crash = (isRelated ? logged : null) ?? (failure.kind === "error" ? crashInLog(failure.text) : null);
+  const last = log.trimEnd().split("\n").at(-1) ?? "";
+  return { crash, lastWords: crash === null && failure.kind === "ended" && last !== "" ? oneLine(last) : null };
+}
+
+function startFailure({ failure }: Breach, { crash, lastWords }: Pick<BrokenChain, "crash" | "lastWords">): Error {
+  const advice = `it must stay in the foreground, and listen at $ABCI_ADDRESS (${manualPage("app-simulation")})`;
+  return new Error(
+    truthy([`the application does not start: ${reasonOf(failure?.text)}`, crash?.error ?? lastWords, advice]).join("; "),
+  );
+}
+
+/** Plays a script again. `doubts` gets the reasons for which a check of the invariant has had no verdict. */
+export function replayChain(rig: ChainRig, { steps, ...start }: ChainScript, doubts: string[] = []): Promise<ChainOutcome> {
+  return runChain(rig, start, async (player) => {
+    for (const step of steps) {
+      await player.play(step);
+      if (step.check !== undefined) await player.check(step.check);
+    }
+    doubts.push(...player.doubts);
+  });
+}

@@ -1,0 +1,104 @@
+import { Random } from "@bft/basics/random";
+import { stakeOfOne } from "@bft/core";
+import { type HeightStep, readGenesis } from "@bft/nodes/simulation";
+import { stopwatch } from "../runner/clock.js";
+import { ChainDraw, type ChainView } from "./draw.js";
+import { ChainLoad } from "./load.js";
+import { CHAIN_RATES } from "./rates.js";
+import { type ChainOutcome, type ChainPlayer, type ChainRig, runChain, whyUnknown } from "./run.js";
+import type { ChainTally } from "./tally.js";
+
+/** A chain ends before its steps are too large for a finding's file. */
+const STEP_BYTES_MAX = 16 << 20;
+const DEFAULT_BLOCK_BYTES = 22_020_096n;
+
+type Activity = keyof typeof CHAIN_RATES.timeShares;
+
+/** Keeps the slow parts of a search within their shares of its time. With a budget of work, they have no limit. */
+export class TimeShares {
+  readonly isTimed: boolean;
+  readonly #elapsedMs = stopwatch("clock");
+  readonly #usedMs = new Map<Activity, number>();
+
+  constructor(isTimed: boolean) {
+    this.isTimed = isTimed;
+  }
+
+  allows(activity: Activity): boolean {
+    const allMs = this.#elapsedMs() - (activity === "examining" ? 0 : (this.#usedMs.get("examining") ?? 0));
+    return !this.isTimed || (this.#usedMs.get(activity) ?? 0) <= CHAIN_RATES.timeShares[activity] * allMs;
+  }
+
+  async spend<Result>(activity: Activity, work: () => Promise<Result>): Promise<Result> {
+    const tookMs = stopwatch("clock");
+    try {
+      return await work();
+    } finally {
+      this.#usedMs.set(activity, (this.#usedMs.get(activity) ?? 0) + tookMs());
+    }
+  }
+}
+
+/** What the chains of one worker share. */
+export type ChainSearch = Readonly<{ rig: ChainRig; tally: ChainTally; shares: TimeShares; isOver(): boolean }>;
+
+/** Draws one chain from a seed, and plays it under load until it ends, breaks, or the search is over. */
+export function searchChain(search: ChainSearch, seed: number, isOpening: boolean): Promise<ChainOutcome> {
+  const { rig, tally } = search;
+  const { origin, layout } = rig.testbed;
+  const random = new Random(seed, "chain");
+  const hasOwnLimits =
+    rig.options.setup.system.genesis !== undefined || readGenesis(origin.genesis).params.blockBytes !== DEFAULT_BLOCK_BYTES;
+  if (hasOwnLimits) tally.whyNot.set("small-limits", "your genesis sets the limits");
+  const draw = new ChainDraw(random, {
+    faults: rig.options.faults,
+    stakes: layout.replicas.map(({ id }) => stakeOfOne(rig.options.setup.size, id)),
+    lies: tally.lies,
+    isOpening,
+    nowMs: Date.now(),
+    largestBytes: hasOwnLimits || tally.counts.succeeded === 0 ? null : tally.largestBytes,
+  });
+  tally.counts.chains += 1;
+  return runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
+    if (player.chain.ledger.params.blockBytes === BigInt(draw.conditions.blockBytes ?? 0)) tally.noteSmallLimits();
+    using load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
+    try {
+      await playDrawn(search, { draw, random, load, player });
+    } finally {
+      tally.doubts.push(...player.doubts);
+      tally.lastRefusal = whyUnknown(rig.testbed) ?? player.chain.lastRefusal ?? load.lastFailure ?? tally.lastRefusal;
+    }
+  });
+}
+
+type DrawnChain = Readonly<{ draw: ChainDraw; random: Random; load: ChainLoad; player: ChainPlayer }>;
+
+async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, random, load, player }: DrawnChain): Promise<void> {
+  const { testbed, options, signal } = rig;
+  const { chain } = player;
+  const latest: Pick<ChainView, "latestTx" | "latestQuery"> = { latestTx: undefined, latestQuery: undefined };
+  let bytes = 0;
+  for (let count = 1, isLast = false; !isLast; count++) {
+    // The Cosmos SDK answers no query before its first block.
+    const { clients, each } = draw.drawClients(count > 1 && shares.allows("load") ? options.setup.load.clients : 0);
+    const txs = await shares.spend("load", () => load.take(clients, each, signal));
+    const queries = testbed.queries.splice(0);
+    Object.assign(latest, { latestTx: txs.at(-1) ?? latest.latestTx, latestQuery: queries.at(-1)?.query ?? latest.latestQuery });
+    const mayRestart = shares.isTimed ? shares.allows("restarts") : random.chance(CHAIN_RATES.work.restartChance);
+    const { mayLie, hasExtensions, clockMs } = chain;
+    const drawn = draw.drawStep({ mayLie, hasExtensions, lagMs: Date.now() - clockMs, mayRestart, ...latest });
+    const step: HeightStep = { ...(txs.length > 0 && { txs: [...txs] }), ...drawn };
+
+    const attempts = chain.attempts.length;
+    const play = () => player.play(step, queries).finally(() => tally.noteAttempts(chain.attempts.slice(attempts)));
+    tally.noteHeight(step, await (step.kill || step.wipe ? shares.spend("restarts", play) : play()), chain);
+
+    bytes += JSON.stringify(player.steps.at(-1)).length;
+    isLast = count >= draw.heights || bytes > STEP_BYTES_MAX || isOver();
+    const isDue = shares.isTimed ? shares.allows("invariant") : count % CHAIN_RATES.work.invariantEvery === 0;
+    if (options.setup.invariant === undefined || !(isLast || isDue)) continue;
+    tally.counts.invariants += 1;
+    const node = count % chain.nodes.length;
+    await shares.spend("invariant", () => player.check(node));
+  }
+}

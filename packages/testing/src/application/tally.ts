@@ -1,0 +1,103 @@
+import { counted } from "@bft/basics/format";
+import { manualPage } from "@bft/basics/manual";
+import { objectOf, truthy } from "@bft/core";
+import { type AppLie, bytesOfOperation, type HeightResult, type HeightStep, type SimulatedChain } from "@bft/nodes/simulation";
+import type { ApplicationCoverage } from "../report/application-coverage.js";
+import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.js";
+import { LieChoice } from "./lie-choice.js";
+import type { ApplicationOptions } from "./options.js";
+
+const NO_LIAR = "no validator has less than a third of the power";
+const NO_EXTENSIONS = "the chain has no vote extensions; if your application has them, add --vote-extensions";
+
+/** What the chains of one search have done. */
+export class ChainTally {
+  readonly lies: LieChoice;
+  readonly counts = { chains: 0, blocks: 0, sent: 0, succeeded: 0, invariants: 0 };
+  /** The most bytes that one transaction, or what the application injects, has needed. */
+  largestBytes = 0;
+  /** The latest reason for which a transaction has not come, or not succeeded. */
+  lastRefusal: string | null = null;
+  readonly doubts: string[] = [];
+  /** Why chains have ended early. */
+  readonly cuts: string[] = [];
+  readonly whyNot = new Map<SimulatedFault, string>();
+  readonly #options: ApplicationOptions;
+  readonly #faults = objectOf(SIMULATED_FAULTS, () => 0) as Record<SimulatedFault, number>;
+  #hasExtensions = false;
+  #hasLiar = false;
+
+  constructor(options: ApplicationOptions, lies: readonly AppLie[]) {
+    const { lie: only } = options.setup;
+    this.#options = options;
+    this.lies = new LieChoice(
+      options.faults.includes("app-lie") ? lies.filter(({ name }) => only === undefined || name === only) : [],
+    );
+  }
+
+  noteHeight(step: HeightStep, result: HeightResult, chain: SimulatedChain): void {
+    const { counts } = this;
+    const txs = step.txs ?? [];
+    counts.blocks += 1;
+    counts.sent += txs.length;
+    counts.succeeded += result.succeeded;
+    this.largestBytes = Math.max(this.largestBytes, result.injectedBytes, ...txs.map((tx) => bytesOfOperation(tx).length));
+    this.#hasExtensions ||= chain.hasExtensions;
+    this.#hasLiar ||= chain.mayLie;
+    for (const fault of result.faults) this.#faults[fault] += 1;
+    if (step.wipe?.syncs && !result.faults.includes("state-sync"))
+      this.whyNot.set("state-sync", "the application has listed no snapshot of an earlier height");
+    if (step.wipe && !step.wipe.syncs && !result.faults.includes("wipe")) this.whyNot.set("wipe", "no other node had all blocks");
+    if (step.absent !== undefined && !result.faults.includes("outage"))
+      this.whyNot.set("outage", "the other validators are no quorum");
+  }
+
+  noteAttempts(attempts: SimulatedChain["attempts"]): void {
+    for (const attempt of attempts) this.lies.note(attempt);
+    this.#faults["app-lie"] += attempts.filter(({ told }) => told !== null).length;
+  }
+
+  noteSmallLimits(): void {
+    this.#faults["small-limits"] += 1;
+  }
+
+  /** Why the search cannot pass, although it has ended in order. */
+  get obstacles(): readonly string[] {
+    const { blocks, succeeded, invariants, chains } = this.counts;
+    const advice = `give bft transactions that your application accepts, with --load (${manualPage("app-simulation")})`;
+    const doubtful = `the invariant had no verdict in ${this.doubts.length} of ${counted(invariants, "check")}`;
+    return truthy([
+      blocks > 0 &&
+        succeeded === 0 &&
+        `no transaction has succeeded: ${this.lastRefusal ?? "none has got into a block"}; ${advice}`,
+      this.doubts.length > 0 && `${doubtful}: ${this.doubts[0]}`,
+      chains > 0 && blocks <= chains && this.cuts.length > 0 && `the chains have ended at once: ${this.cuts[0]}`,
+    ]);
+  }
+
+  get notTested(): readonly string[] {
+    return truthy([this.cuts.length > 0 && `the rest of ${counted(this.cuts.length, "chain")}, because ${this.cuts[0]}`]);
+  }
+
+  get coverage(): ApplicationCoverage {
+    const { faults: allowed, requested, replayFlags } = this.#options;
+    const lies = this.lies.counts;
+    const leftOut = SIMULATED_FAULTS.filter((fault) => !allowed.includes(fault));
+    const whyNot = {
+      ...this.lies.reasons,
+      ...(!this.#hasExtensions && objectOf(this.lies.needingExtensions, () => NO_EXTENSIONS)),
+      ...Object.fromEntries(this.whyNot),
+      ...(!this.#hasLiar && objectOf(["app-lie", "lie", ...Object.keys(lies)], () => NO_LIAR)),
+      ...objectOf(leftOut, () => "left out by your flags"),
+    };
+    const [ofLie] = Object.keys(lies).flatMap((name) => (whyNot as Record<string, string>)[name] ?? []);
+    return {
+      ...this.counts,
+      faults: { ...this.#faults },
+      lies,
+      whyNot: { ...(ofLie && { "app-lie": ofLie }), ...whyNot },
+      requested,
+      replayFlags,
+    };
+  }
+}

@@ -1,0 +1,25 @@
+import { sum } from "@bft/core";
+import { liesAddedUp, sumsOf, type Tallies } from "./live-coverage.js";
+
+export const APPLICATION_COUNTS = ["chains", "blocks", "sent", "succeeded", "invariants"] as const;
+
+/** The part of a report that only the simulation of CometBFT has. `sent` and `succeeded` count the clients' transactions. */
+export interface ApplicationCoverage extends Readonly<Record<(typeof APPLICATION_COUNTS)[number], number>> {
+  /** How often each fault was caused, also if never. */
+  readonly faults: Tallies;
+  /** By lie, how often it had each fate, such as `refused`. */
+  readonly lies: Readonly<Record<string, Tallies>>;
+  /** By fault or lie, why it has had no chance. */
+  readonly whyNot: Readonly<Record<string, string>>;
+  /** The faults that must have happened for a pass. */
+  readonly requested: readonly string[];
+  /** What `bft test` needs to replay the findings. */
+  readonly replayFlags: string;
+}
+
+export function combinedApplication(parts: readonly ApplicationCoverage[]): ApplicationCoverage | undefined {
+  const [first] = parts;
+  const counts = Object.fromEntries(APPLICATION_COUNTS.map((name) => [name, sum(parts, (part) => part[name])]));
+  const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
+  return first && { ...first, ...counts, whyNot, faults: sumsOf(parts.map(({ faults }) => faults)), lies: liesAddedUp(parts) };
+}

@@ -1,0 +1,102 @@
+import { distinct } from "@bft/core";
+import type { ChainFinding } from "../application/finding.js";
+import { ENDINGS } from "../folder/saved.js";
+import type { LiveFinding } from "../live/finding.js";
+import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import { clockBudget, stopwatch } from "../runner/clock.js";
+import type { ApplicationSubject } from "./application.js";
+import type { RealClusterSubject } from "./real-cluster.js";
+
+const SIMULATED_SHARE = 0.2;
+
+type Finding = ChainFinding | LiveFinding;
+type Context = TestContext<Finding>;
+
+const isOfChain = (finding: Finding): finding is ChainFinding => finding.format === "chain";
+
+/** The store hands a subject's findings only to `shrink`, so each part can have the same context. */
+const partOf = <Part extends Finding>(context: Context) => context as unknown as TestContext<Part>;
+
+/**
+ * An application for CometBFT, first in the simulation, and then on real nodes. Only the real nodes decide whether the
+ * test was long enough. An application, a load or an invariant can need more of CometBFT than the simulation has, so what
+ * gets in the way there is reported, and the real nodes get its time.
+ */
+export class ApplicationAndNodesSubject implements TestSubject<Finding> {
+  readonly name: string;
+  readonly title: string;
+  readonly options: object;
+  readonly format = "scenario";
+  readonly otherFormat = "chain";
+  readonly hashVariesWithBuild = true;
+  readonly savesEachImprovement = true;
+  readonly #simulated: ApplicationSubject;
+  readonly #real: RealClusterSubject;
+  readonly #searchesBoth: boolean;
+
+  /** @param searchesBoth false if the flags leave the simulation nothing to do but to replay its findings */
+  constructor(simulated: ApplicationSubject, real: RealClusterSubject, searchesBoth: boolean) {
+    this.name = real.name;
+    this.title = real.title;
+    this.options = { ...real.options, simulated: simulated.options };
+    this.#simulated = simulated;
+    this.#real = real;
+    this.#searchesBoth = searchesBoth;
+  }
+
+  async replay(file: string, text: string, context: Context): Promise<SubjectReplay<Finding> | null> {
+    if (!file.toLowerCase().endsWith(ENDINGS.chain)) return this.#real.replay(file, text, partOf(context));
+    const replay = await this.#simulated.replay(file, text, partOf(context));
+    if (replay !== null || context.signal.aborted) return replay;
+    throw new Error(this.#simulated.coverage([], true).obstacles?.[0]);
+  }
+
+  async search(context: Context): Promise<void> {
+    const { budget } = context;
+    const usedMs = stopwatch("clock");
+    const first = { ...context, budget: clockBudget(SIMULATED_SHARE * budget.ms), jobs: 1, needsMore: () => false };
+    if (this.#searchesBoth) await this.#simulated.search(partOf(first));
+    const leftMs = Math.max(budget.ms - usedMs(), (1 - 2 * SIMULATED_SHARE) * budget.ms);
+    if (!context.signal.aborted) await this.#real.search(partOf({ ...context, budget: { ...budget, ms: leftMs } }));
+  }
+
+  simpler(present: Finding, found: Finding): Finding {
+    if (isOfChain(present)) return isOfChain(found) ? this.#simulated.simpler(present, found) : present;
+    return isOfChain(found) ? present : this.#real.simpler(present, found);
+  }
+
+  async shrink(groups: readonly FindingGroup<Finding>[], context: Context): Promise<void> {
+    const ofChains = groups.filter((group): group is FindingGroup<ChainFinding> => isOfChain(group.finding));
+    const ofNodes = groups.filter((group): group is FindingGroup<LiveFinding> => !isOfChain(group.finding));
+    await this.#simulated.shrink(ofChains, partOf({ ...context, budget: clockBudget(SIMULATED_SHARE * context.budget.ms) }));
+    await this.#real.shrink(ofNodes, partOf(context));
+  }
+
+  serialize(finding: Finding): string {
+    return isOfChain(finding) ? this.#simulated.serialize(finding) : this.#real.serialize(finding);
+  }
+
+  saveLogs(finding: Finding, folder: string): void {
+    if (isOfChain(finding)) this.#simulated.saveLogs(finding, folder);
+    else this.#real.saveLogs(finding, folder);
+  }
+
+  describe(finding: Finding) {
+    return isOfChain(finding) ? this.#simulated.describe(finding) : { counterexample: finding.details?.counterexample ?? [] };
+  }
+
+  coverage(findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
+    const real = this.#real.coverage();
+    const { tried, unexamined = 0, obstacles = [], application } = this.#simulated.coverage(findings, isInterrupted);
+    const gaps = distinct(obstacles).map((why) => `a part of the simulation, because ${why}`);
+    return {
+      ...real,
+      tried: { ...real.tried, ...tried },
+      unexamined,
+      notTested: [...gaps, ...(real.notTested ?? [])],
+      // The real nodes answer for the faults that the flags name.
+      application: application && { ...application, requested: [] },
+    };
+  }
+}

@@ -1,0 +1,220 @@
+import { reasonOf } from "@bft/basics/cli-error";
+import { counted, timeSpan } from "@bft/basics/format";
+import { clamp, range, truthy, without } from "@bft/core";
+import { type AppLie, Testbed } from "@bft/nodes/simulation";
+import { chainText, readChain, type SavedChain } from "../application/file.js";
+import { type ChainFinding, chainFinding, identify, needsExperiments, symptomOfChain } from "../application/finding.js";
+import { type ApplicationOptions, liesFor } from "../application/options.js";
+import { CHAIN_RATES } from "../application/rates.js";
+import { chainReport } from "../application/report.js";
+import { type BrokenChain, type ChainRig, replayChain } from "../application/run.js";
+import { searchChain, TimeShares } from "../application/search.js";
+import { shrinkChain } from "../application/shrink.js";
+import { ChainTally } from "../application/tally.js";
+import { saveLogs } from "../live/logs.js";
+import { type LiveSize, nameOfSystem } from "../live/system.js";
+import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import { stopwatch } from "../runner/clock.js";
+
+/** A call that takes this long counts as one that never returns. */
+const CALL_MS = 20_000;
+/** The time for shrinking, as a share of the budget. With a budget of work, it is a number of attempts. */
+const SHRINKING = { share: 0.35, msMin: 20_000, msMax: 180_000, attempts: 200 };
+/** An application may have random vote extensions, so even an exact finding gets more than one run. */
+const REPLAYS = { exact: 3, varying: 10 };
+
+const NOT_TESTED = "power failures, upgrades, the engine's own bugs, and state that neither a hash nor your invariant covers";
+
+type Context = TestContext<ChainFinding>;
+
+/**
+ * An application for CometBFT, around which bft plays the engine (docs/adr/0230-simulated-cometbft.md). The search draws
+ * one chain after the other, each on new processes of the application.
+ */
+export class ApplicationSubject implements TestSubject<ChainFinding> {
+  readonly name: string;
+  readonly title: string;
+  readonly options: object;
+  readonly format = "chain";
+  readonly hashVariesWithBuild = true;
+  readonly savesEachImprovement = true;
+  readonly #options: ApplicationOptions;
+  readonly #lies: readonly AppLie[];
+  readonly #tally: ChainTally;
+  readonly #errors: string[] = [];
+  /** By symptom, how many chains have ended with it. */
+  readonly #seen = new Map<string, number>();
+  #unexamined = 0;
+
+  constructor(options: ApplicationOptions) {
+    const { setup, faults, allowsRepeats } = options;
+    this.name = nameOfSystem(setup.system);
+    this.title = this.name;
+    this.options = { ...setup, system: { ...setup.system, node: undefined, app: undefined }, faults, allowsRepeats };
+    this.#options = options;
+    this.#lies = liesFor(options);
+    this.#tally = new ChainTally(options, this.#lies);
+  }
+
+  async replay(file: string, text: string, context: Context): Promise<SubjectReplay<ChainFinding> | null> {
+    const saved = readChain(text);
+    const lacking = this.#lackingFor(saved);
+    if (lacking !== null)
+      return { outcome: "stale", reason: `here: the finding is about ${lacking}, which this run has not checked` };
+    if (this.#errors.length > 0) return null;
+    context.onProgress(() => `replaying ${file}`);
+    return this.#withRig(saved.size, context, (rig) => replaySaved(rig, saved));
+  }
+
+  /** A file names a user's lie, but only `--behaviour` lets bft run that code. */
+  #lackingFor({ check, steps }: SavedChain): string | null {
+    const names = steps.flatMap(({ proposal, extension }) => truthy([proposal?.name, extension?.name]));
+    const [unknown] = without(names, ...this.#lies.map(({ name }) => name));
+    if (unknown !== undefined) return `the lie ${JSON.stringify(unknown)} of --behaviour`;
+    if (check === "repeated-transactions" && this.#options.allowsRepeats) return check;
+    return check === "invariant" && this.#options.setup.invariant === undefined ? "an --invariant" : null;
+  }
+
+  async search(context: Context): Promise<void> {
+    const { budget, timetable, findings, jobs } = context;
+    const tally = this.#tally;
+    const { counts } = tally;
+    const isTimed = budget.unit !== "work";
+    const clockMs = stopwatch("clock");
+    const usedMs = () => (isTimed ? clockMs() : ((counts.blocks + counts.chains) * CHAIN_RATES.work.msPerHeight) / jobs);
+    const needsMore = () => context.needsMore({ unit: "blocks", count: counts.blocks });
+    const isOver = () => this.#errors.length > 0 || (usedMs() >= budget.ms && !(usedMs() < timetable.endMs && needsMore()));
+    context.onProgress(() => {
+      const lies = tally.coverage.faults["app-lie"] ?? 0;
+      const time = `${timeSpan(usedMs())} of ${timeSpan(usedMs() < budget.ms ? budget.ms : timetable.endMs)}`;
+      return [time, findings.countsText(), `${counted(counts.blocks, "simulated block")}, ${counted(lies, "lie")}`].join(" · ");
+    });
+    const work = async (rig: ChainRig, job: number) => {
+      const shares = new TimeShares(isTimed);
+      for (let count = 0; count === 0 || !isOver(); count++) {
+        const outcome = await searchChain({ rig, tally, shares, isOver }, context.seedFor(job, count), job + count === 0);
+        if (outcome.kind === "cut") tally.cuts.push(outcome.why);
+        if (outcome.kind === "broken") await this.#examine(rig, outcome, shares, context);
+      }
+    };
+    if (this.#errors.length > 0) return;
+    await Promise.all(range(jobs).map((job) => this.#withRig(this.#options.setup.size, context, (rig) => work(rig, job))));
+  }
+
+  /** Experiments take as long as several chains. So the more chains have ended alike, the fewer of them are examined. */
+  async #examine(rig: ChainRig, run: BrokenChain, shares: TimeShares, { findings }: Context): Promise<void> {
+    const symptom = symptomOfChain(run);
+    const count = (this.#seen.get(symptom) ?? 0) + 1;
+    this.#seen.set(symptom, count);
+    const isDue = count === 1 || (shares.isTimed ? shares.allows("examining") : Number.isInteger(Math.log2(count)));
+    if (isDue || !needsExperiments(run)) findings.add(await shares.spend("examining", () => identify(rig, run)));
+    else this.#unexamined += 1;
+  }
+
+  simpler(present: ChainFinding, found: ChainFinding): ChainFinding {
+    return found.run.script.steps.length < present.run.script.steps.length ? found : present;
+  }
+
+  async shrink(groups: readonly FindingGroup<ChainFinding>[], context: Context): Promise<void> {
+    const waiting = groups.filter(({ isKnown }) => !isKnown).sort((a, b) => b.runs - a.runs);
+    if (waiting.length === 0 || context.signal.aborted) return;
+    const allMs = clamp(SHRINKING.share * context.budget.ms, SHRINKING.msMin, SHRINKING.msMax);
+    await this.#withRig(this.#options.setup.size, context, async (rig) => {
+      const usedMs = stopwatch("clock");
+      for (const [index, { finding }] of waiting.entries()) {
+        context.onProgress(() => `shrinking ${finding.id}`);
+        const untilMs = usedMs() + (allMs - usedMs()) / (waiting.length - index);
+        let attempts = 0;
+        const hasTime = () => (context.budget.unit === "work" ? attempts++ < SHRINKING.attempts : usedMs() < untilMs);
+        context.findings.replace(await shrinkChain(rig, finding, hasTime));
+      }
+    });
+  }
+
+  serialize(finding: ChainFinding): string {
+    const { stakes } = this.#options.setup.size;
+    return chainText(finding, stakes ?? finding.run.script.origin.keys.map(() => 1));
+  }
+
+  saveLogs({ id, run }: ChainFinding, folder: string): void {
+    saveLogs(folder, id, run.logs);
+  }
+
+  describe(finding: ChainFinding) {
+    return { counterexample: chainReport(finding) };
+  }
+
+  coverage(findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
+    const { coverage, notTested, obstacles } = this.#tally;
+    const { blocks, chains } = coverage;
+    return {
+      tried: { blocks: Math.max(blocks, Math.sign(chains - this.#errors.length)) },
+      effort: chains === 0 || this.#errors.length > 0 ? undefined : { unit: "blocks", count: blocks },
+      unexamined: this.#unexamined,
+      notTested: [...notTested, NOT_TESTED],
+      obstacles: [...this.#errors, ...(isInterrupted ? [] : obstacles)],
+      hasFailed: this.#errors.length > 0,
+      application: coverage,
+    };
+  }
+
+  /** Null if `work` has failed. That is an obstacle, unless a signal has caused it. */
+  async #withRig<Result>(size: LiveSize, { signal }: Context, work: (rig: ChainRig) => Promise<Result>): Promise<Result | null> {
+    const options = this.#options;
+    let testbed: Testbed | null = null;
+    try {
+      testbed = await Testbed.open({ ...options.setup.system, ...size, signal });
+      testbed.withinMs = options.setup.withinMs ?? CALL_MS;
+      return await work({ testbed, options, lies: this.#lies, signal });
+    } catch (error) {
+      if (!signal.aborted) this.#errors.push(testbed?.withoutFolder(reasonOf(error)) ?? reasonOf(error));
+      return null;
+    } finally {
+      await testbed?.close();
+    }
+  }
+}
+
+async function replaySaved(rig: ChainRig, saved: SavedChain): Promise<SubjectReplay<ChainFinding>> {
+  const { genesis, keys, steps, needs, varies } = saved;
+  const runs = varies ? REPLAYS.varying : REPLAYS.exact;
+  for (const attempt of range(runs)) {
+    // The first run has exactly the saved times. A bug that involves the wall clock needs the present ones.
+    const startMs = attempt % 2 === 1 && saved.conditions.followsClock ? Date.now() : saved.conditions.startMs;
+    const doubts: string[] = [];
+    const outcome = await replayChain(
+      rig,
+      { origin: { genesis, keys }, conditions: { ...saved.conditions, startMs }, steps },
+      doubts,
+    );
+    if (outcome.kind === "cut") return { outcome: "stale", reason: `here: ${outcome.why}` };
+    if (outcome.kind === "broken") return { outcome: "failed", reason: null, finding: await findingOf(rig, outcome, saved) };
+    if (saved.check === "invariant" && doubts.length > 0)
+      return {
+        outcome: "stale",
+        reason: `here: the finding is about the invariant (${doubts[0]}), which this run has not checked`,
+      };
+    const [missed] = outcome.chain.attempts.filter(({ told }) => told === null);
+    const hasTold = outcome.chain.attempts.some(({ told }) => told !== null);
+    if (missed !== undefined && !hasTold && needs.some((need) => need.startsWith("a false")))
+      return { outcome: "stale", reason: `here: the lie ${missed.wish.name} has no chance, because ${missed.whyNot}` };
+  }
+  if (!varies) return { outcome: "passed", reason: null };
+  return {
+    outcome: "not-shown",
+    reason: `did not show in ${counted(runs, "run")}; it depends on luck, so the bug can still be there`,
+  };
+}
+
+/** A wrong hash is examined again, because its report needs the experiments. */
+function findingOf(
+  rig: ChainRig,
+  run: BrokenChain,
+  { symptom, needs, varies, steps }: SavedChain,
+): Promise<ChainFinding> | ChainFinding {
+  const isSame = symptomOfChain(run) === symptom && run.breach.check !== "wrong-hash";
+  return isSame
+    ? chainFinding(run, { needs, varies, firstHeights: Math.min(steps.length, run.script.steps.length) })
+    : identify(rig, run);
+}
