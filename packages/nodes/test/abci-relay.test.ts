@@ -70,8 +70,8 @@ describe("the relay on an ABCI connection", () => {
       const received: Buffer[] = [];
       const engine = engineAt(await relayTo(echoing(received)));
       const large = Buffer.alloc(300_000, 7);
-      const unusual = Buffer.from([0x83, 0x00, ...encodeField(METHODS.CheckTx, Buffer.from("x"))]);
-      const requests = Buffer.concat([unusual, frameOf(METHODS.PrepareProposal, large), frameOf(77, "new"), FLUSH]);
+      const unusual = Buffer.from([0x83, 0x00, ...encodeField(METHODS.CheckTx.field, Buffer.from("x"))]);
+      const requests = Buffer.concat([unusual, frameOf(METHODS.PrepareProposal.field, large), frameOf(77, "new"), FLUSH]);
       for (const [start, end] of [[0, 1], [1, 7], [7]])
         await new Promise((sent) => engine.write(requests.subarray(start, end), sent));
       await expectAnswers(engine, frameOf(9, "x"), frameOf(17, large), frameOf(78, "new"), FLUSHED);

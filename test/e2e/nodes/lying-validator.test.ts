@@ -25,12 +25,11 @@ describe("a validator that lies to its application", function () {
   });
 
   it("does what the tutorial shows, on the published CometBFT", () => {
-    // A test tells at least one lie, whatever its budget. test/toolchains/nodes has the longer searches.
     const page = readFileSync(inManual("app-lies-tutorial"), "utf8")
-      .replace(/^bft submit .*/gm, "$& --timeout 45s")
       .replace(/^bft check --invariant/gm, "bft check --within 45s --invariant")
-      .replace(/^bft test .*/m, "$& --budget 1s --no-fail-if-short");
+      .replace("--budget 20s", "--work 1 --seed 1")
+      .replace(/^bft test .* --invariant .*/m, "$& --work 1 --seed 1 --no-fail-if-short");
     copyFileSync(inProject("docs", "examples", "nodes", "ledger-app.mjs"), join(lab.dir, "app.mjs"));
-    expect(followTutorial(page, linkProgram(lab.dir, lab.env)).at(-1)).to.match(/^bft test /);
+    expect(followTutorial(page, linkProgram(lab.dir, lab.env)).at(-1)).to.equal("bft down");
   });
 });

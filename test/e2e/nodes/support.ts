@@ -88,3 +88,8 @@ export function storeThat(lab: Lab, does: string): string[] {
   writeFileSync(join(lab.dir, "store.mjs"), file);
   return ["--node", "./store.mjs", "--app", does, "--f", "0"];
 }
+
+/** The command of toy-application.ts. */
+export function toyApplication(...words: readonly string[]): string {
+  return [`"${process.execPath}" "${fileURLToPath(new URL("toy-application.js", import.meta.url))}"`, ...words].join(" ");
+}

@@ -33,13 +33,15 @@ function hasQuotes(tx = NO_BYTES): boolean {
 }
 
 function prepareProposal(request: Buffer): Buffer {
-  const { height, mempool, commit } = abci.readPrepareProposal(request);
+  const { height, mempool, commit, bytesMax } = abci.readPrepareProposal(request);
   if (height === 1) return abci.withProposal(NO_BYTES, mempool);
   if (mistake === "dies-of-false-commit" && commit.votes.length !== VALIDATORS) throw new Error("CometBFT lists each validator");
   const votes = commit.votes.filter(({ flag }) => flag === "commit");
   const quotes = votes.map(({ address, extension }): Quote => ({ validator: address, price: Buffer.from(extension).toString() }));
   const kept = quotes.filter(({ price }) => mistake === "trusts-late-votes" || isPrice(price));
-  return abci.withProposal(NO_BYTES, [Buffer.from(MARK + JSON.stringify(kept)), ...mempool]);
+  const txs = [Buffer.from(MARK + JSON.stringify(kept)), ...mempool];
+  while (abci.sizeOfProposal(txs) > bytesMax) txs.pop();
+  return abci.withProposal(NO_BYTES, txs);
 }
 
 function processProposal(request: Buffer): Buffer {
@@ -58,11 +60,12 @@ function finalizeBlock(request: Buffer): Buffer {
 const HANDLERS: Readonly<Record<number, (request: Buffer) => Buffer>> = {
   // InitChain enables vote extensions from height 1 on.
   5: () => encodeField(1, encodeField(5, encodeField(1, 1n))),
-  [abci.METHODS.PrepareProposal]: prepareProposal,
-  [abci.METHODS.ProcessProposal]: processProposal,
-  [abci.METHODS.ExtendVote]: (request) => encodeField(1, Buffer.from(`${1_000 + abci.heightOfExtendVote(request)}`)),
-  [abci.METHODS.VerifyVoteExtension]: (request) => verdict(isPrice(abci.readVerifyVoteExtension(request).extension.toString())),
-  [abci.METHODS.FinalizeBlock]: finalizeBlock,
+  [abci.METHODS.PrepareProposal.field]: prepareProposal,
+  [abci.METHODS.ProcessProposal.field]: processProposal,
+  [abci.METHODS.ExtendVote.field]: (request) => encodeField(1, Buffer.from(`${1_000 + abci.heightOfExtendVote(request)}`)),
+  [abci.METHODS.VerifyVoteExtension.field]: (request) =>
+    verdict(isPrice(abci.readVerifyVoteExtension(request).extension.toString())),
+  [abci.METHODS.FinalizeBlock.field]: finalizeBlock,
 };
 
 createServer({ noDelay: true }, (socket) => {

@@ -100,7 +100,8 @@ export class SimulatedNode {
     const answer = yield* call("FinalizeBlock", block.request);
     if (answer === null) return;
     const results = listAt(answer, 2);
-    if (results.length !== block.txs.length) {
+    // If another node has the right number, the two differ, and experiments can find out why.
+    if (block.first === null && results.length !== block.txs.length) {
       const details = `${counted(results.length, "result")} for ${counted(block.txs.length, "transaction")}`;
       const deed = "has returned a wrong number of results from FinalizeBlock";
       throw this.breach("invalid-response", "FinalizeBlock", deed, { details, height: block.height });

@@ -47,7 +47,7 @@ func verifyExtension(_ sdk.Context, request *abci.RequestVerifyVoteExtension) (*
 // Nobody has verified the votes that came after the decision.
 func prepareProposal(_ sdk.Context, request *abci.RequestPrepareProposal) (*abci.ResponsePrepareProposal, error) {
 	if request.Height <= firstExtendedHeight {
-		return &abci.ResponsePrepareProposal{Txs: request.Txs}, nil
+		return &abci.ResponsePrepareProposal{Txs: fitting(request.Txs, request.MaxTxBytes)}, nil
 	}
 	commit := request.LocalLastCommit
 	for index, vote := range commit.Votes {
@@ -56,7 +56,17 @@ func prepareProposal(_ sdk.Context, request *abci.RequestPrepareProposal) (*abci
 		}
 	}
 	injected, err := commit.Marshal()
-	return &abci.ResponsePrepareProposal{Txs: append([][]byte{injected}, request.Txs...)}, err
+	return &abci.ResponsePrepareProposal{Txs: fitting(append([][]byte{injected}, request.Txs...), request.MaxTxBytes)}, err
+}
+
+// fitting leaves out the last transactions. In a block, each one also has a tag and a length of at most 5 bytes.
+func fitting(txs [][]byte, room int64) [][]byte {
+	for index, tx := range txs {
+		if room -= int64(len(tx)) + 5; room < 0 {
+			return txs[:index]
+		}
+	}
+	return txs
 }
 
 func (o oracle) processProposal(ctx sdk.Context, request *abci.RequestProcessProposal) (*abci.ResponseProcessProposal, error) {

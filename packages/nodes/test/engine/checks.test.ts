@@ -1,0 +1,103 @@
+import { range } from "@bft/core";
+import { expect } from "chai";
+import { APP_CHECKS, type AppCheck, Breach } from "../../src/engine/checks.js";
+import { diagnose, HASH_CAUSES, type HashCause } from "../../src/engine/diagnosis.js";
+import type { HeightStep } from "../../src/engine/steps.js";
+import { APP_LIES } from "../../src/lies/catalogue.js";
+import { LIAR, lie, QUERY, ToyChain } from "./in-process.js";
+import type { Mistake } from "./toy-app.js";
+
+const quiet = (count: number): HeightStep[] => range(count).map(() => ({}));
+const garbage = [{}, { proposal: lie("tx-invalid") }];
+const noise = { node: 1, method: "Commit", query: QUERY, tx: "a=1" } as const;
+const sync: HeightStep[] = [...quiet(6), { wipe: { node: 1, syncs: true } }];
+
+/** The mistake, the steps that show it, the check that fails, and a part of its symptom. */
+const CASES: readonly (readonly [Mistake, readonly HeightStep[], AppCheck, string])[] = [
+  ["panics-at-garbage", garbage, "crash", "an error from FinalizeBlock"],
+  ["hangs-at-garbage", garbage, "hang", "does not answer FinalizeBlock"],
+  ["ignores-max-bytes", [{}, { txs: range(200).map((index) => `k${index}=1`) }], "proposal-size", "max_tx_bytes"],
+  ["trusts-late-votes", [{ extension: lie("extension-late") }, {}], "honest-proposals", "an honest proposal"],
+  [
+    "judges-by-mempool",
+    [{}, { txs: ["a=1"], unheard: 1, proposal: lie("tx-omit") }],
+    "proposal-verdicts",
+    "another replica has refused",
+  ],
+  ["wants-own-price", [{ txs: ["a=1"], unheard: 1 }], "honest-extensions", "an honest vote extension"],
+  [
+    "judges-price-by-mempool",
+    [{ txs: ["a=1"], unheard: 1, extension: lie("extension-false") }],
+    "extension-verdicts",
+    "differently",
+  ],
+  ["random", [{}], "wrong-hash", "another app hash"],
+  ["drops-results", garbage, "invalid-response", "number of results"],
+  ["negative-power", quiet(3), "invalid-response", "power is negative"],
+  ["ends-extensions", quiet(3), "invalid-response", "cannot change once it is reached"],
+  ["unknown-status", [{}], "invalid-response", "UNKNOWN"],
+  ["persists-early", [{}, { kill: { node: 1, method: "FinalizeBlock" } }], "recovery", "has not committed"],
+  ["forgets-hash", [{}, { kill: { node: 1, method: "Commit" } }], "recovery", "wrong app hash"],
+  ["prunes-unsaved", [{}, {}, { kill: { node: 1, method: "Commit" } }], "recovery", "retain_height"],
+  ["refuses-snapshot", sync, "state-sync", "OfferSnapshot"],
+  ["executes-twice", [{}, { txs: ["a=1"] }, { proposal: lie("tx-repeat", 1) }], "repeated-transactions", "a second time"],
+];
+
+const CAUSES: readonly (readonly [Mistake, readonly HeightStep[], HashCause])[] = [
+  ["random", [{}], "non-determinism"],
+  ["query-writes", [{ noise }, {}], "a query"],
+  ["check-writes", [{ noise }, {}], "CheckTx"],
+  ["verify-writes", [{ extension: { ...lie("extension-false"), spared: 1 } }], "vote extensions"],
+  ["keeps-refused-blocks", [{}, { proposal: lie("tx-omit") }], "an undecided proposal"],
+  ["prepare-writes", [{}], "PrepareProposal"],
+  ["needs-process", [{ late: 1 }, { late: 2 }], "ProcessProposal"],
+  ["counts-in-memory", [{ noise }, { kill: { node: 1, method: "Commit" } }, {}], "a restart"],
+  ["lossy-snapshot", sync, "state sync"],
+];
+
+const chainWith = (mistake?: Mistake) => new ToyChain({ mistake, conditions: { liar: LIAR, startMs: 1e12, blockBytes: 15_000 } });
+
+function breachOf(toy: ToyChain, steps: readonly HeightStep[]): Breach | null {
+  try {
+    toy.play(...steps);
+    return null;
+  } catch (error) {
+    if (error instanceof Breach) return error;
+    throw error;
+  }
+}
+
+describe("the checks of an application", () => {
+  for (const [mistake, steps, check, words] of CASES)
+    it(`finds the mistake ${mistake} (${APP_CHECKS[check]}), and passes the same steps without it`, () => {
+      const breach = breachOf(chainWith(mistake), steps);
+      expect(breach?.check).to.equal(check);
+      expect(breach?.symptom).to.contain(words);
+      expect(breachOf(chainWith(), steps)).to.equal(null);
+    });
+
+  it("lets the user allow repeated transactions", () => {
+    const steps = [{}, { txs: ["a=1"] }, { proposal: lie("tx-repeat", 1) }];
+    expect(breachOf(new ToyChain({ mistake: "executes-twice", allowsRepeats: true }), steps)).to.equal(null);
+  });
+
+  it("fails if a lie that must be refused is accepted, and only then", () => {
+    const lies = APP_LIES.map((each) => ({ ...each, mustBeRefused: true }));
+    expect(breachOf(new ToyChain({ lies }), garbage)?.check).to.equal("must-be-refused");
+    expect(breachOf(new ToyChain({ lies }), [{}, { proposal: lie("tx-omit") }])).to.equal(null);
+  });
+});
+
+describe("the experiments for a wrong hash", () => {
+  for (const [mistake, steps, cause] of CAUSES)
+    it(`blames the mistake ${mistake} on ${cause}`, () => {
+      const toy = chainWith(mistake);
+      const breach = breachOf(toy, steps);
+      expect(breach?.check).to.equal("wrong-hash");
+      expect(toy.run(diagnose(toy.chain, breach?.nodes ?? [])).causes).to.deep.equal([cause]);
+    });
+
+  it("has a case for each cause", () => {
+    expect(CAUSES.map(([, , cause]) => cause)).to.have.members(Object.keys(HASH_CAUSES));
+  });
+});

@@ -1,0 +1,163 @@
+import { createHash } from "node:crypto";
+import * as abci from "../../src/abci/messages.js";
+import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt, NO_BYTES } from "../../src/abci/protobuf.js";
+
+// An application with most features of ABCI: prices in vote extensions, which the proposer injects; transactions
+// `key=value` that count once; an update of a validator and of the parameters; and snapshots.
+
+export type Mistake =
+  | "panics-at-garbage"
+  | "hangs-at-garbage"
+  | "ignores-max-bytes"
+  | "trusts-late-votes"
+  | "judges-by-mempool"
+  | "wants-own-price"
+  | "judges-price-by-mempool"
+  | "random"
+  | "query-writes"
+  | "check-writes"
+  | "verify-writes"
+  | "prepare-writes"
+  | "keeps-refused-blocks"
+  | "needs-process"
+  | "counts-in-memory"
+  | "lossy-snapshot"
+  | "refuses-snapshot"
+  | "persists-early"
+  | "forgets-hash"
+  | "prunes-unsaved"
+  | "drops-results"
+  | "negative-power"
+  | "ends-extensions"
+  | "unknown-status"
+  | "executes-twice";
+
+type State = { height: number; hash: string; count: number; executed: string[]; key: string };
+
+/** What outlasts a restart. */
+export type ToyDisk = { read(): string | null; write(text: string): void };
+
+/** Null if it never answers. */
+export type ToyApp = (method: abci.AbciMethod, request: Buffer) => Buffer | null;
+
+export const UPDATE_HEIGHT = 3;
+const SNAPSHOT_EVERY = 4;
+const MARK = "quotes";
+
+const isPrice = (text: unknown) => typeof text === "string" && /^[1-9]\d{0,5}$/.test(text);
+const isPair = (tx: Buffer) => /^\w+=\w*$/.test(tx.toString("latin1"));
+const verdict = (isAccepted: boolean) => encodeMessage({ 1: isAccepted ? 1 : 2 });
+
+function hasQuotes(tx = NO_BYTES): boolean {
+  try {
+    return tx.toString().startsWith(MARK) && JSON.parse(tx.toString().slice(MARK.length)).every(isPrice);
+  } catch {
+    return false;
+  }
+}
+
+export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
+  const does = (name: Mistake) => mistake === name;
+  const saved: { state: State; snapshot: State | null } = JSON.parse(disk.read() ?? "null") ?? {
+    state: { height: 0, hash: "", count: 0, executed: [], key: "" },
+    snapshot: null,
+  };
+  let pending = saved.state;
+  /** What only this process knows, and what a mistake lets into the hash. */
+  const memory = { stray: 0, checked: 0, processed: 0, price: "" };
+  if (does("counts-in-memory")) saved.state.count = 0;
+  if (does("forgets-hash")) saved.state.hash = "";
+  const stray = (name: Mistake) => Object.assign(memory, { stray: memory.stray + Number(does(name)) });
+  const save = () => does("prunes-unsaved") || disk.write(JSON.stringify(saved));
+
+  function finalize(request: Buffer): Buffer | null {
+    const { txs, height } = abci.readBlock(request);
+    const executed = [...saved.state.executed];
+    const ofClients = height === 1 ? txs : txs.slice(1);
+    if (does("hangs-at-garbage") && !ofClients.every(isPair)) return null;
+    if (does("panics-at-garbage") && !ofClients.every(isPair)) throw new TypeError("no pair");
+    const codes = txs.map((tx) => {
+      const isNew = isPair(tx) && (does("executes-twice") || !executed.includes(tx.toString()));
+      if (isNew) executed.push(tx.toString());
+      return Number(!isNew);
+    });
+    const luck = [memory.stray, does("random") && Math.random(), does("needs-process") && memory.processed === height];
+    const count = saved.state.count + 1;
+    const hash = createHash("sha256")
+      .update(JSON.stringify([saved.state.hash, count, codes, luck]))
+      .digest("hex");
+    pending = { ...saved.state, height, hash, count, executed };
+    if (does("persists-early")) disk.write(JSON.stringify({ ...saved, state: pending }));
+    const updates = height === UPDATE_HEIGHT && {
+      3: encodeMessage({ 1: Buffer.from(pending.key, "hex"), 2: does("negative-power") ? -1 : 11 }),
+      4: encodeMessage({ 1: encodeMessage({ 1: 20_000_000, 2: -1 }), 5: does("ends-extensions") ? [NO_BYTES] : [] }),
+    };
+    const results = codes.filter((code) => code === 0 || !does("drops-results")).map((code) => encodeMessage({ 1: code }));
+    return encodeMessage({ 2: results, ...updates, 5: Buffer.from(hash, "hex") });
+  }
+
+  const handlers: Record<abci.AbciMethod, (request: Buffer) => Buffer | null> = {
+    Info: () => encodeMessage({ 4: saved.state.height, 5: Buffer.from(saved.state.hash, "hex") }),
+    InitChain(request) {
+      const [first = NO_BYTES] = listAt(fieldsOf(request), 4);
+      saved.state.key = bytesAt(fieldsOf(first), 1).toString("hex");
+      return encodeMessage({ 1: encodeMessage({ 5: encodeMessage({ 1: 1 }) }) });
+    },
+    Query() {
+      stray("query-writes");
+      const { executed } = saved.state;
+      return encodeMessage({ 3: executed.length === new Set(executed).size ? "" : "a transaction has counted twice" });
+    },
+    CheckTx(request) {
+      const tx = abci.checkedTransactionIn(request);
+      stray("check-writes");
+      memory.checked += 1;
+      return encodeMessage({ 1: Number(!isPair(tx) || saved.state.executed.includes(tx.toString())) });
+    },
+    PrepareProposal(request) {
+      const { height, mempool, commit, bytesMax } = abci.readPrepareProposal(request);
+      stray("prepare-writes");
+      const prices = commit.votes
+        .filter(({ flag }) => flag === "commit")
+        .map(({ extension }) => Buffer.from(extension).toString());
+      const quotes = Buffer.from(MARK + JSON.stringify(prices.filter((price) => does("trusts-late-votes") || isPrice(price))));
+      const txs = height === 1 ? [...mempool] : [quotes, ...mempool];
+      while (!does("ignores-max-bytes") && abci.sizeOfProposal(txs) > bytesMax) txs.pop();
+      return encodeMessage({ 1: txs });
+    },
+    ProcessProposal(request) {
+      const { height, txs } = abci.readBlock(request);
+      const isValid = height === 1 || hasQuotes(txs[0]);
+      memory.processed = height;
+      if (!isValid) stray("keeps-refused-blocks");
+      return does("unknown-status") ? NO_BYTES : verdict(isValid || (does("judges-by-mempool") && memory.checked > 0));
+    },
+    ExtendVote(request) {
+      memory.price = `${1_000 + abci.heightOfExtendVote(request) + (does("wants-own-price") ? memory.checked : 0)}`;
+      return encodeMessage({ 1: memory.price });
+    },
+    VerifyVoteExtension(request) {
+      const price = abci.readVerifyVoteExtension(request).extension.toString();
+      if (!isPrice(price)) stray("verify-writes");
+      if (does("wants-own-price")) return verdict(price === memory.price);
+      return verdict(isPrice(price) || (does("judges-price-by-mempool") && memory.checked > 0));
+    },
+    FinalizeBlock: finalize,
+    Commit() {
+      saved.state = pending;
+      if (pending.height % SNAPSHOT_EVERY === 0) saved.snapshot = pending;
+      save();
+      return encodeMessage({ 3: does("prunes-unsaved") ? pending.height : 0 });
+    },
+    ListSnapshots: () => encodeMessage({ 1: saved.snapshot ? [encodeMessage({ 1: saved.snapshot.height, 2: 1, 3: 1 })] : [] }),
+    LoadSnapshotChunk: () => encodeMessage({ 1: JSON.stringify(saved.snapshot) }),
+    OfferSnapshot: () => encodeMessage({ 1: does("refuses-snapshot") ? 3 : 1 }),
+    ApplySnapshotChunk(request) {
+      saved.state = JSON.parse(bytesAt(fieldsOf(request), 2).toString());
+      if (does("lossy-snapshot")) saved.state.count = 0;
+      save();
+      return encodeMessage({ 1: integerAt(fieldsOf(request), 1) === 0n ? 1 : 2 });
+    },
+  };
+  return (method, request) => handlers[method](request);
+}

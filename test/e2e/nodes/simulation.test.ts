@@ -1,0 +1,91 @@
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { VerdictJson } from "@bft/testing/report/json";
+import { expect } from "chai";
+import { Lab } from "../../support/lab.js";
+import { toyApplication } from "./support.js";
+
+const INVARIANT = `const answer = await fetch(\`http://\${process.env.BFT_ADDRESS}/\${process.argv[2]}\`);
+const { result } = await answer.json();
+console.log(result.response.log);
+process.exitCode = result.response.log ? 1 : 0;`;
+
+describe("bft test --app", function () {
+  this.timeout(300_000);
+  let lab: Lab;
+
+  async function test(app: string, ...flags: string[]): Promise<VerdictJson & { code: number | null }> {
+    const { code, stdout, stderr } = await lab.run("test", "--app", app, "--folder", "f", "--seed", "1", "--json", ...flags);
+    expect(stdout, stderr).to.contain('"outcome"');
+    return { ...JSON.parse(stdout), code };
+  }
+  const briefly = ["--work", "1", "--no-fail-if-short"];
+  const invariant = (method = "abci_query") => ["--invariant", `"${process.execPath}" invariant.mjs ${method}`];
+
+  beforeEach(async () => {
+    lab = await Lab.open();
+    writeFileSync(join(lab.dir, "invariant.mjs"), INVARIANT);
+  });
+  afterEach(() => lab.close());
+
+  it("passes a correct application, and tries each behaviour in its first chain", async () => {
+    const { code, application, obstacles } = await test(toyApplication(), "--work", "3", "--no-fail-if-short", ...invariant());
+    expect([code, obstacles]).to.deep.equal([0, []]);
+    const never = Object.entries(application?.faults ?? {}).filter(([, count]) => count === 0);
+    expect(never.map(([name]) => name)).to.deep.equal(["small-limits"]);
+    expect(application?.lies["tx-omit"]).to.have.property("refused");
+    expect(application?.invariants).to.be.above(0);
+  });
+
+  it("saves a crash with its place, shrinks it, replays it, and lets its mark lapse after the fix", async () => {
+    const flags = ["--behaviour", "tx-invalid", ...briefly];
+    const { code, findings } = await test(toyApplication("panics-at-garbage"), ...flags);
+    const [finding] = findings;
+    expect([code, findings.length, finding?.checker]).to.deep.equal([1, 1, "crash"]);
+    expect(finding?.story.join("\n")).to.match(/error +TypeError: no pair\n +where .*toy-app\.[jt]s:\d+/);
+    expect(JSON.parse(readFileSync(join(lab.dir, finding?.file ?? ""), "utf8")).steps).to.have.length(1);
+
+    const replay = (...words: string[]) => test(toyApplication(...words), "--replay-only");
+    expect((await replay("panics-at-garbage")).findings.map(({ id }) => id)).to.deep.equal([finding?.id]);
+    appendFileSync(join(lab.dir, "f", "known.txt"), `${finding?.id} for later\n`);
+    expect((await replay("panics-at-garbage")).code).to.equal(0);
+    expect((await replay()).absent).to.deep.equal([{ id: finding?.id, reason: "for later", state: "gone" }]);
+  });
+
+  it("speaks gRPC, and names the cause of a wrong hash", async () => {
+    const { findings } = await test(toyApplication("grpc", "keeps-refused-blocks"), "--behaviour", "tx-omit", "--work", "1");
+    expect(findings.map(({ checker, needs }) => [checker, needs])).to.deep.equal([["wrong-hash", ["an undecided proposal"]]]);
+  });
+
+  it("doesn't pass without a verdict of the invariant, a transaction that succeeds, or enough blocks", async () => {
+    const { code, obstacles } = await test(
+      toyApplication(),
+      "--faults",
+      "rounds",
+      "--work",
+      "1",
+      "--load",
+      "echo junk",
+      ...invariant("block"),
+    );
+    expect(code).to.equal(2);
+    expect(obstacles.join("\n")).to.match(
+      /no transaction has succeeded.*\nthe invariant had no verdict.* called block.*\n.*too short/,
+    );
+    expect(readdirSync(join(lab.dir, "f"))).to.not.include("findings");
+  });
+
+  it("merges shards", async () => {
+    for (const shard of ["1/2", "2/2"]) await test(toyApplication(), "--faults", "rounds", "--work", "1", "--shard", shard);
+    const { application, outcome } = JSON.parse((await lab.run("test", "merge", "f", "--json", "--no-fail-if-short")).stdout);
+    expect([outcome, application.chains, application.blocks]).to.deep.equal(["passed", 2, 38]);
+  });
+
+  it("says why an application doesn't start, and refuses flags that need real nodes", async () => {
+    expect((await test("echo no such flag; exit 3")).obstacles.join()).to.match(/does not start: .* exit code 3; no such flag/);
+    const refusal = async (...flags: string[]) => (await lab.run("test", ...flags)).stderr.replace(/\s+/g, " ");
+    expect(await refusal("--app", "kvstore")).to.contain("kvstore is built into cometbft");
+    expect(await refusal("--app", "./app", "--faults", "partition")).to.contain("partition needs real nodes");
+    expect(await refusal("--app", "./app", "--genesis", "invariant.mjs")).to.contain("cannot be the genesis");
+  });
+});

@@ -1,0 +1,67 @@
+// The toy application as a process. Its arguments can be `grpc`, `records`, and the name of a mistake.
+import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createServer as createGrpcServer } from "node:http2";
+import { createServer } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { type AbciMethod, METHODS } from "../../../packages/nodes/src/abci/messages.js";
+import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.js";
+import { type Mistake, toyApp } from "../../../packages/nodes/test/engine/toy-app.js";
+
+const words = process.argv.slice(2);
+const home = process.env["ABCI_HOME"];
+const file = `${home}/toy.json`;
+const disk = {
+  read: () => (existsSync(file) ? readFileSync(file, "utf8") : null),
+  write(text: string) {
+    writeFileSync(`${file}.new`, text);
+    renameSync(`${file}.new`, file);
+  },
+};
+const app = toyApp(disk, words.find((word) => word !== "grpc" && word !== "records") as Mistake | undefined);
+
+function answerTo(method: AbciMethod | undefined, request: Buffer): Buffer | null {
+  if (method === undefined) return NO_BYTES;
+  if (words.includes("records")) appendFileSync(`${home}.calls`, `${method} ${request.toString("base64")}\n`);
+  return app(method, request);
+}
+
+const names = Object.keys(METHODS) as AbciMethod[];
+
+const overSocket = createServer({ noDelay: true }, (socket) => {
+  let unread = NO_BYTES;
+  socket.on("error", () => socket.destroy());
+  socket.on("data", (chunk: Buffer) => {
+    unread = Buffer.concat([unread, chunk]);
+    for (let next = boundsOf(unread); next !== null && next.end <= unread.length; next = boundsOf(unread)) {
+      for (const { number, value } of fieldsOf(unread.subarray(next.start, next.end))) {
+        const answer = answerTo(
+          names.find((name) => METHODS[name].field === number),
+          value as Buffer,
+        );
+        if (answer === null) return void socket.pause();
+        socket.write(withLength(encodeField(number + 1, answer)));
+      }
+      unread = unread.subarray(next.end);
+    }
+  });
+});
+
+const overGrpc = createGrpcServer().on("stream", async (stream, headers) => {
+  stream.on("error", () => stream.destroy());
+  const request = (await buffer(stream.iterator({ destroyOnReturn: false }))).subarray(5);
+  try {
+    const answer =
+      answerTo(
+        names.find((name) => headers[":path"]?.endsWith(`/${name}`)),
+        request,
+      ) ?? NO_BYTES;
+    const prefix = Buffer.alloc(5);
+    prefix.writeUInt32BE(answer.length, 1);
+    stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
+    stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" })).end(Buffer.concat([prefix, answer]));
+  } catch (error) {
+    stream.respond({ "grpc-status": "2", "grpc-message": encodeURIComponent(String(error)) }, { endStream: true });
+  }
+});
+
+(words.includes("grpc") ? overGrpc : overSocket).listen(Number(process.env["ABCI_PORT"]), "127.0.0.1");
