@@ -27,7 +27,11 @@ export interface NodesOptions extends Staked {
 }
 
 /** Replaces whatever cluster is in `dir`, but only once the options and the program are known to be usable. */
-export async function createNodes(dir: string, options: NodesOptions & GenesisChoices, system = loadSystem(options.node)): Promise<NodeCluster> {
+export async function createNodes(
+  dir: string,
+  options: NodesOptions & GenesisChoices,
+  system = loadSystem(options.node),
+): Promise<NodeCluster> {
   const { node, app, stakes, faults: wanted = 1, signal } = options;
   const { title, tolerates, wiring, defaultApp } = system;
   const faults = stakes ? faultyStake(stakes) : wanted;

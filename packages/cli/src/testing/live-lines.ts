@@ -40,7 +40,7 @@ export function notTriedTexts(
   return [...byReason].map(([why, names]) => `${names.join(", ")}: ${why}`);
 }
 
-/** The rows of the summary for the simulation of CometBFT, by their names. @param end follows the counts of the blocks */
+/** The rows of the summary for the simulation of CometBFT, by their names. `end` follows the count of blocks. */
 export function simulationRows(simulated: ApplicationCoverage, end: string): readonly (readonly [string, readonly string[]])[] {
   const { chains, blocks, sent, succeeded, invariants, faults } = simulated;
   const checks = invariants > 0 ? `; your invariant was checked ${counted(invariants, "time")}` : "";

@@ -4,7 +4,9 @@ import { bytesAt, encodeField, encodeUnlessEmpty, fieldsOf, integerAt, listAt, w
 // The methods of ABCI 2.0, and the parts of their messages that a liar reads or changes.
 // The numbers are those in CometBFT's abci/types.proto.
 
-/** The field of each method in the message `Request`, and CometBFT's connection for it. In `Response`, it is one more. */
+/**
+ * The field of each method in the message `Request`, and CometBFT's connection for it. In `Response`, it is one more.
+ */
 export const METHODS = {
   Info: { field: 3, connection: "query" },
   InitChain: { field: 5, connection: "consensus" },

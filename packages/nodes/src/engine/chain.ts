@@ -161,8 +161,8 @@ export class SimulatedChain {
   }
 
   /**
-   * The first block has the time of the genesis, and each other one the median of the times in its commit (MedianTime in
-   * state/state.go). So it is later than the one before, has nanoseconds, and depends on the proposer.
+   * The first block has the time of the genesis, and each other one the median of the times in its commit (MedianTime
+   * in state/state.go). So it is later than the one before, has nanoseconds, and depends on the proposer.
    */
   #advanceClock({ ms = DEFAULT_MS }: HeightStep): (proposer: SimulatedNode) => bigint {
     const { blocks, genesisTime } = this.ledger;

@@ -15,7 +15,10 @@ export class Disturbances {
   hasKilled = false;
   hasMadeNoise = false;
   readonly #step: HeightStep;
-  /** By node, the calls that CometBFT makes again when it replays its write-ahead log (catchupReplay in consensus/replay.go). */
+  /**
+   * By node, the calls that CometBFT makes again when it replays its write-ahead log (catchupReplay in
+   * consensus/replay.go).
+   */
   readonly #written = new Map<SimulatedNode, (readonly [VotingCall, Buffer])[]>();
 
   constructor(step: HeightStep) {
@@ -31,7 +34,10 @@ export class Disturbances {
     return answer;
   }
 
-  /** Restarts a node within the height. It signs nothing new for the calls that it repeats, so their answers don't count. */
+  /**
+   * Restarts a node within the height. It signs nothing new for the calls that it repeats, so their answers don't
+   * count.
+   */
   *recover(node: SimulatedNode): EngineTask {
     yield* restart(node);
     for (const [method, request] of this.#written.get(node) ?? []) yield* node.call(method, request);

@@ -17,7 +17,9 @@ import {
   withUpdates,
 } from "./validators.js";
 
-/** All of a response to FinalizeBlock on which nodes must agree, by its name in a report. Logs and events may differ. */
+/**
+ * All of a response to FinalizeBlock on which nodes must agree, by its name in a report. Logs and events may differ.
+ */
 export type BlockOutcome = Readonly<Record<"app hash" | "results" | "validator updates" | "parameter updates", Buffer>>;
 
 export function outcomeOf(answer: readonly Field[]): BlockOutcome {

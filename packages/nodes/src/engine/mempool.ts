@@ -11,7 +11,9 @@ export const keyOfTx = (tx: Buffer) => tx.toString("latin1");
 
 export class Mempool {
   readonly #waiting = new Map<string, Readonly<{ tx: Buffer; gas: bigint }>>();
-  /** The waiting transactions, and those that have succeeded in a block. The application isn't asked about them again. */
+  /**
+   * The waiting transactions, and those that have succeeded in a block. The application isn't asked about them again.
+   */
   readonly #cache = new Set<string>();
 
   get txs(): readonly Buffer[] {

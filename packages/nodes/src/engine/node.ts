@@ -36,7 +36,9 @@ export class SimulatedNode {
   base = 0;
   /** The precommits that it has for its latest block. Nodes differ in them. */
   commit: ExtendedCommit = { round: 0, votes: [] };
-  /** Set once a liar has given its application a false commit. No honest node gets one, so what follows is no finding. */
+  /**
+   * Set once a liar has given its application a false commit. No honest node gets one, so what follows is no finding.
+   */
   isTainted = false;
 
   constructor(id: number, key: ValidatorKey, ledger: Ledger) {

@@ -55,7 +55,10 @@ export class Precommits {
     this.#round = round;
   }
 
-  /** Lets `signers` precommit the block, and `others` nil. If that decides it, each node gets its commit, and this returns one. */
+  /**
+   * Lets `signers` precommit the block, and `others` nil. If that decides it, each node gets its commit, and this
+   * returns one.
+   */
   *exchange(signers: readonly SimulatedNode[], others: readonly SimulatedNode[]): EngineTask<ExtendedCommit | null> {
     const { nodes, liar } = this.#at;
     const forBlock = yield* together(signers, (node) => this.#precommit(node));

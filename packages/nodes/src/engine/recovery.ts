@@ -103,7 +103,10 @@ export function* wipe(node: SimulatedNode, peer: SimulatedNode, syncs: boolean):
 
 type Snapshot = Readonly<{ message: Buffer; block: DecidedBlock; chunks: readonly Buffer[] }>;
 
-/** The peer's latest snapshot that can be verified. An application may delete a snapshot at any time, and then has no chunks. */
+/**
+ * The peer's latest snapshot that can be verified. An application may delete a snapshot at any time, and then has no
+ * chunks.
+ */
 function* fetchSnapshot(peer: SimulatedNode): EngineTask<Snapshot | null> {
   const { ledger } = peer;
   const listed = listAt(yield* peer.call("ListSnapshots"), 1).map((message) => {

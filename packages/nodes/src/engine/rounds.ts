@@ -148,7 +148,10 @@ export class Rounds {
     };
   }
 
-  /** defaultDoPrevote. Null if the application is not asked: the node is locked, has no proposal, or knows it for its own lie. */
+  /**
+   * defaultDoPrevote. Null if the application is not asked: the node is locked, has no proposal, or knows it for its
+   * own lie.
+   */
   *#process(node: SimulatedNode, proposal: Proposal | null): EngineTask<boolean | null> {
     if (proposal === null || this.#locked.has(node) || (proposal.told !== null && node === proposal.author)) return null;
     const { block, author, told } = proposal;

@@ -45,7 +45,10 @@ export const heightStepSchema = v.partial(
     ms: v.pipe(natural, v.maxValue(TEN_YEARS_MS)),
     /** For each double vote of the liar that the block proves, how many heights ago it was. */
     evidence: v.pipe(v.array(v.pipe(natural, v.minValue(1))), v.maxLength(LOST_ROUNDS_MAX)),
-    /** Rounds in which the proposal reaches `late` after the timeout, and only `locks` sees a quorum of prevotes in time. */
+    /**
+     * Rounds in which the proposal reaches `late` after the timeout, and only `locks` sees a quorum of prevotes in
+     * time.
+     */
     lost: v.pipe(v.array(v.strictObject({ late: v.array(node), locks: v.optional(node) })), v.maxLength(LOST_ROUNDS_MAX)),
     /** After those, rounds are lost until the liar proposes. */
     proposal: lieWish,

@@ -89,7 +89,9 @@ export const zeroNumber = setNumber([0n], 0x00);
 export const negativeNumber = setNumber([-1n, -1_000_000n], 0x80);
 export const hugeNumber = setNumber([2n ** 63n - 1n, 2n ** 64n - 1n], 0xff);
 
-/** The numbers above are outside of most valid ranges. A false number that is valid gets further, and does more harm. */
+/**
+ * The numbers above are outside of most valid ranges. A false number that is valid gets further, and does more harm.
+ */
 export const PLAUSIBLE_NUMBERS: readonly Mutation[] = [
   (number: bigint) => 1_000n * number,
   () => 1n,

@@ -125,8 +125,13 @@ export class ChainDraw {
       };
     }
     if (has("wipe")) {
-      const syncs = random.pick(FAULT_OF.wipe.filter((fault) => this.#faults.includes(fault))) === "state-sync";
-      step.wipe = { node: node(), ...(syncs && { syncs }) };
+      const ways = FAULT_OF.wipe.filter((fault) => this.#faults.includes(fault));
+      // Early in the first chain, there is seldom a snapshot.
+      const way = this.#choices.isOpening ? ways.at(2 * this.#count < this.heights ? 0 : -1) : random.pick(ways);
+      step.wipe = {
+        node: random.pick(this.#ids.filter((id) => id !== step.absent || this.#ids.length === 1)),
+        ...(way === "state-sync" && { syncs: true }),
+      };
     }
     if (has("evidence")) step.evidence = range(1 + random.below(2)).map(() => 1 + random.below(RATES.evidence.ageMax));
     return step;

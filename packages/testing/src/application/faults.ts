@@ -1,4 +1,7 @@
-/** What the simulation can do to an application, by the names of `--faults` and `--without`. Real nodes have the first six too. */
+/**
+ * What the simulation can do to an application, by the names of `--faults` and `--without`. Real nodes have the first
+ * six too.
+ */
 export const SIMULATED_FAULTS = [
   "app-lie",
   "lie",

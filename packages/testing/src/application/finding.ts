@@ -45,7 +45,10 @@ export function withoutFields({ steps, ...start }: ChainScript, fields: readonly
   return { ...start, steps: steps.map((step) => Object.fromEntries(kept(step))) };
 }
 
-/** A refusal or a broken invariant doesn't name its cause, so the faults without which it doesn't come stand in for that. */
+/**
+ * A refusal or a broken invariant doesn't name its cause, so the faults without which it doesn't come stand in for
+ * that.
+ */
 const NEEDS: Readonly<Record<string, readonly (keyof HeightStep)[]>> = {
   "a restart": ["kill", "wipe"],
   "a false extension": ["extension"],

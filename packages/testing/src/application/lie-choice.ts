@@ -19,7 +19,10 @@ export class LieChoice {
   readonly #lies: readonly AppLie[];
   readonly #decks: Partial<Record<"proposal" | "extension", LieDeck>> = {};
   readonly #accepted = { proposal: new Map<string, LieWish>(), extension: new Map<string, LieWish>() };
-  /** The pairs not yet told. Those that change what the application injects come first, because the extension is in there. */
+  /**
+   * The pairs not yet told. Those that change what the application injects come first, because the extension is in
+   * there.
+   */
   readonly #pairs: [LiePair[], LiePair[]] = [[], []];
 
   constructor(lies: readonly AppLie[]) {

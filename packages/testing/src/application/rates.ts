@@ -3,11 +3,16 @@
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
 export const CHAIN_RATES = {
-  /** A short chain gives a short finding, and a long one reaches snapshots, pruning and what is due after many blocks. */
+  /**
+   * A short chain gives a short finding, and a long one reaches snapshots, pruning and what is due after many blocks.
+   */
   heights: [15, 40, 40, 120, 120, 600],
   /** The first chain has room to try each behaviour once. */
   openingHeights: 50,
-  /** Each fault is left out of this share of the chains, so that a bug which one of them triggers cannot hide the others. */
+  /**
+   * Each fault is left out of this share of the chains, so that a bug which one of them triggers cannot hide the
+   * others.
+   */
   faultLeftOut: 0.2,
   /**
    * How many clients send at one height, and how many transactions each of them at most. Many bugs need an empty block,
@@ -56,7 +61,10 @@ export const CHAIN_RATES = {
   /** Evidence can end the liar's career, so it comes only in the last part of a chain, at this chance. */
   evidence: { after: 0.8, chance: 0.3, ageMax: 8 },
 
-  /** A process takes as long to start as many blocks take. So with a budget of time, these get at most such a share of it. */
+  /**
+   * A process takes as long to start as many blocks take. So with a budget of time, these get at most such a share of
+   * it.
+   */
   timeShares: { load: 0.4, invariant: 0.2, restarts: 0.25, examining: 0.5 },
   /** With a budget of work, nothing may depend on the clock. */
   work: { msPerHeight: 50, invariantEvery: 10, restartChance: 0.3 },

@@ -5,7 +5,9 @@ import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "
 
 /** A run that fails only by luck gets so many chances, and its shrunk form must then fail so often in a row. */
 const LUCK = { chances: 2, confirmations: 2 };
-/** Each attempt that hangs waits in full, so it gets only a share of the time. The result is confirmed with all of it. */
+/**
+ * Each attempt that hangs waits in full, so it gets only a share of the time. The result is confirmed with all of it.
+ */
 const SHARE_FOR_HANG = 0.1;
 
 type Steps = readonly HeightStep[];

@@ -3,7 +3,10 @@ import { liesAddedUp, sumsOf, type Tallies } from "./live-coverage.js";
 
 export const APPLICATION_COUNTS = ["chains", "blocks", "sent", "succeeded", "invariants"] as const;
 
-/** The part of a report that only the simulation of CometBFT has. `sent` and `succeeded` count the clients' transactions. */
+/**
+ * The part of a report that only the simulation of CometBFT has. `sent` and `succeeded` count the clients'
+ * transactions.
+ */
 export interface ApplicationCoverage extends Readonly<Record<(typeof APPLICATION_COUNTS)[number], number>> {
   /** How often each fault was caused, also if never. */
   readonly faults: Tallies;

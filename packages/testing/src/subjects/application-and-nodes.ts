@@ -20,8 +20,8 @@ const partOf = <Part extends Finding>(context: Context) => context as unknown as
 
 /**
  * An application for CometBFT, first in the simulation, and then on real nodes. Only the real nodes decide whether the
- * test was long enough. An application, a load or an invariant can need more of CometBFT than the simulation has, so what
- * gets in the way there is reported, and the real nodes get its time.
+ * test was long enough. An application, a load or an invariant can need more of CometBFT than the simulation has, so
+ * what gets in the way there is reported, and the real nodes get its time.
  */
 export class ApplicationAndNodesSubject implements TestSubject<Finding> {
   readonly name: string;

@@ -29,8 +29,8 @@ const NOT_TESTED = "power failures, upgrades, the engine's own bugs, and state t
 type Context = TestContext<ChainFinding>;
 
 /**
- * An application for CometBFT, around which bft plays the engine (docs/adr/0230-simulated-cometbft.md). The search draws
- * one chain after the other, each on new processes of the application.
+ * An application for CometBFT, around which bft plays the engine (docs/adr/0230-simulated-cometbft.md). The search
+ * draws one chain after the other, each on new processes of the application.
  */
 export class ApplicationSubject implements TestSubject<ChainFinding> {
   readonly name: string;
@@ -102,7 +102,9 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     await Promise.all(range(jobs).map((job) => this.#withRig(this.#options.setup.size, context, (rig) => work(rig, job))));
   }
 
-  /** Experiments take as long as several chains. So the more chains have ended alike, the fewer of them are examined. */
+  /**
+   * Experiments take as long as several chains. So the more chains have ended alike, the fewer of them are examined.
+   */
   async #examine(rig: ChainRig, run: BrokenChain, shares: TimeShares, { findings }: Context): Promise<void> {
     const symptom = symptomOfChain(run);
     const count = (this.#seen.get(symptom) ?? 0) + 1;
@@ -145,7 +147,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     return { counterexample: chainReport(finding) };
   }
 
-  coverage(findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
+  coverage(_findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
     const { coverage, notTested, obstacles } = this.#tally;
     const { blocks, chains } = coverage;
     return {
