@@ -102,6 +102,7 @@ export const PAGES = {
   "two-hosts": "results/variation.md",
   "search-results": "results/search.md",
   "node-results": "results/nodes.md",
+  "app-results": "results/applications.md",
   "dag-results": "results/dag.md",
   "slowdown-results": "results/slowdown.md",
   "history-results": "results/histories.md",

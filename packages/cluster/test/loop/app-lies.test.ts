@@ -32,7 +32,7 @@ describe("the choice of lies to the application", () => {
     } as const;
     for (const lie of ["extension-late", "extension-false"]) deck.note({ ...missed, lie } satisfies LieOutcome);
     expect(range(40).filter(() => deck.draw(random).lie.startsWith("extension-"))).to.deep.equal([]);
-    expect(deck.reasons).to.have.all.keys("extension-false", "extension-late", "extension-inject");
+    expect(deck.reasons).to.have.all.keys("extension-false", "extension-plausible", "extension-late", "extension-inject");
   });
 });
 

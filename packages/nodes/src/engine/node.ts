@@ -113,6 +113,7 @@ export class SimulatedNode {
       throw this.breach("invalid-response", "FinalizeBlock", "has returned a result that is no message", {
         height: block.height,
       });
+    if (block.first === null && this.isTainted) throw new ChainEnd("no honest node has executed the block before the liar");
     block.first ??= { node: this.id, fields: answer, outcome };
     this.requireSame("FinalizeBlock", block.first, outcome, block.height);
 

@@ -209,7 +209,13 @@ function coverageIn(stored: StoredReport): TestCoverage {
     hasFailed: false,
   };
   if (live || application)
-    return { ...common, tried: { clusters: runs, blocks: views }, live, application, hasFailed: obstacles.length > 0 };
+    return {
+      ...common,
+      tried: { clusters: runs, ...(application && { blocks: views }) },
+      live,
+      application,
+      hasFailed: obstacles.length > 0,
+    };
   if (classic === undefined) return { ...common, tried: { views, runs } };
   return { ...common, tried: { states: views, samples: runs }, singleShot: classic };
 }

@@ -4,7 +4,15 @@ import { manualPage } from "@bft/basics/manual";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";
-import { fileFlag, genesisFlags, invariantFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
+import {
+  fileFlag,
+  flagsFor,
+  genesisFlags,
+  invariantFlag,
+  nodeFlags,
+  protocolFlag,
+  switchFlag,
+} from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines, withoutLiesLines } from "../../scenario/lines.js";
@@ -29,10 +37,8 @@ export default command({
   flags: {
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
-    ...nodeFlags,
-    ...genesisFlags,
     ...loadFlags,
-    invariant: invariantFlag,
+    ...flagsFor("nodes of other systems", { ...nodeFlags, ...genesisFlags, invariant: invariantFlag }),
     page: fileFlag("write a page that shows each run"),
     keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },
