@@ -22,6 +22,11 @@ describe("bft error messages", () => {
   });
   after(() => lab.close());
 
+  it("takes a protocol's name as the screens write it", async () => {
+    const { stderr } = await lab.run("up", "--protocol", "Multi-Paxos", "--replicas", "5");
+    expect(stderr).to.include("--replicas works only for a single-shot protocol").and.include("bft sim explore --replicas 5");
+  });
+
   it("don't come from piped text, such as the lines that a script loops over", async () => {
     const { code, stderr } = await lab.feed("next line\n", "explain");
     expect(stderr).not.to.contain("next line");

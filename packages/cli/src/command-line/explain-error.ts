@@ -51,7 +51,8 @@ function ofOclif({ message, flags, args, parse }: OclifError, line: CommandLine)
     const missing = args.map(({ name, description }) => `<${name}>${description ? ` (${description})` : ""}`);
     return `${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} missing${see}`;
   }
-  if (message.startsWith("Unexpected argument") && Array.isArray(args)) return `unexpected argument "${args.join(" ")}"${see}`;
+  if (message.startsWith("Unexpected argument") && Array.isArray(args))
+    return `unexpected argument "${args.join(" ")}"${flagMeantBy(String(args[0]))}${see}`;
   return plainMessage(message) + see;
 }
 
@@ -68,8 +69,7 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
   // `bft down` takes no arguments, so oclif mistakes `bft down now` for an unknown command.
   if (commands.includes(word)) {
-    const flag = /^[a-z-]+=./.test(second) ? `--${second.replace("=", " ")}` : null;
-    const meant = prefixed("; did you mean ", /^\d+$/.test(second) ? (FLAGS_FOR_NUMBERS[word] ?? null) : flag);
+    const meant = /^\d+$/.test(second) ? prefixed("; did you mean ", FLAGS_FOR_NUMBERS[word] ?? null) : flagMeantBy(second);
     return `unexpected argument "${words[1]}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}${see}`;
   }
   if (forOne !== null) return noCommand(word, `${forOne} ${second}`);
@@ -81,6 +81,11 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const rest = argv.slice(argv.indexOf(word) + 1);
   const isSlip = similar !== null && synonym(word, known, COMMANDS) === null;
   return noCommand(word, isSlip ? typedAgain([...similar.split(" "), ...rest]) : similar);
+}
+
+/** People write `f=1` for `--f 1`. */
+function flagMeantBy(word: string): string {
+  return /^[a-z-]+=./.test(word) ? `; did you mean --${word.replace("=", " ")}` : "";
 }
 
 function typedAgain(words: readonly string[]): string {

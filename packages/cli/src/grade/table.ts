@@ -73,7 +73,9 @@ function rowWith(earlier: Row, grade: Grade): Row {
   for (const test of ungraded(grade.choice, "")) row[nameOf(test)] = "";
   for (const result of grade.results) row[nameOf(result)] = cellOf(result, earlier[nameOf(result)] ?? "");
   const cells = TESTS.map((test) => row[test] ?? "");
-  const points = cells.some(isUnfinished) ? UNFINISHED : String(sum(cells, (cell) => Number(cell) || 0));
+  const scores = cells.filter((cell) => cell !== "" && Number.isFinite(Number(cell)));
+  const total = scores.length === 0 ? "" : String(sum(scores, Number));
+  const points = cells.some(isUnfinished) ? UNFINISHED : total;
   const first = TESTS.find((test) => isProblem(row[test] ?? ""));
   const [problem, again] = first === undefined ? ["", ""] : problemIn(first, earlier, grade);
   return { ...row, points, [PROBLEM]: harmless(printableLines(problem)), [SEE_IT]: again };

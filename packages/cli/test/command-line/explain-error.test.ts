@@ -31,7 +31,12 @@ describe("a failed command's error message", () => {
     ],
     ["--f 1 up", oclifError("command --f not found"), "flags go after the command: bft up --f 1", 2],
     ["--json sim run", oclifError("command --json not found"), "flags go after the command: bft sim run --json", 2],
-    ["up f=1", oclifError("command up:f=1 not found"), 'unexpected argument "f=1"; did you mean --f 1; see: bft up --help', 2],
+    [
+      "up f=1",
+      oclifError("Unexpected argument: f=1", { args: ["f=1"] }),
+      'unexpected argument "f=1"; did you mean --f 1; see: bft up --help',
+      2,
+    ],
     ["frobnicate 3", oclifError("command frobnicate:3 not found"), 'there is no command "frobnicate"; see: bft --help', 2],
     ["frobnicate --help", oclifError("Command frobnicate not found."), 'there is no command "frobnicate"; see: bft --help', 2],
     ...Object.entries({

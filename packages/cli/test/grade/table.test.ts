@@ -35,6 +35,7 @@ describe("the table of a class", () => {
     const results = [PASSED, FAILED].map((result) => ({ ...result, stage: 8, points: 0, maximum: 0 }));
     const rows = rowsAfter("", ann, gradeOf("ann.py", results, { stage: 8 }));
     expect(rows).to.deep.equal([{ ...annRow, "8.1": "passed", "8.2": "failed" }]);
+    expect(rowsAfter("", gradeOf("ann.py", results, { stage: 8 }))[0]).not.to.have.property("points");
   });
 
   it("names the next problem once the first one is gone", () => {
