@@ -23,7 +23,7 @@ describe("bft error messages", () => {
   after(() => lab.close());
 
   it("takes a protocol's name as the screens write it", async () => {
-    const { stderr } = await lab.run("up", "--protocol", "Multi-Paxos", "--replicas", "5");
+    const { stderr } = await lab.run("up", "--protocol", "Multi-Paxos", "--replicas", "5", "--dir", "other");
     expect(stderr).to.include("--replicas works only for a single-shot protocol").and.include("bft sim explore --replicas 5");
   });
 

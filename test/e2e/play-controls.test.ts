@@ -157,7 +157,8 @@ describe("each kind of control of the built page", () => {
         await order(2, "Crash it");
         await press(named("Raft"));
         await reload();
-        await press(named("PBFT"), named("7 replicas"), ".skip");
+        await press(named("PBFT"), named("7 replicas"));
+        await type("End");
         expect(await crashed()).to.equal("2,3");
         await press(named("Start over"));
         expect(await crashed()).to.equal("");
