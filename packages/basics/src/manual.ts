@@ -99,6 +99,7 @@ export const PAGES = {
   engines: "results/engines.md",
   performance: "results/performance.md",
   "overload-results": "results/overload.md",
+  "cost-results": "results/costs.md",
   "two-hosts": "results/variation.md",
   "search-results": "results/search.md",
   "node-results": "results/nodes.md",
