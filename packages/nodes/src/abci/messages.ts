@@ -54,7 +54,8 @@ export const withExtension = (answer: Buffer, extension: Buffer) => withValues(f
 
 /** The size that CometBFT compares with `max_tx_bytes`. */
 export function sizeOfProposal(txs: readonly Buffer[]): number {
-  return withValues([], 1, txs).length;
+  // Each transaction follows one byte for its tag, and its length with seven bits in each byte.
+  return txs.reduce((size, { length }) => size + 1 + Math.ceil(length.toString(2).length / 7) + length, 0);
 }
 
 export function readPrepareProposal(request: Buffer) {

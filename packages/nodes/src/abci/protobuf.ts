@@ -10,6 +10,8 @@ export interface Field {
   readonly raw: Buffer;
 }
 
+type Value = Uint8Array | string | bigint | number;
+
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 
 export function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
@@ -50,35 +52,35 @@ export function integerAt(fields: readonly Field[], wanted: number): bigint {
   return typeof value === "bigint" ? value : 0n;
 }
 
+function writeField(writer: BinaryWriter, number: number, value: Value): BinaryWriter {
+  if (typeof value === "bigint" || typeof value === "number") return writer.tag(number, WireType.Varint).int64(value);
+  writer.tag(number, WireType.LengthDelimited);
+  return typeof value === "string" ? writer.string(value) : writer.bytes(value);
+}
+
 export function encodeField(number: number, value: bigint | Uint8Array): Buffer {
-  const writer = new BinaryWriter();
-  if (typeof value === "bigint") writer.tag(number, WireType.Varint).int64(value);
-  else writer.tag(number, WireType.LengthDelimited).bytes(value);
-  return asBuffer(writer.finish());
+  return asBuffer(writeField(new BinaryWriter(), number, value).finish());
 }
 
 /** proto3 leaves out a field that has its default value. */
 export function encodeUnlessEmpty(number: number, value: bigint | Uint8Array): Buffer {
-  const isEmpty = typeof value === "bigint" ? value === 0n : value.length === 0;
-  return isEmpty ? NO_BYTES : encodeField(number, value);
+  return encodeMessage({ [number]: value });
 }
-
-type Value = Uint8Array | string | bigint | number;
 
 /**
  * Encodes values by their fields' numbers. As in proto3, a default value is left out, except within a list. So a list
  * of one value also stands for a field that is there even if it is empty.
  */
 export function encodeMessage(fields: Readonly<Record<number, Value | readonly Value[]>>): Buffer {
-  const plain = (value: Value) =>
-    typeof value === "string" ? Buffer.from(value) : typeof value === "number" ? BigInt(value) : value;
   const isList = (value: Value | readonly Value[]): value is readonly Value[] => Array.isArray(value);
-  const parts = Object.entries(fields).flatMap(([number, value]) =>
-    isList(value)
-      ? value.map((each) => encodeField(Number(number), plain(each)))
-      : encodeUnlessEmpty(Number(number), plain(value)),
-  );
-  return Buffer.concat(parts);
+  const isDefault = (value: Value) =>
+    (typeof value === "bigint" || typeof value === "number" ? Number(value) : value.length) === 0;
+  const writer = new BinaryWriter();
+  for (const [number, value] of Object.entries(fields)) {
+    if (isList(value)) for (const each of value) writeField(writer, Number(number), each);
+    else if (!isDefault(value)) writeField(writer, Number(number), value);
+  }
+  return asBuffer(writer.finish());
 }
 
 /** The message with other values for one field. All other fields keep their bytes and their order. */

@@ -10,14 +10,27 @@ const LUCK = { chances: 2, confirmations: 2 };
  */
 const SHARE_FOR_HANG = 0.1;
 
+/** A run of so few heights costs little more than the start of its processes. */
+const SHORT_END = 16;
+
 type Steps = readonly HeightStep[];
 
 /** Each candidate is simpler than `present()`, which changes whenever one has failed again. */
-function* candidates(present: () => ChainScript): Generator<ChainScript> {
+function* candidates(present: () => ChainScript, isNoticedLate: boolean): Generator<ChainScript> {
   const withSteps = (steps: Steps) => ({ ...present(), steps });
   const steps = () => present().steps;
   // Most bugs need only the last few heights, if their transactions don't depend on earlier ones.
-  for (let size = 1; size < steps().length; size *= 2) yield withSteps([{}, ...steps().slice(-size)]);
+  function* ends(sizeMax: number): Generator<ChainScript> {
+    for (let size = 1; size < Math.min(sizeMax, steps().length); size *= 2) yield withSteps([{}, ...steps().slice(-size)]);
+  }
+  yield* ends(isNoticedLate ? SHORT_END : steps().length);
+  // An invariant might have been broken for many heights, so a bisection looks for the first of them.
+  for (let holds = 0; isNoticedLate && holds + 1 < steps().length; ) {
+    const middle = (holds + steps().length) >> 1;
+    yield withSteps(steps().slice(0, middle));
+    if (steps().length > middle) holds = middle;
+  }
+  yield* ends(steps().length);
   for (const field of distinct(steps().flatMap(Object.keys))) yield withoutFields(present(), [field as keyof HeightStep]);
   const { blockBytes: _, ...usual } = present().conditions;
   yield { ...present(), conditions: usual };
@@ -79,7 +92,7 @@ export async function shrinkChain(rig: ChainRig, finding: ChainFinding, hasTime:
   let best = finding.run;
   const tried = new Set([JSON.stringify([best.script.conditions, best.script.steps])]);
   try {
-    for (const candidate of candidates(() => best.script)) {
+    for (const candidate of candidates(() => best.script, check === "invariant")) {
       if (!hasTime()) break;
       // The invariant is slow, and matters only at the end.
       const { steps } = withoutFields(candidate, ["check"]);

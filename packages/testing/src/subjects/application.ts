@@ -181,6 +181,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
 async function replaySaved(rig: ChainRig, saved: SavedChain): Promise<SubjectReplay<ChainFinding>> {
   const { genesis, keys, steps, needs, varies } = saved;
   const runs = varies ? REPLAYS.varying : REPLAYS.exact;
+  const cuts: string[] = [];
   for (const attempt of range(runs)) {
     // The first run has exactly the saved times. A bug that involves the wall clock needs the present ones.
     const startMs = attempt % 2 === 1 && saved.conditions.followsClock ? Date.now() : saved.conditions.startMs;
@@ -190,7 +191,10 @@ async function replaySaved(rig: ChainRig, saved: SavedChain): Promise<SubjectRep
       { origin: { genesis, keys }, conditions: { ...saved.conditions, startMs }, steps },
       doubts,
     );
-    if (outcome.kind === "cut") return { outcome: "stale", reason: `here: ${outcome.why}` };
+    if (outcome.kind === "cut") {
+      if (cuts.push(outcome.why) === runs) return { outcome: "stale", reason: `here: ${outcome.why}` };
+      continue;
+    }
     if (outcome.kind === "broken") return { outcome: "failed", reason: null, finding: await findingOf(rig, outcome, saved) };
     if (saved.check === "invariant" && doubts.length > 0)
       return {

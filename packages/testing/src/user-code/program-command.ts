@@ -25,16 +25,16 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 };
 
 const BUILDS: Readonly<Record<string, string>> = {
-  ".c": "cc -o replica",
-  ".go": "go build -o replica",
-  ".java": "javac -d out",
-  ".rs": "rustc -o replica",
+  ".c": "cc -o",
+  ".go": "go build -o",
+  ".java": "javac -d",
+  ".rs": "rustc -o",
 };
 
 /** Returns the shell command that runs this file. */
 export function commandFor(file: string): string {
   const program = shellWord(path.resolve(file));
-  const { name, ext } = path.parse(file);
+  const { dir, name, ext } = path.parse(file);
   const firstLine = firstLineOf(file);
   const isExecutable = orNull(() => accessSync(file, constants.X_OK)) !== null;
   const isScript = isExecutable && firstLine.startsWith("#!");
@@ -50,8 +50,10 @@ export function commandFor(file: string): string {
       `${file} has the line ends of Windows, so its first line names no program; to fix it: perl -pi -e 's/\\r$//' ${shellWord(file)}`,
     );
   if (isExecutable) return program;
-  const built = ext === ".java" ? `--run ${shellOperation(`java -cp out ${shellWord(name)}`)}` : "replica";
-  if (ext in BUILDS) throw misuse(`build ${file} first: ${BUILDS[ext]} ${shellWord(file)}; then: ${bft`grade`} ${built}`);
+  const target = shellWord(path.join(dir, ext === ".java" ? "out" : "replica"));
+  const built = ext === ".java" ? `--run ${shellOperation(`java -cp ${target} ${shellWord(name)}`)}` : target;
+  if (ext in BUILDS)
+    throw misuse(`build ${file} first: ${BUILDS[ext]} ${target} ${shellWord(file)}; then: ${bft`grade`} ${built}`);
   throw misuse(
     `bft does not know how to run ${file}; say how, for example: ${bft`grade --run`} "java -cp out Replica"; or, if it is a program: chmod +x ${shellWord(file)}`,
   );

@@ -52,7 +52,9 @@ describe("the command that runs a student's program", () => {
 
   it("is missing if the program must be built first, and the error says how", () => {
     const [go, java] = [written("replica.go"), written("Replica.java")];
-    expect(() => commandFor(go)).to.throw(`build ${go} first: go build -o replica ${go}; then: bft grade replica`);
-    expect(() => commandFor(java)).to.throw(`javac -d out ${java}; then: bft grade --run "java -cp out Replica"`);
+    expect(() => commandFor(go)).to.throw(
+      `build ${go} first: go build -o ${join(dir, "replica")} ${go}; then: bft grade ${join(dir, "replica")}`,
+    );
+    expect(() => commandFor(java)).to.throw(`javac -d ${dir}/out ${java}; then: bft grade --run "java -cp ${dir}/out Replica"`);
   });
 });
