@@ -3,7 +3,7 @@ import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
-import { rememberFork } from "@bft/cluster/look/fork-memory";
+import { savedFork } from "@bft/cluster/look/fork-memory";
 import { classicNamed } from "@bft/core/protocols";
 import { RIVALS_MAX } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
@@ -86,7 +86,7 @@ export default folderCommand({
     if (process.stderr.isTTY) output.warn(warning);
     let answered = 0;
     let standing = ALL_WELL;
-    let { fork } = rememberFork(cluster, null);
+    let fork = savedFork(cluster);
     const stopListening = onInterrupt(() =>
       output.warn(
         `stopped waiting; ${input?.progressText() ?? "what was already sent might still be executed"}; see: ${bft`explain`}`,

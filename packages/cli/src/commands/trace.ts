@@ -3,7 +3,7 @@ import { manualPage } from "@bft/basics/manual";
 import { readTrace } from "@bft/cluster/explain/trace-search";
 import { beforeOf, beforeText, type Cluster, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
-import { rememberForkIn } from "@bft/cluster/look/fork-memory";
+import { rememberForkIn } from "@bft/cluster/look/cluster-watch";
 import { isCustomModule, truthy } from "@bft/core";
 import { classicNamed, isProtocol } from "@bft/core/protocols";
 import type { Chart } from "@bft/observe/chart";

@@ -8,6 +8,7 @@ import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
+import type { LiveWatch } from "@bft/cluster/look/watcher";
 import { modelNow } from "@bft/cluster/model/clock";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { faultsText } from "@bft/cluster/model/fault-list";
@@ -40,11 +41,14 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
   heal: "reconnecting",
 };
 
-export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
+export function commandRunner(watch: LiveWatch, onAction: (action: DashboardAction) => void) {
+  const { cluster } = watch;
   const client = running(cluster);
   const closing = new AbortController();
-  const note = (text: string, tone: Tone, fact?: FeedFact) =>
-    onAction({ kind: "note", atMs: modelNow(), text, tone, ...(fact && { fact }) });
+  const note = (text: string, tone: Tone, fact?: FeedFact) => {
+    watch.see({ kind: "note", atMs: modelNow(), text, tone, ...(fact && { fact }) });
+    watch.check();
+  };
 
   async function cause(replica: number, fault: Fault): Promise<void> {
     onAction({ kind: "busy", replica, doing: DOING[fault.kind] });

@@ -12,7 +12,7 @@ import { type Line, merged, span, styles, type Tone } from "../terminal/line.js"
 import { chartedSlot } from "./chart-view.js";
 import { chartDrawer } from "./command-runner.js";
 import { stepped } from "./figure/replay.js";
-import { followAccounts } from "./follow-accounts.js";
+import { detailsReader } from "./read-details.js";
 import { Screen } from "./screen.js";
 import { type DashboardState, type FirstView, initialState, type Size } from "./state.js";
 import { dashboardStore } from "./store.js";
@@ -47,17 +47,17 @@ export async function pictureOf(cluster: AnyCluster, { size, watchMs, isMoving, 
   const frames: Frame[] = [];
   if (isMoving) store.subscribe(() => frames.push({ atMs: modelNow() - beganMs, lines: frameOf(store.state) }));
   let reading = Promise.resolve();
-  const watcher = running(cluster).watch((action) => {
-    store.dispatch(action);
-    if (action.kind === "tick") reading = readAccounts(store.state).then(() => store.flushNews());
+  const watch = running(cluster).watch((event, model) => {
+    store.dispatch(event, model);
+    if (event.kind === "tick") reading = readDetails(store.state).then(() => store.flushNews());
   });
-  const readAccounts = followAccounts(watcher.cluster, store.dispatch);
+  const readDetails = detailsReader(watch, store.dispatch);
   await Promise.race([until, setTimeout(Math.max(TICK_MS, watchMs))]);
-  watcher.stop();
+  watch.stop();
   await reading;
   const name = `bft dashboard ${cluster.dir}`;
   if (frames.length > 0) return svgFilm(name, size.columns, frames, modelNow() - beganMs + TICK_MS);
-  await readAccounts(store.state);
+  await readDetails(store.state);
   store.dispatch({ kind: "tick", atMs: modelNow() });
   const seq = chartedSlot(store.state);
   if (initial.page === "chart" && seq !== null) {

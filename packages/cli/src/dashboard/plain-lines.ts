@@ -3,7 +3,6 @@ import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { labelOf, wallNowOf } from "@bft/cluster/model/clock";
 import { entryText } from "@bft/cluster/model/feed";
 import { hasNotReported } from "@bft/cluster/model/model";
-import { newModel, observe } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
@@ -23,9 +22,10 @@ export function hasScreen(): boolean {
 }
 
 export async function printFeed(cluster: AnyCluster, output: Output, until: Promise<unknown>): Promise<void> {
-  let model = newModel(running(cluster).facts);
+  const watch = running(cluster).watch(() => {});
   let printed = "";
   const print = () => {
+    const { model } = watch;
     for (const entry of model.feed.entries) {
       const { replicas } = entry;
       const atMs = labelOf(entry);
@@ -34,7 +34,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
       output.object({ event: "feed", atMs, replicas, text });
     }
     const verdict = verdictOf(model);
-    model = { ...model, feed: { ...model.feed, entries: [] } };
+    watch.clearFeed();
     if (model.nodes === undefined && model.replicas.some(hasNotReported)) return;
     const { kind, headline, why } = verdict;
     // The headline keeps changing while requests wait, so print only the first headline of each wait.
@@ -45,10 +45,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
     output.object({ event: "verdict", atMs: wallNowOf(model), ...verdict });
   };
   const timer = setInterval(print, GATHER_MS);
-  const watcher = running(cluster).watch((action) => {
-    model = observe(model, action);
-  });
   await whileTerminalLasts(until);
   clearInterval(timer);
-  watcher.stop();
+  watch.stop();
 }

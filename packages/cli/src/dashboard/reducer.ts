@@ -1,9 +1,9 @@
 import type { Fault } from "@bft/basics/faults";
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
+import { modelAfter } from "@bft/cluster/look/cluster-watch";
 import { isDag } from "@bft/cluster/model/dag";
-import { withForksIn } from "@bft/cluster/model/fork";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
-import { observe } from "@bft/cluster/model/observe";
 import { PATIENCE_MS } from "@bft/cluster/model/quorum";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { without } from "@bft/core";
@@ -31,11 +31,10 @@ import {
 } from "./state.js";
 import { pasted, startTyping, typingKey } from "./typing.js";
 
-export function reduce(state: DashboardState, action: DashboardAction): Transition {
+/** A `ClusterWatch` passes its `model` with each event. For a recorded event, the model is derived again. */
+export function reduce(state: DashboardState, action: DashboardAction, model?: ClusterModel): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "paste") return next(pasted(state, action.text));
-  if (action.kind === "accounts")
-    return next(playing(withoutAbandoned(withAccounts(state, action.news, action.atMs)), action.atMs));
   if (action.kind === "instances") return next({ ...state, instances: action.instances });
   if (action.kind === "values") return next({ ...state, values: action.values });
   if (action.kind === "late") return next({ ...state, late: action.operations });
@@ -45,7 +44,8 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
     const { [action.replica]: _, ...others } = state.busy;
     return next({ ...state, busy: action.doing === null ? others : { ...others, [action.replica]: action.doing } });
   }
-  const seen = { ...state, cluster: observe(state.cluster, action) };
+  const seen = { ...state, cluster: model ?? modelAfter(state.cluster, action) };
+  if (action.kind === "accounts") return next(playing(withoutAbandoned(withAccounts(seen, action.news)), action.atMs));
   if (action.kind === "replaced") return afresh(seen);
   if (action.kind === "members") return next(withNewMembers(seen));
   return action.kind === "tick" ? withChart(playing(withoutAbandoned(seen), action.atMs), action.atMs) : next(seen);
@@ -64,12 +64,10 @@ function withNewMembers(state: DashboardState): DashboardState {
 /** Enough for each replica's reason for the latest few views. */
 const REASONS_MAX = 128;
 
-function withAccounts(state: DashboardState, news: AccountNews, atMs: number): DashboardState {
+function withAccounts(state: DashboardState, news: AccountNews): DashboardState {
   const reasons = news.reasons === undefined ? state.reasons : [...state.reasons, ...news.reasons].slice(-REASONS_MAX);
-  const cluster = withForksIn(state.cluster, news.accounts, atMs);
   return {
     ...state,
-    cluster,
     accounts: withNews(state.accounts, news),
     reasons,
     races: news.races ?? state.races,
@@ -166,7 +164,7 @@ export function hasReplay({ page }: Pick<DashboardState, "page">): boolean {
 
 function refusingUnknown(state: DashboardState, atMs: number): Transition {
   const text = unknownReplica(state);
-  return text === null ? next(state) : reduce(state, { kind: "note", atMs, text, tone: "warn" });
+  return text === null ? next(state) : next(state, { kind: "note", atMs, text, tone: "warn" });
 }
 
 function navigated(state: DashboardState, press: Press): DashboardState {

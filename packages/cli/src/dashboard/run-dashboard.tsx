@@ -11,7 +11,7 @@ import { painter, wantsColour } from "../terminal/line.js";
 import { isUtf8, wantsAscii } from "../terminal/rows.js";
 import { NODE_MENU } from "./behaviour-menu.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
-import { followAccounts } from "./follow-accounts.js";
+import { detailsReader } from "./read-details.js";
 import { Screen } from "./screen.js";
 import { Paint } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press } from "./state.js";
@@ -149,18 +149,19 @@ export async function runDashboard(cluster: AnyCluster, owned: boolean, until: P
   const initial = initialState({ cluster: newModel(running(cluster).facts), size: size(), owned, behaviours, ...firstView });
   const store = dashboardStore(initial, (command) => {
     if (command.kind === "quit") ink.unmount();
+    else if (command.kind === "note") watch.see(command);
     else if (command.kind === "chart") void charts.draw(command).then((drawn) => store.dispatch({ kind: "chart", drawn }));
     else void runner.run(command);
   });
   let pauseMs = 0;
-  const watcher = running(cluster).watch((action) => {
-    store.dispatch(action);
-    if (action.kind === "tick") void readAccounts(store.state).then(() => store.flushNews(pauseMs));
+  const watch = running(cluster).watch((event, model) => {
+    store.dispatch(event, model);
+    if (event.kind === "tick") void readDetails(store.state).then(() => store.flushNews(pauseMs));
   });
-  const readAccounts = followAccounts(watcher.cluster, store.dispatch);
-  const runner = commandRunner(watcher.cluster, (action) => {
+  const readDetails = detailsReader(watch, store.dispatch);
+  const runner = commandRunner(watch, (action) => {
     store.dispatch(action);
-    watcher.check();
+    watch.check();
   });
   const charts = chartDrawer(cluster);
   const resized = () => {
@@ -180,7 +181,7 @@ export async function runDashboard(cluster: AnyCluster, owned: boolean, until: P
     ink.unmount();
     process.off("uncaughtExceptionMonitor", crashed);
     stdout.off("resize", resized);
-    watcher.stop();
+    watch.stop();
     await Promise.all([charts.close(), runner.close()]);
   }
 }

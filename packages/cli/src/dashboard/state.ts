@@ -1,5 +1,6 @@
 import type { Fault } from "@bft/basics/faults";
-import type { AccountNews, ViewReason } from "@bft/cluster/account/live-accounts";
+import type { ViewReason } from "@bft/cluster/account/live-accounts";
+import type { WatchEvent } from "@bft/cluster/look/cluster-watch";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import type { Classic } from "@bft/core/classics";
@@ -116,10 +117,9 @@ export type Mode = Readonly<
 >;
 
 export type DashboardAction = Readonly<
-  | WatchAction
+  | WatchEvent
   | { kind: "key"; press: Press; atMs: number }
   | { kind: "paste"; text: string }
-  | { kind: "accounts"; news: AccountNews; atMs: number }
   | { kind: "instances"; instances: readonly InstanceRun[] }
   | { kind: "values"; values: Values }
   | { kind: "late"; operations: readonly string[] }
@@ -132,6 +132,8 @@ export type DashboardAction = Readonly<
 /** Work that the reducer cannot do itself, because it is a pure function. */
 export type Command = Readonly<
   | { kind: "quit" }
+  /** The feed belongs to the model, which only the `ClusterWatch` changes. */
+  | WatchAction<"note">
   | { kind: "fault"; replica: number; fault: Fault }
   | { kind: "submit"; operation: string }
   | { kind: "traffic"; isOn: boolean }

@@ -1,4 +1,4 @@
-import { lastExecutedBy, throughput } from "@bft/cluster/model/model";
+import { type ClusterModel, lastExecutedBy, throughput } from "@bft/cluster/model/model";
 import { liarsTurns } from "@bft/cluster/model/turns";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import isEqual from "react-fast-compare";
@@ -15,7 +15,7 @@ const TRAFFIC_MS = 900;
 /** Holds the dashboard's latest state, and the possibly older one that is on the screen. */
 export interface DashboardStore {
   state: DashboardState;
-  dispatch(action: DashboardAction): void;
+  dispatch(action: DashboardAction, model?: ClusterModel): void;
   /** Shows the latest state. */
   flush(): void;
   /** Skips frames without news, because drawing is expensive. `pauseMs` is the least time between two frames. */
@@ -58,8 +58,8 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
   let redraw = () => {};
   const store = {
     state: initial,
-    dispatch(action: DashboardAction): void {
-      const { state, commands } = reduce(store.state, action);
+    dispatch(action: DashboardAction, model?: ClusterModel): void {
+      const { state, commands } = reduce(store.state, action, model);
       store.state = state;
       // Run only one command on a replica at a time.
       for (const command of commands) if (!("replica" in command && command.replica in state.busy)) run(command);

@@ -1,6 +1,6 @@
 import { replicasThat } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { rememberFork } from "@bft/cluster/look/fork-memory";
+import { savedFork } from "@bft/cluster/look/fork-memory";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings, forkWarnings } from "@bft/cluster/model/fault-count";
 import { faultList } from "@bft/cluster/model/fault-list";
@@ -19,7 +19,7 @@ export async function warnOfExcess(cluster: RunningCluster, output: Output): Pro
 
 /** Says so if some command has seen a fork. `seen` is one that this command could not save. */
 export function warnOfFork(cluster: Cluster, output: Output, seen: Fork | null = null): void {
-  const fork = rememberFork(cluster, null).fork ?? seen;
+  const fork = savedFork(cluster) ?? seen;
   output.warn(...forkWarnings(fork, { dir: cluster.dir, isSpread: isSpread(cluster.config) }));
 }
 

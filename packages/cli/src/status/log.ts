@@ -3,12 +3,10 @@
 
 import { misuse } from "@bft/basics/cli-error";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { rememberFork } from "@bft/cluster/look/fork-memory";
+import { ClusterWatch } from "@bft/cluster/look/cluster-watch";
 import { askForLogs, type ReplicaLog } from "@bft/cluster/look/logs";
 import { isDag } from "@bft/cluster/model/dag";
-import { withForkInLogs } from "@bft/cluster/model/fork";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
-import { observe } from "@bft/cluster/model/observe";
 import { ascending, groupBy } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
@@ -51,7 +49,9 @@ export function withLoggedFork(cluster: Cluster, model: ClusterModel, { rows }: 
   const executed = rows.flatMap(({ seq, entries }) =>
     versionsIn(entries).flatMap((same, version) => same.map(({ replica }) => ({ id: replica, seq, digest: `${version}` }))),
   );
-  return observe(model, rememberFork(cluster, withForkInLogs(model, executed).fork));
+  const watch = new ClusterWatch(cluster, model);
+  watch.see({ kind: "logs", atMs: model.nowMs, executed });
+  return watch.model;
 }
 
 /**

@@ -1,19 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import { idsOf } from "@bft/basics/format";
-import { followHistories } from "@bft/cluster/account/histories";
-import { LiveAccounts } from "@bft/cluster/account/live-accounts";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { collectFiles } from "@bft/cluster/folder/collect";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { TraceReader } from "@bft/cluster/look/trace-reader";
 import { dagOf, isDag } from "@bft/cluster/model/dag";
 import { faultsOf } from "@bft/cluster/model/fault-count";
 import { forkOf } from "@bft/cluster/model/fork";
-import { type Finding, isComplete, liesShownBy } from "@bft/observe/account";
-import { ClusterPaths, type Fork, type SubmitOutcome } from "@bft/replica";
-
-/** A deceived replica needs a moment to learn the decision, and its trace another one to show that. */
-const WAIT_MS_MAX = 2500;
-const POLL_MS = 100;
+import { liesShownBy } from "@bft/observe/account";
+import type { Fork, SubmitOutcome } from "@bft/replica";
 
 /** Who is set to lie, and who is down. The client cannot know that, but the user wants to. */
 export interface Standing {
@@ -45,22 +39,8 @@ export async function standingOf(cluster: Cluster): Promise<Standing> {
 /** What the traces say about the lies on a request's number. Waits until all correct replicas have executed it. */
 export async function findingsAbout(cluster: Cluster, { seq, ordered }: SubmitOutcome, { down }: Standing) {
   if (!ordered || cluster.config.trace !== "full") return [];
-  const accounts = new LiveAccounts(cluster);
-  const histories = followHistories(new ClusterPaths(cluster.dir).history);
-  const deadline = performance.now() + WAIT_MS_MAX;
-  let findings: readonly Finding[] = [];
-  for (let isLast = false; performance.now() < deadline; ) {
-    await setTimeout(POLL_MS);
-    await collectFiles(cluster, { wanted: ["events"], timeoutMs: WAIT_MS_MAX }).catch(() => []);
-    accounts.hear(await histories());
-    accounts.look(down);
-    const account = accounts.accountOf(seq);
-    if (account === null) continue;
-    findings = liesShownBy(account);
-    if (isLast) break;
-    // Look once more, because the liars' own events might be the last.
-    isLast = isComplete(account);
-  }
+  const account = await new TraceReader(cluster).awaitAccount(seq, down);
+  const findings = account === null ? [] : liesShownBy(account);
   const model = isDag(cluster.config.protocol) ? await lookAt(cluster, BRIEFLY_MS).catch(() => null) : null;
   const rivals = model && dagOf(model).rivalsText();
   return rivals === null ? findings : [{ kind: "lied", lead: rivals, text: rivals } as const, ...findings];

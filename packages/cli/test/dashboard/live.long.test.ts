@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import type { Watcher } from "@bft/cluster/look/watcher";
+import type { LiveWatch } from "@bft/cluster/look/watcher";
 import { isIsolated } from "@bft/cluster/model/links";
 import { stateOf } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
@@ -11,8 +11,8 @@ import { stopAll } from "@bft/cluster/running/stop";
 import { DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
 import { commandRunner } from "../../src/dashboard/command-runner.js";
-import { followAccounts } from "../../src/dashboard/follow-accounts.js";
 import { pictureOf } from "../../src/dashboard/picture.js";
+import { detailsReader } from "../../src/dashboard/read-details.js";
 import { initialState } from "../../src/dashboard/state.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
 import { running } from "../../src/running/running.js";
@@ -27,7 +27,7 @@ describe("the dashboard on a running cluster", () => {
   let dir: string;
   let cluster: Cluster;
   let store: DashboardStore;
-  let watcher: Watcher;
+  let watcher: LiveWatch;
   let runner: ReturnType<typeof commandRunner>;
   let wake = () => {};
 
@@ -46,16 +46,16 @@ describe("the dashboard on a running cluster", () => {
     store = dashboardStore(initial, (command) => {
       if (command.kind === "fault" || command.kind === "submit") void runner.run(command);
     });
-    const seen = (action: Parameters<DashboardStore["dispatch"]>[0]) => {
-      store.dispatch(action);
+    const seen = (...args: Parameters<DashboardStore["dispatch"]>) => {
+      store.dispatch(...args);
       wake();
     };
-    watcher = running(cluster).watch((action) => {
-      seen(action);
-      if (action.kind === "tick") void readAccounts(store.state);
+    watcher = running(cluster).watch((action, model) => {
+      seen(action, model);
+      if (action.kind === "tick") void readDetails(store.state);
     });
-    const readAccounts = followAccounts(watcher.cluster, seen);
-    runner = commandRunner(watcher.cluster, seen);
+    const readDetails = detailsReader(watcher, seen);
+    runner = commandRunner(watcher, seen);
   });
 
   after(async () => {

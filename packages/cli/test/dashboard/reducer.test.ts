@@ -30,7 +30,10 @@ function press(state: DashboardState, keys: string): { state: DashboardState; co
   for (const [name] of keys.matchAll(/<[a-z-]+>|./g)) {
     const next = reduce(state, { kind: "key", press: names[name] ?? { input: name }, atMs: START_MS });
     state = next.state;
-    commands.push(...next.commands);
+    for (const command of next.commands) {
+      if (command.kind === "note") state = reduce(state, command).state;
+      else commands.push(command);
+    }
   }
   return { state, commands };
 }

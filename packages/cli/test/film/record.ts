@@ -7,7 +7,7 @@ import { brotliCompressSync } from "node:zlib";
 import { loadCluster } from "@bft/replica";
 import { Lab } from "../../../../test/support/lab.js";
 import { readmeBlocks } from "../../../../test/support/readme.js";
-import { followAccounts } from "../../src/dashboard/follow-accounts.js";
+import { detailsReader } from "../../src/dashboard/read-details.js";
 import type { DashboardAction } from "../../src/dashboard/state.js";
 import { running } from "../../src/running/running.js";
 import { FILM, filmOf, framesOf, RECORDING, type Recording, storeFor } from "./film.js";
@@ -37,10 +37,10 @@ async function record(lab: Lab): Promise<Recording> {
   function dispatch(action: DashboardAction): void {
     keep(action);
     store.dispatch(action);
-    if (action.kind === "tick") void readAccounts(store.state);
+    if (action.kind === "tick") void readDetails(store.state);
   }
   const watcher = running(cluster).watch(dispatch);
-  const readAccounts = followAccounts(watcher.cluster, dispatch);
+  const readDetails = detailsReader(watcher, dispatch);
   await setTimeout(300);
   for (const [index, { line, words }] of commands.entries()) {
     const { ms = 0, keys = "" } = SCENES[index] ?? {};

@@ -2,7 +2,6 @@ import { ascending, type TraceEvent } from "@bft/core";
 import { type Account, Ledger, type Race, type Rules, rulesOf } from "@bft/observe/account";
 import { ClusterPaths, measuredClock, TraceFollower, traceNow } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
-import { rememberForkIn } from "../look/fork-memory.js";
 import { CLOCK_BEGAN_MS } from "../model/clock.js";
 
 /** A replica writes its events this much later. Younger events wait, so that those of all replicas come in order. */
@@ -44,7 +43,6 @@ export function rulesIn({ config: { protocol, replicas, faults, reads, stakes } 
 
 /** Keeps the accounts of a running cluster up to date, by following the traces of its replicas. */
 export class LiveAccounts {
-  readonly #cluster: Cluster;
   readonly #paths: ClusterPaths;
   readonly #ledger: Ledger;
   readonly #followers: readonly TraceFollower[];
@@ -56,8 +54,6 @@ export class LiveAccounts {
 
   constructor(cluster: Cluster) {
     const { dir, config } = cluster;
-    // The folder can get another cluster, which must not inherit a fork of this one.
-    this.#cluster = { dir, config };
     this.#paths = new ClusterPaths(dir);
     this.#ledger = new Ledger(rulesIn(cluster));
     this.#followers = config.replicas.map(({ id }) => new TraceFollower(this.#paths.trace(id), id, config.clusterId));
@@ -118,7 +114,6 @@ export class LiveAccounts {
   #news(): AccountNews {
     const changed = this.#ledger.takeChanged();
     const accounts = changed.slice(-NEWS_MAX).flatMap((seq) => this.accountOf(seq) ?? []);
-    rememberForkIn(this.#cluster, accounts);
     return { accounts, gone: ascending(changed.filter((seq) => !accounts.some((account) => account.seq === seq))) };
   }
 }

@@ -10,7 +10,7 @@ import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } f
 import { collectFiles } from "../folder/collect.js";
 import { submitToTry } from "../folder/examples.js";
 import { unsignedKinds } from "../folder/unsigned.js";
-import { rememberForkIn } from "../look/fork-memory.js";
+import { rememberForkIn } from "../look/cluster-watch.js";
 import { askForLogs } from "../look/logs.js";
 import { lookAt } from "../look/look.js";
 import { faultList } from "../model/fault-list.js";

@@ -1,18 +1,21 @@
 import { reasonOf, whyUnwritable } from "@bft/basics/cli-error";
 import { classicNamed } from "@bft/core/protocols";
-import type { Account } from "@bft/observe/account";
-import { adoptLiar, ClusterPaths, type Fork, isSpread, keepFork, keptFork, keptLiars, showsLie, wallNow } from "@bft/replica";
+import { adoptLiar, ClusterPaths, type Fork, keepFork, keptFork, keptLiars, showsLie } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 import { modelNow } from "../model/clock.js";
-import { forkInAccount, saysMore, wasCorrectAt } from "../model/fork.js";
+import { saysMore, wasCorrectAt } from "../model/fork.js";
 import type { WatchAction } from "../model/observe.js";
 
 export function recallLiars(cluster: Cluster): WatchAction<"liars"> {
   return { kind: "liars", atMs: modelNow(), liars: keptLiars(cluster) };
 }
 
+export function savedFork(cluster: Cluster): Fork | null {
+  return rememberFork(cluster, null).fork;
+}
+
 /**
- * Saves the fork that this program has `seen`, and returns the one that the folder has then.
+ * Saves the fork that a `ClusterWatch` has `seen`, and returns the one that the folder has then.
  * Never throws, because a damaged or read-only file must not keep anybody from looking at a cluster or stopping it.
  */
 export function rememberFork(cluster: Cluster, seen: Fork | null): WatchAction<"fork"> {
@@ -45,13 +48,4 @@ function withUnrecordedLies(cluster: Cluster, fork: Fork): Fork {
   const unrecorded = fork.replicas.filter((id) => !recorded.some((liar) => liar.id === id) && isTracedLiar(id));
   for (const id of unrecorded) adoptLiar(cluster, id);
   return { ...fork, areCorrect: unrecorded.length === 0 && fork.replicas.every((id) => wasCorrectAt(fork.seq, id, recorded)) };
-}
-
-/** Saves the fork that says most. A lying host can forge its trace, so only `bft check` judges those. */
-export function rememberForkIn(cluster: Cluster, accounts: readonly Account[]): void {
-  if (accounts.length === 0 || isSpread(cluster.config)) return;
-  const liars = keptLiars(cluster);
-  const forks = accounts.flatMap((account) => forkInAccount(account, liars, wallNow()) ?? []);
-  const best = forks.reduce<Fork | null>((known, fork) => (saysMore(fork, known) ? fork : known), null);
-  if (best !== null) rememberFork(cluster, best);
 }

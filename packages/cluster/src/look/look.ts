@@ -5,12 +5,13 @@ import { AdminClient, accessTo, otherUserText, replicaProcess, UnreachableError,
 import type { Cluster } from "../folder/cluster.js";
 import { eventDater, hasStepped, modelNow, wallAheadNow } from "../model/clock.js";
 import { ONLY_OPERATOR } from "../model/links.js";
-import { type ClusterModel, factsOf } from "../model/model.js";
+import type { ClusterModel } from "../model/model.js";
 import { stoppedView } from "../model/nodes.js";
-import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
+import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
 import { WAITING_MS } from "../model/quorum.js";
 import { verdictOf } from "../model/verdict.js";
-import { recallLiars, rememberFork } from "./fork-memory.js";
+import { ClusterWatch } from "./cluster-watch.js";
+import { recallLiars } from "./fork-memory.js";
 
 /** For callers that keep to a schedule, or that look again. */
 export const BRIEFLY_MS = 800;
@@ -18,27 +19,29 @@ const LOOK_AGAIN_MS = 50;
 
 /** @param patienceMs how long to wait for a busy replica on this host */
 export function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
-  return lookAgain(cluster, null, patienceMs);
+  return lookAgain(cluster, ClusterWatch.of(cluster), patienceMs);
 }
 
 /** One look can't tell whether waiting requests are on their way. So this looks until it sees progress or a delay. */
 export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
-  const first = await lookAt(cluster);
+  const watch = ClusterWatch.of(cluster);
+  const first = await lookAgain(cluster, watch, SILENT_AFTER_MS);
   let model = first;
   while (model.waitingSinceMs !== null && model.executedTo <= first.executedTo && verdictOf(model).serves === true) {
     // Only replicas that don't count for the verdict have requests, such as a liar.
     if (model.nowMs - model.waitingSinceMs >= WAITING_MS) break;
     await setTimeout(LOOK_AGAIN_MS);
-    model = await lookAgain(cluster, model, SILENT_AFTER_MS);
+    model = await lookAgain(cluster, watch, SILENT_AFTER_MS);
   }
   return model;
 }
 
-async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
+async function lookAgain(cluster: Cluster, watch: ClusterWatch, patienceMs: number): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   // A replica records its lie first, so a record that is read after the statuses covers all lies that they show.
-  const model = [lookAtWallClock(), recallLiars(cluster), ...seen.flat()].reduce(observe, before ?? newModel(factsOf(cluster)));
-  return observe(model, rememberFork(cluster, model.fork));
+  watch.see(lookAtWallClock(), recallLiars(cluster), ...seen.flat());
+  watch.readFork();
+  return watch.model;
 }
 
 export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: number): Promise<WatchAction<"nodes">> {

@@ -6,15 +6,17 @@ import { ClusterPaths } from "@bft/replica";
 import { modelNow } from "../model/clock.js";
 import { factsOfNodes } from "../model/model.js";
 import { stoppedView, unansweredView } from "../model/nodes.js";
-import type { WatchAction } from "../model/observe.js";
+import { newModel, type WatchAction } from "../model/observe.js";
+import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.js";
 import { lookAtNodes, withWallClock } from "./look.js";
-import { TICK_MS, type Watcher } from "./watcher.js";
+import { type LiveWatch, TICK_MS } from "./watcher.js";
 
 const SILENT_MS = 5_000;
 
-export function watchNodes(given: NodeCluster, report: (action: WatchAction) => void): Watcher {
+export function watchNodes(given: NodeCluster, subscriber: WatchSubscriber): LiveWatch {
   const cluster = { ...given };
-  const onAction = withWallClock(report);
+  const watch = new ClusterWatch(cluster, newModel(factsOfNodes(cluster)), subscriber);
+  const onAction = withWallClock((action) => watch.see(action));
   let isStopped = false;
   let isLooking = false;
   const stopped = () => stoppedView(cluster.config.replicas.length);
@@ -48,12 +50,11 @@ export function watchNodes(given: NodeCluster, report: (action: WatchAction) => 
 
   const timer = setInterval(check, TICK_MS);
   void check();
-  return {
-    cluster,
+  return Object.assign(watch, {
     check: () => void check(),
     stop(): void {
       isStopped = true;
       clearInterval(timer);
     },
-  };
+  });
 }

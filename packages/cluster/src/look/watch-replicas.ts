@@ -1,18 +1,18 @@
 import { getOrCreate } from "@bft/core";
-import { AdminClient, accessTo, type Fork, type StatusAnswer } from "@bft/replica";
+import { AdminClient, accessTo, type StatusAnswer } from "@bft/replica";
 import { type Cluster, newMembers } from "../folder/cluster.js";
 import { followedCluster } from "../folder/followed-cluster.js";
 import { eventDater, modelNow, withoutRepeatedEvents } from "../model/clock.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
-import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
-import { recallLiars, rememberFork } from "./fork-memory.js";
+import { SILENT_AFTER_MS } from "../model/observe.js";
+import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.js";
 import { lookAtProcess, stateIn, unreached, whyUnreached, withWallClock } from "./look.js";
-import { TICK_MS, type Watcher } from "./watcher.js";
+import { type LiveWatch, TICK_MS } from "./watcher.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
 
-export function watchReplicas(given: Cluster, report: (action: WatchAction) => void): Watcher {
+export function watchReplicas(given: Cluster, subscriber: WatchSubscriber): LiveWatch {
   const cluster = followedCluster(given, "any");
   const { dir } = cluster;
   /** The connection to each replica, or null while it is being opened. */
@@ -23,38 +23,15 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
   const heardAtMs = new Map<number, number>();
   const running = new Set<number>();
   let stopped = false;
-  /** Only for finding forks, so it gets no events. */
-  let seen = newModel(factsOf(cluster));
-  let problem: string | null = null;
-
-  const onAction = withWallClock((action) => {
-    if (stopped) return;
-    const before = seen.fork;
-    seen = observe(seen, action.kind === "status" ? { ...action, events: [] } : action);
-    report(action);
-    // A fork is saved only when it appears, because `bft up --fresh` deletes the file while this program runs.
-    if (action.kind === "status" && seen.fork !== before) exchangeFork(seen.fork);
-  });
-
-  /** Saves a new fork, and learns of one that another command has saved. */
-  function exchangeFork(found: Fork | null): void {
-    if (seen.facts.clusterId !== cluster.config.clusterId) return;
-    const known = rememberFork(cluster, found);
-    if (found !== null) problem = known.problem;
-    onAction({ ...known, problem: known.problem ?? (seen.fork && problem) });
-  }
-
-  function learnOfLiars(): void {
-    const known = recallLiars(cluster);
-    if (known.liars.length > 0 && seen.facts.clusterId === cluster.config.clusterId) onAction(known);
-  }
+  const watch = ClusterWatch.of(cluster, subscriber);
+  const onAction = withWallClock((action) => stopped || watch.see(action));
 
   /** If `all` is false, skips the replicas that have just reported. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
-    learnOfLiars();
-    exchangeFork(null);
+    watch.readLiars();
+    watch.readFork();
     for (const { id } of cluster.config.replicas) {
       if (access[id] === "network") {
         if (!admins.has(id)) void connect(id);
@@ -81,7 +58,7 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
     const before = await cluster.refresh();
     if (before === null) {
       const facts = factsOf(cluster);
-      if (facts.viewTimeoutMs !== seen.facts.viewTimeoutMs) onAction({ kind: "settings", atMs: modelNow(), facts });
+      if (facts.viewTimeoutMs !== watch.model.facts.viewTimeoutMs) onAction({ kind: "settings", atMs: modelNow(), facts });
       return;
     }
     const { config } = cluster;
@@ -141,13 +118,12 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
   for (const { id } of cluster.config.replicas)
     if (access[id] === "network") onAction(unreached(id, "it has not answered yet", false));
   check();
-  return {
-    cluster,
+  return Object.assign(watch, {
     check,
     stop(): void {
       stopped = true;
       clearInterval(timer);
       for (const admin of admins.values()) admin?.close();
     },
-  };
+  });
 }

@@ -3,7 +3,7 @@
  *
  * A status has only a replica's latest slots and its latest checkpoint, so a fork soon leaves the statuses. A replica
  * can even replace its state by that of the others. But the answers that it gave meanwhile stay wrong. So the model
- * keeps the fork that it has seen, and look/fork-memory.ts saves it for later commands.
+ * keeps the fork that it has seen, and look/cluster-watch.ts saves it for later commands.
  *
  * A liar's own log can differ from what it has told the others, and stays so when the lie ends. So a difference counts
  * against the protocol only if both replicas executed that number before they were first set to lie.
@@ -19,7 +19,7 @@ import { wallNowOf, wallTimeOf } from "./clock.js";
 import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.js";
 
 /** What one replica says about one sequence number: the digest of the batch, or of the state after it. */
-type Testimony = Readonly<{ id: number; seq: number; digest: string }>;
+export type Testimony = Readonly<{ id: number; seq: number; digest: string }>;
 
 type Conflict = Pick<Fork, "seq" | "replicas" | "differs">;
 type Counts = (testimony: Testimony) => boolean;
@@ -57,7 +57,7 @@ export function saysMore(fork: Fork, known: Fork | null): boolean {
 }
 
 /** Traces show a fork even if one side was killed before it reported. An account knows only its own number's liars. */
-export function forkInAccount(account: Account, liars: readonly Liar[], seenAtMs: number): Fork | null {
+function forkInAccount(account: Account, liars: readonly Liar[], seenAtMs: number): Fork | null {
   const { seq } = account;
   const executed = correctExecutions(account).map(({ replica, digest }) => ({ id: replica, seq, digest }));
   executed.sort((a, b) => a.id - b.id);

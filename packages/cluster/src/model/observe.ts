@@ -5,7 +5,7 @@ import type { NodesView } from "@bft/nodes";
 import type { Fork, Liar, ReplicaStatus } from "@bft/replica";
 import { modelNow } from "./clock.js";
 import { type DatedEvent, emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
-import { saysMore, withSeenFork } from "./fork.js";
+import { saysMore, type Testimony, withForkInLogs, withSeenFork } from "./fork.js";
 import {
   type ClusterModel,
   currentPrimary,
@@ -38,6 +38,8 @@ type Observed =
   | { kind: "settings"; facts: ClusterModel["facts"] }
   /** What the folder or the traces say about a fork. */
   | { kind: "fork"; fork: Fork | null; problem: string | null }
+  /** The batches that the replicas remember, for `bft status --log`. */
+  | { kind: "logs"; executed: readonly Testimony[] }
   /** What the folder says about who has lied. */
   | { kind: "liars"; liars: readonly Liar[] }
   | { kind: "nodes"; view: NodesView }
@@ -90,6 +92,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone, action.fact);
   if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
   if (action.kind === "fork") return onFork(model, action);
+  if (action.kind === "logs") return withForkInLogs(model, action.executed);
   if (action.kind === "liars") return action.liars.reduce(withLiar, model);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "wall-clock") return { ...model, feed: { ...model.feed, wallAheadMs: action.aheadMs } };

@@ -6,9 +6,9 @@ import type { ClusterConfig, SparedFiles, SubmitOutcome } from "@bft/replica";
 import type { NodesReport } from "../check/nodes/check.js";
 import type { CheckReport } from "../check/report.js";
 import type { AnyCluster, Cluster, Members } from "../folder/cluster.js";
-import type { Watcher } from "../look/watcher.js";
+import type { WatchSubscriber } from "../look/cluster-watch.js";
+import type { LiveWatch } from "../look/watcher.js";
 import type { ClusterFacts, ClusterModel } from "../model/model.js";
-import type { WatchAction } from "../model/observe.js";
 import type { LinkChangeResult } from "./links.js";
 import type { StartOutcome, StartReport } from "./start.js";
 
@@ -42,7 +42,7 @@ export interface RunningCluster<Outcome = OutcomeOf<AnyCluster>> {
   look(patienceMs?: number): Promise<ClusterModel>;
   /** Like `look`, but takes the time to see whether waiting requests are on their way. */
   lookUntilSure(): Promise<ClusterModel>;
-  watch(report: (action: WatchAction) => void): Watcher;
+  watch(subscriber: WatchSubscriber): LiveWatch;
   /** The replica that leads now. Throws if none is known. */
   leader(): Promise<number>;
   /** The last block or sequence number of each replica, or null if it doesn't answer. */

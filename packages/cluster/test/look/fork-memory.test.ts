@@ -7,7 +7,7 @@ import { expect } from "chai";
 import { remembering, seenFork } from "../../src/check/memory.js";
 import { line, violated } from "../../src/check/report.js";
 import type { Cluster } from "../../src/folder/cluster.js";
-import { rememberForkIn } from "../../src/look/fork-memory.js";
+import { rememberForkIn } from "../../src/look/cluster-watch.js";
 
 /** Each replica has executed the batch that its letter names, and none of them lied about this number. */
 const account = (seq: number, digests: string) => ({

@@ -57,7 +57,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
 
     look,
     lookUntilSure: look,
-    watch: (report) => watchNodes(cluster, report),
+    watch: (subscriber) => watchNodes(cluster, subscriber),
     async leader() {
       const view = await askNodes(dir, "look", null);
       if (!view.hasPositions)

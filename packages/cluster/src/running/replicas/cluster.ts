@@ -60,7 +60,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
 
     look: (patienceMs) => lookAt(cluster, patienceMs),
     lookUntilSure: () => lookUntilSure(cluster),
-    watch: (report) => watchReplicas(cluster, report),
+    watch: (subscriber) => watchReplicas(cluster, subscriber),
     async leader() {
       const { protocol } = cluster.config;
       if (classicNamed(protocol) !== null) throw misuse(`${protocol} has no leader; name a replica by its id`);
