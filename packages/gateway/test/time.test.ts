@@ -15,7 +15,7 @@ const saying = (...times: Times) =>
 describe("the time of a gateway", () => {
   const started: { close(): void }[] = [];
   const timeOf = async (...times: Times) => {
-    const time = await clusterTime(saying(...times));
+    const time = await clusterTime(saying(...times), (id) => times[id] === null);
     started.push(time);
     return time.now;
   };
@@ -38,6 +38,17 @@ describe("the time of a gateway", () => {
     ]);
     const wrong = await gateway(() => (first() ?? 0) + HOUR);
     expect(await replies(wrong, ["set lock b nx px 600000"]), "the clocks matter").to.deep.equal(["+OK\r\n"]);
+  });
+
+  it("is ready only once each running replica has answered, because WATCH depends on what they know", async () => {
+    const rounds: Times[] = [
+      [1, 1, null, null],
+      [1, 1, 1, null],
+      [1, 1, 1, 1],
+    ];
+    const client = { config: saying().config, timesAhead: async () => rounds.shift() ?? [1, 1, 1, 1] };
+    started.push(await clusterTime(client, () => false));
+    expect(rounds).to.deep.equal([]);
   });
 
   it("is unknown if the cluster does not answer, and no lock can begin or end then", async () => {

@@ -56,9 +56,9 @@ export default folderCommand({
       const why = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
       throw misuse(`${why}; use --http instead of --redis`);
     }
-    const time = await clusterTime(client);
     const isStoppedHere = (id: number) =>
       flags.client === undefined && !isSpread(client.config) && replicaProcess(flags.dir, id) === null;
+    const time = await clusterTime(client, isStoppedHere);
     const requests = new Requests(client, {
       limits: config.limits,
       viewTimeoutMs: config.timeouts.viewChangeMs,
