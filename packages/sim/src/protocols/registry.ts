@@ -1,4 +1,4 @@
-import type { ProtocolName } from "@bft/core";
+import { distinct, type ProtocolName } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { addLies, liesFor } from "@bft/lies";
 import { addChecks, checksOf, type Violation } from "@bft/observe";
@@ -27,6 +27,16 @@ export function simProtocolNamed(name: ProtocolName): SimProtocol {
 export function losableOf(protocol: ProtocolName): readonly string[] {
   const { codec, usesRuntime = false, words } = simProtocolNamed(protocol).core;
   return usesRuntime ? [...codec.kinds, ...words.phases.map(({ name }) => name)] : codec.kinds;
+}
+
+/** Null if the protocol has, or might have, messages of this kind. */
+export function whyNoMessage(protocol: string, message: string): string | null {
+  const { usesRuntime, plain } = simProtocolNamed(protocol).core;
+  // Without a table, the kinds of a protocol's messages are unknown.
+  if (usesRuntime && !plain?.table) return null;
+  const known = distinct([...(plain?.table?.keys() ?? []), ...losableOf(protocol)]);
+  if (known.includes(message)) return null;
+  return `${protocol} has no message "${message.slice(0, 40)}"; its messages are: ${known.join(", ")}`;
 }
 
 /** Such a run is expensive, because a program's ticks and repetitions go on until the deadline. */

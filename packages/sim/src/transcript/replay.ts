@@ -1,6 +1,7 @@
 import { clamp, messageIdOf } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
 import { outlastsFaults, type Plan, withoutDeadline } from "../plan/plan.js";
+import { whyNoMessage } from "../protocols/registry.js";
 import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
@@ -43,10 +44,21 @@ export function replayOf(written: Transcript): Replay {
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
   const ignored = ignoredFieldIn(observed);
   const misspelt = mightBeHandwritten(written) ? ignored : null;
+  const unknown = mightBeHandwritten(written) ? unknownMessageIn(written.plan) : null;
   const undeliverable = outcome.misfit && (missedLines(observed).find(({ reason }) => reason === NEEDS_DROP) ?? null);
   const mistake =
-    adding(undeliverable, "; add that line above the script") ?? adding(misspelt, "; correct its name, or remove it");
+    adding(undeliverable, "; add that line above the script") ?? adding(misspelt, "; correct its name, or remove it") ?? unknown;
   return { ...outcome, ignored: adding(ignored, ", so the replay ignores it"), mistake };
+}
+
+/** A line that loses or delays a message of a misspelt kind would have no effect. */
+function unknownMessageIn({ protocol, actions }: Plan): Misfit | null {
+  for (const [action, line] of actions.entries()) {
+    if (line.kind !== "carry" && line.kind !== "carry-request" && line.kind !== "carry-reply") continue;
+    const reason = whyNoMessage(protocol, line.message);
+    if (reason !== null) return { action, reason };
+  }
+  return null;
 }
 
 function adding(misfit: Misfit | null, words: string): Misfit | null {

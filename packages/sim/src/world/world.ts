@@ -37,7 +37,7 @@ import {
   type UntimedAction,
 } from "../plan/plan.js";
 import type { ProgramRun } from "../program/run.js";
-import { losableOf, simProtocolNamed } from "../protocols/registry.js";
+import { simProtocolNamed, whyNoMessage } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Adversary } from "./adversary.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
@@ -635,12 +635,8 @@ function describe(message: Fields): string {
 }
 
 function checkLosable(protocol: string, { message, view }: UntimedAction & { kind: "lose" }): void {
-  const { usesRuntime, plain } = simProtocolNamed(protocol).core;
-  // Without a table, the kinds of a protocol's messages are unknown.
-  if (usesRuntime && !plain?.table) return;
-  const known = distinct([...(plain?.table?.keys() ?? []), ...losableOf(protocol)]);
-  if (!known.includes(message) && (view === undefined || message !== ANY_MESSAGE))
-    throw new RangeError(`${protocol} has no message "${message.slice(0, 40)}"; its messages are: ${known.join(", ")}`);
+  const why = view !== undefined && message === ANY_MESSAGE ? null : whyNoMessage(protocol, message);
+  if (why !== null) throw new RangeError(why);
 }
 
 const afterEffects = (effects: number) => (effects === 0 ? "" : ` after ${effects} more effect${effects === 1 ? "" : "s"}`);

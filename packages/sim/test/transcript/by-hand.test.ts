@@ -65,6 +65,16 @@ describe("a transcript that is written by hand", () => {
     expect(errorOf([REQUEST], "protocol: python3 mine.py")).to.contain('add a line such as "replicas: …"');
   });
 
+  it("has a mistake if it loses or delays a kind of message that the protocol doesn't have", () => {
+    const mistakeOf = (line: string) => replayOf(transcriptOf(REQUEST, line)).mistake;
+    for (const rest of ["from 0 to 1 is lost", "from client 0 to 1 takes 5 ms", "from 0 to client 0 is lost"]) {
+      const mistake = mistakeOf(`the 1st prevot ${rest}`);
+      expect(mistake?.action).to.equal(1);
+      expect(mistake?.reason).to.match(/^tendermint has no message "prevot"; its messages are: .*prevote/);
+    }
+    expect(mistakeOf("the 1st prevote from 0 to 1 is lost")).to.equal(null);
+  });
+
   it("has a mistake if it delivers a message on a working network", () => {
     const { mistake } = replayOf(transcriptOf(REQUEST, "deliver request from client 0 to 1"));
     expect(mistake).to.eql({
