@@ -114,6 +114,16 @@ describe("a user's own service", () => {
     });
     const checked = JSON.parse((await lab.run("check", "--json")).stdout) as { readonly verdict: string };
     expect(checked.verdict).to.equal("holds");
+    // A restored cluster knows the migrations, even if the code in the backup has none.
+    writeFileSync(join(lab.dir, "votes.js"), "export default () => 'none';\n");
+    await lab.ok("service", "upgrade", "./votes.js");
+    await lab.ok("backup", "votes.backup");
+    await lab.down();
+    rmSync(lab.cluster, { recursive: true });
+    await lab.ok("restore", "votes.backup", "--detach");
+    writeFileSync(join(lab.dir, "votes.js"), twice);
+    await lab.ok("service", "upgrade", "./votes.js");
+    expect(await lab.value("ann")).to.equal("8");
     await lab.down();
 
     writeFileSync(join(lab.dir, "votes.js"), "export default () => 'another';\n");

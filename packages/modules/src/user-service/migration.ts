@@ -1,6 +1,6 @@
 import { sha256 } from "@bft/net";
-import { type AnyNode, parse, tokenizer, tokTypes } from "acorn";
-import { findNodeAround, full } from "acorn-walk";
+import { type AnyNode, type Identifier, parse } from "acorn";
+import { findNodeAround, full, simple } from "acorn-walk";
 import { UserService } from "./user-service.js";
 
 /** Identifies a module's `migrate`, by digests of its built code. So comments and layout make no difference. */
@@ -17,7 +17,37 @@ export function migrationOf(code: string): Migration | null {
   const declarations = declarationsIn(code);
   const used = new Set([text]);
   for (const each of used) for (const name of namesIn(each)) used.add(declarations.get(name) ?? text);
-  return { own: sha256(Buffer.from(text)), helpers: sha256(Buffer.from([...used].join("\n"))) };
+  const [, ...helpers] = used;
+  return { own: sha256(Buffer.from(shapeOf(text))), helpers: sha256(Buffer.from(helpers.join("\n"))) };
+}
+
+/**
+ * A function's syntax tree as text, without what tools change on their own: a linter adds braces around a single
+ * statement, and the bundler renames a local variable as soon as the module declares the same name elsewhere.
+ */
+function shapeOf(text: string): string {
+  const tree = parsePart(text);
+  const variables = variablesIn(tree);
+  const locals = variables.filter(({ isBound }) => isBound).map(({ node }) => node.name);
+  for (const { node } of variables) if (locals.includes(node.name)) node.name = `#${locals.indexOf(node.name)}`;
+  return JSON.stringify(tree, (key, value: AnyNode | null) => {
+    if (key === "start" || key === "end" || key === "shorthand") return undefined;
+    let node = value;
+    while (node?.type === "BlockStatement" && node.body.length === 1) node = node.body[0] ?? null;
+    return node?.type === "Literal" ? node.raw : node;
+  });
+}
+
+/** The text of a method is no expression, and that of a bound function is no code at all. */
+function parsePart(text: string): AnyNode {
+  for (const source of [`(${text})`, `({${text}})`]) {
+    try {
+      return parse(source, { ecmaVersion: "latest" });
+    } catch {
+      // Try the next form.
+    }
+  }
+  return parse(JSON.stringify(text), { ecmaVersion: "latest" });
 }
 
 /** The text of each top-level declaration of the module, by name. */
@@ -37,11 +67,16 @@ function declarationsIn(code: string): ReadonlyMap<string, string> {
   return found;
 }
 
-/** Leaves out the names of properties after a dot. */
-function* namesIn(text: string): Generator<string> {
-  let isProperty = false;
-  for (const { type, start, end } of tokenizer(text, { ecmaVersion: "latest" })) {
-    if (type === tokTypes.name && !isProperty) yield text.slice(start, end);
-    isProperty = type === tokTypes.dot || type === tokTypes.questionDot;
-  }
+/** The names of the variables that the code reads or writes, without those of properties. */
+function namesIn(text: string): readonly string[] {
+  return variablesIn(parsePart(text)).map(({ node }) => node.name);
+}
+
+function variablesIn(tree: AnyNode) {
+  const found: { node: Identifier; isBound: boolean }[] = [];
+  simple(tree, {
+    Identifier: (node) => found.push({ node, isBound: false }),
+    Pattern: (node) => node.type === "Identifier" && found.push({ node, isBound: true }),
+  });
+  return found;
 }

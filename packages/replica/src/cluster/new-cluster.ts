@@ -29,6 +29,7 @@ import {
   protocolNamed,
 } from "@bft/core/protocols";
 import { type BuiltService, builtModule, defaultExportOf, refuseIgnoredFields } from "@bft/modules";
+import type { Migration } from "@bft/modules/service-builder";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
@@ -65,7 +66,7 @@ import { keyFilesOf, newClientKeys, newKey, newReplicaKey, publicPart, writeKeys
 import { contentOf } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 import { makeRoomForCluster } from "./replace.js";
-import { codeDigest, relativeTo } from "./service.js";
+import { codeDigest, noteServiceInUse, relativeTo } from "./service.js";
 import { crowdingOf, fittedTimeouts, withViewTimeout } from "./timeouts.js";
 
 const CLIENTS = 32;
@@ -96,6 +97,8 @@ export interface NewClusterOptions extends Settings<Chosen>, Staked {
   /** By default, the code is built from the module that `protocol` names. */
   readonly protocolCode?: string | undefined;
   readonly initial?: Snapshot;
+  /** The migrations that `initial` has been through. */
+  readonly migrations?: readonly Migration[];
   readonly clients?: number | undefined;
 }
 
@@ -157,7 +160,13 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
 function filesOf(paths: ClusterPaths, plan: Plan, keys: readonly PrincipalKey[]): readonly string[] {
   const code = truthy([plan.serviceCode !== null && paths.service, plan.protocolCode !== null && paths.protocol]);
   const state = plan.initial === null ? [] : [paths.initialState, `${paths.initialState}.new`];
-  return [...keyFilesOf(paths, keys), ...code, ...code.map(paths.copyOf), ...state];
+  return [
+    ...keyFilesOf(paths, keys),
+    ...code,
+    ...code.map(paths.copyOf),
+    ...state,
+    ...truthy([plan.migrated && paths.serviceInUse]),
+  ];
 }
 
 function sizeOfClassic({ settings }: Plan, { faults, classic }: CreateClusterOptions): number {
@@ -228,7 +237,7 @@ type Plan = ReturnType<typeof planOf>;
 
 function planOf(options: Omit<NewClusterOptions, "faults">) {
   refuseUnderYarn();
-  const { service, initial = null, clients = CLIENTS } = options;
+  const { service, initial = null, migrations = [], clients = CLIENTS } = options;
   const settings = {
     ...DEFAULTS,
     ...((options.protocol ?? DEFAULT_PROTOCOL) === "pbft" && { limits: PBFT_LIMITS }),
@@ -238,7 +247,8 @@ function planOf(options: Omit<NewClusterOptions, "faults">) {
   };
   const protocolCode = isCustomModule(settings.protocol) ? customProtocolCode(settings.protocol, options.protocolCode) : null;
   const serviceCode = typeof service === "string" ? null : service.code;
-  return { settings, serviceCode, protocolCode, initial, clients: Math.max(CLIENTS, clients) };
+  const migrated = typeof service === "string" || migrations.length === 0 ? null : { service, migrations };
+  return { settings, serviceCode, protocolCode, initial, migrated, clients: Math.max(CLIENTS, clients) };
 }
 
 function withMembers(plan: Plan, faults: number, addresses: readonly Omit<ReplicaDriver, "folder">[]) {
@@ -268,7 +278,7 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
 }
 
 async function writeFolder(dir: string, config: ClusterConfig, keys: readonly PrincipalKey[], plan: Plan): Promise<void> {
-  const { initial, serviceCode, protocolCode } = plan;
+  const { initial, serviceCode, protocolCode, migrated } = plan;
   const paths = new ClusterPaths(dir);
   makeClusterFolder(dir);
   makeFolder(paths.keys);
@@ -285,6 +295,7 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   }
   if (serviceCode !== null) writeWithCopy(paths, paths.service, serviceCode);
   if (protocolCode !== null) writeWithCopy(paths, paths.protocol, protocolCode);
+  if (migrated !== null) noteServiceInUse(dir, migrated.service, migrated.migrations);
   // The configuration comes last, so that a folder with a configuration is always complete.
   writeConfig(paths, { ...config, initial: initial && rootDigest(initial, sha256) });
   syncFolder(paths.dir);

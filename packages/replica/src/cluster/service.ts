@@ -113,13 +113,15 @@ function builtFrom(code: string, defaultName: string, onEngineError: OnEngineErr
   }
 }
 
+/** The migrations of all earlier code. Missing in earlier releases. */
+export const migrationsSchema = v.optional(v.array(v.object({ own: v.string(), helpers: v.string() })), []);
+
 /** `bft service upgrade` notes the new code in a file, so that other commands can describe the service. */
 const inUseSchema = v.object({
   name: v.string(),
   code: v.string(),
   sources: v.array(v.object({ path: v.string(), digest: v.string() })),
-  /** The migrations of all earlier code. Missing in earlier releases. */
-  migrations: v.optional(v.array(v.object({ own: v.string(), helpers: v.string() })), []),
+  migrations: migrationsSchema,
 });
 
 /** Relative paths let people move the cluster's folder together with the sources. */
@@ -129,7 +131,7 @@ export function relativeTo(dir: string, sources: ServiceModule["sources"]): Serv
 
 export function noteServiceInUse(
   dir: string,
-  { name, code, sources }: BuiltService,
+  { name, code, sources }: Pick<BuiltService, "name" | "code"> & Pick<ServiceModule, "sources">,
   migrations: readonly Migration[] = [],
 ): void {
   const text = JSON.stringify({ name, code, sources: relativeTo(dir, sources), migrations });

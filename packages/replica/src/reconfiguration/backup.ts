@@ -20,6 +20,7 @@ import {
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
+import type { Migration } from "@bft/modules/service-builder";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { AdminClient } from "../admin/client.js";
@@ -28,7 +29,7 @@ import { type ClusterConfig, type KeptSettings, keptSettingsSchema, rulesForClie
 import { loadCluster } from "../cluster/directory.js";
 import { type CreateClusterOptions, createCluster, type NewClusterOptions } from "../cluster/new-cluster.js";
 import { accessTo, ClusterPaths } from "../cluster/paths.js";
-import { codeDigest, sourcesInUse } from "../cluster/service.js";
+import { codeDigest, migrationsSchema, notedCode, sourcesInUse } from "../cluster/service.js";
 import { collectFrom } from "../collection/collect.js";
 import { entryGroups, readState, writeState } from "../disk/state-file.js";
 import { withResolvers } from "../promises.js";
@@ -39,6 +40,8 @@ export interface Backup {
   /** Null for a built-in service. */
   readonly serviceCode: string | null;
   readonly protocolCode: string | null;
+  /** The migrations of earlier code, which must not run again. */
+  readonly migrations?: readonly Migration[];
   readonly state: Snapshot;
 }
 
@@ -81,6 +84,7 @@ function backupIn(file: string, { dir, config, seq, digest }: WantedState): Back
     settings: v.parse(keptSettingsSchema, { ...config, module, clients: config.clients.length }),
     serviceCode: changed ?? (config.module === null ? null : textIfThere(paths.service)),
     protocolCode: isCustomModule(config.protocol) ? textIfThere(paths.protocol) : null,
+    migrations: notedCode(dir).migrations,
     state: continuedAfter(seq, state.root),
   };
 }
@@ -189,13 +193,18 @@ async function useStateOf<T>(id: number, wanted: WantedState, use: UseState<T>, 
 }
 
 /** A backup with stakes has version 2, because earlier releases would take its f for a number of replicas. */
-const headSchema = v.object({ backup: v.picklist([1, 2]), settings: keptSettingsSchema });
+const headSchema = v.object({ backup: v.picklist([1, 2]), settings: keptSettingsSchema, migrations: migrationsSchema });
 
 /** A backup is a state file that begins with the settings and the code. */
-export async function writeBackup(path: string, { settings, serviceCode, protocolCode, state }: Backup): Promise<number> {
-  const head = [JSON.stringify({ backup: settings.stakes ? 2 : 1, settings }), serviceCode ?? "", protocolCode ?? ""].map(
-    (text) => Buffer.from(text),
-  );
+export async function writeBackup(
+  path: string,
+  { settings, serviceCode, protocolCode, migrations, state }: Backup,
+): Promise<number> {
+  const head = [
+    JSON.stringify({ backup: settings.stakes ? 2 : 1, settings, migrations }),
+    serviceCode ?? "",
+    protocolCode ?? "",
+  ].map((text) => Buffer.from(text));
   // `writeState` would overwrite a user's file with the name `${path}.new`.
   using unfinished = unfinishedFor(path);
   const bytes = await writeState(unfinished.path, { head, seq: 0, root: state });
@@ -218,7 +227,13 @@ export function readBackup(path: string): Backup {
     if (isCustomModule(protocol) ? protocolCode === "" : !isProtocol(protocol))
       throw bad(`uses the protocol ${protocol}, which is neither built in nor part of the backup`);
     if (!isUsable(root) || !hasValidEntries(root)) throw bad("contains a state that replicas cannot use");
-    return { settings: read.settings, serviceCode: serviceCode || null, protocolCode: protocolCode || null, state: root };
+    return {
+      settings: read.settings,
+      serviceCode: serviceCode || null,
+      protocolCode: protocolCode || null,
+      migrations: read.migrations,
+      state: root,
+    };
   } catch (error) {
     if (error instanceof ClusterError) throw error;
     throw bad(`cannot be restored, because it is damaged or not a backup (${reasonOf(error)})`);
@@ -250,9 +265,12 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions): Pr
 }
 
 /** The paths of the service's sources are relative to `dir`. */
-export function continuing({ settings, serviceCode, protocolCode, state }: Backup, dir: string): Omit<NewClusterOptions, "dir"> {
+export function continuing(
+  { settings, serviceCode, protocolCode, migrations = [], state }: Backup,
+  dir: string,
+): Omit<NewClusterOptions, "dir"> {
   const { module, service: name } = settings;
   const sources = module?.sources.map(({ path, digest }) => ({ path: resolve(dir, path), digest })) ?? [];
   const service = serviceCode === null ? name : { name, code: serviceCode, sources };
-  return { ...settings, service, protocolCode: protocolCode ?? undefined, initial: state };
+  return { ...settings, service, protocolCode: protocolCode ?? undefined, initial: state, migrations };
 }
