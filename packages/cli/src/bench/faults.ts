@@ -12,7 +12,7 @@ import { makeFault } from "@bft/cluster/running/make-fault";
 import { refusalOfReplicas } from "@bft/cluster/running/replicas/limits";
 import type { Staked } from "@bft/core";
 import { parseTimedFault, type TimedFault, withIds } from "@bft/sim/perf";
-import { behaviourNamed } from "../faults/behaviours.js";
+import { behaviourNamed } from "../faults/simulated-lies.js";
 import { whenPossible } from "../faults/when-possible.js";
 
 export function parsePlannedFault(

@@ -1,41 +1,19 @@
 import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
-import { dirFlag, shellWord } from "@bft/basics/errors";
-import { COLLUDE, LIE_SEED_MAX, teamOf } from "@bft/basics/faults";
-import { idsOf } from "@bft/basics/format";
+import { shellWord } from "@bft/basics/errors";
+import { LIE_SEED_MAX } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
-import { currentPrimary, isLying } from "@bft/cluster/model/model";
-import { liarsTurns, turnText } from "@bft/cluster/model/turns";
-import { ascending, truthy, without } from "@bft/core";
-import { classicNamed, DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
-import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
+import { truthy, without } from "@bft/core";
+import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists } from "@bft/replica";
-import { UNFIT } from "@bft/sim/program";
-import { allowCustomModules, allowProgram } from "@bft/testing/user-code/custom-code";
 import { folderCommand } from "../command-line/command.js";
 import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import {
-  behaviourLines,
-  behaviourNamed,
-  clientBehaviourNamed,
-  clientLiesLines,
-  commonPlan,
-  firstLiesLines,
-  grouped,
-  honestLines,
-  instructiveFirst,
-  lieLines,
-  programLiesLines,
-  refuseOtherCommand,
-} from "../faults/behaviours.js";
+import { clientBehaviourNamed, clientLiesLines, refuseOtherCommand } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { listNodeLies, makeNodesLie } from "../faults/node-lies.js";
-import { replicasIn } from "../faults/roles.js";
+import { makeReplicasLie } from "../faults/replica-lies.js";
 import { running } from "../running/running.js";
-import { explaining } from "../sim/subject.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 
 export default folderCommand({
@@ -83,18 +61,8 @@ export default folderCommand({
     if (flags.list) {
       const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await openAny() : null;
       if (cluster !== null && isNodes(cluster)) return listNodeLies(running(cluster), output);
-      const protocol = flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL;
-      allowCustomModules();
-      const program = allowProgram(protocol);
-      const lies = explaining("--protocol", () => behavioursOf(protocol)).filter(({ group }) => group !== UNFIT);
-      // Programs run only in the simulator, where all their clients are honest. Classics have no clients.
-      const behaviours = grouped([...lies, ...(program === null && classicNamed(protocol) === null ? CLIENT_BEHAVIOURS : [])]);
-      const columns = outputWidth(80);
-      const which = flags.protocol === undefined ? dirFlag(flags.dir) : ` --protocol ${shellWord(flags.protocol)}`;
-      const lines = flags.all
-        ? [...behaviourLines(instructiveFirst(behaviours), columns, protocol), ...programLiesLines(program !== null, columns)]
-        : firstLiesLines(behaviours, columns, `${bft`byzantine --list --all`}${which}`);
-      return output.answer({ behaviours }, lines);
+      const { listLies } = await import("../faults/simulated-lies.js");
+      return listLies(flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL, flags, output);
     }
     if (flags.all) throw misuse(`--all works only with --list; to make all replicas honest: ${bft`byzantine all --off`}`);
     if (flags.protocol !== undefined) throw misuse("--protocol works only with --list, because a cluster has its own protocol");
@@ -107,48 +75,17 @@ export default folderCommand({
       output.answer(lies, clientLiesLines(lies, behaviour));
       return noteUnauthenticated(output, cluster.config);
     }
-    if (flags.off && args.behaviour !== undefined) throw misuse("--off makes the replica honest; omit the behaviour");
-    if (args.behaviour !== undefined && /^[\d,]+$/.test(args.behaviour))
-      throw misuse(
-        /^[\d,]+$/.test(args.replica ?? "")
-          ? `separate several replicas with commas: ${bft`byzantine ${args.replica},${args.behaviour}`}`
-          : `name the replica before the lie: ${bft`byzantine ${args.behaviour} ${args.replica}`}`,
-      );
+    refuseMisplacedWords({ args, flags });
     if (args.replica === undefined)
       throw misuse(`name the replica that should lie, such as: ${bft`byzantine 0`}; to see all lies: ${bft`byzantine --list`}`);
-    const opened = await openAny();
-    const cluster = running(opened);
+    const cluster = await openAny();
     const { seed } = flags;
-    if (isNodes(opened)) {
-      const behaviour = flags.off ? null : (args.behaviour ?? "equivocate");
-      return makeNodesLie(cluster, args.replica, { behaviour, ...(seed !== undefined && { seed }) }, output);
-    }
+    const behaviour = flags.off ? null : (args.behaviour ?? "equivocate");
+    if (isNodes(cluster))
+      return makeNodesLie(running(cluster), args.replica, { behaviour, ...(seed !== undefined && { seed }) }, output);
     if (seed !== undefined) throw misuse("--seed works only for a node's lie to its application (bft up --node)");
-    const { protocol } = opened.config;
-    if (args.behaviour !== undefined) refuseOtherCommand(args.behaviour, args.replica, protocol);
-    const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
-    const replicas = await replicasIn(args.replica, cluster, flags.off ? isLying : ({ answers }) => answers);
-    await cluster.cause({ kind: "byzantine", replicas, behaviour: behaviour?.name ?? null });
-    const model = await cluster.look();
-    const seen = model.replicas;
-    const excess = excessOf(model);
-    const liars = idsOf(seen.filter(isLying));
-    output.object({ replica: replicas[0], replicas, behaviour: behaviour?.name ?? null, liars });
-    const colluding = idsOf(seen.filter(isLying).filter(({ status }) => status.behaviour === COLLUDE));
-    const team = teamOf(replicas, behaviour?.name ?? null, colluding);
-    const undo = `${bft`byzantine ${replicas.join(",")} --off`}${dirFlag(cluster.dir)}`;
-    // What must hold despite a lie is promised only within f faults.
-    const told = behaviour !== null && excess !== null && !trustsLeader(protocol) ? { ...behaviour, holds: "" } : behaviour;
-    const turns = liarsTurns({ ...model, replicas: seen.filter(({ id }) => replicas.includes(id)) }).map(turnText);
-    output.lines(
-      told === null
-        ? honestLines(replicas)
-        : lieLines(ascending(team), told, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY), turns),
-    );
-    output.warn(...faultWarnings(model));
-    const plan = behaviour === null ? null : commonPlan(model);
-    if (plan !== null && !output.json) output.hint(plan);
-    noteUnauthenticated(output, opened.config);
+    if (args.behaviour !== undefined) refuseOtherCommand(args.behaviour, args.replica, cluster.config.protocol);
+    return makeReplicasLie(cluster, args.replica, behaviour, output);
   },
 });
 
@@ -164,6 +101,16 @@ function refuseMoreWords(words: readonly string[]): void {
 interface Typed {
   readonly args: Readonly<Record<"replica" | "behaviour", string | undefined>>;
   readonly flags: Readonly<Record<"off" | "list", boolean>>;
+}
+
+function refuseMisplacedWords({ args, flags }: Typed): void {
+  if (flags.off && args.behaviour !== undefined) throw misuse("--off makes the replica honest; omit the behaviour");
+  if (args.behaviour !== undefined && /^[\d,]+$/.test(args.behaviour))
+    throw misuse(
+      /^[\d,]+$/.test(args.replica ?? "")
+        ? `separate several replicas with commas: ${bft`byzantine ${args.replica},${args.behaviour}`}`
+        : `name the replica before the lie: ${bft`byzantine ${args.behaviour} ${args.replica}`}`,
+    );
 }
 
 const OFF = /^(off|stop|honest|none)$/i;

@@ -1,27 +1,19 @@
 import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
-import { isNodes } from "@bft/cluster/folder/cluster";
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
-import { savedFork } from "@bft/cluster/look/fork-memory";
-import { classicNamed } from "@bft/core/protocols";
 import { RIVALS_MAX } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import { warnOfFork } from "../faults/warning.js";
 import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { submitToClassic } from "../submit/classic.js";
-import { explainFailure, onInterrupt } from "../submit/failure.js";
 import { InputLines } from "../submit/input.js";
-import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
-import { cutScanWarning, hintAbout, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
-import { race, refuseUnfitRace, reportRace } from "../submit/race.js";
-import { findingLines, outcomeLines, tooFewWarning, waitingText } from "../submit/submit.js";
+import { refuseUnfitRace } from "../submit/race.js";
+import { submitAsRace, submitToReplicas } from "../submit/replicas.js";
+import { targetOf } from "../submit/target.js";
 
-const WAITING_AFTER_MS = 700;
 const CONVERT = "iconv -f latin1 -t utf-8 operations.txt | bft submit -";
 
 export default folderCommand({
@@ -58,73 +50,32 @@ export default folderCommand({
   },
   async run({ args, flags, openAny, output }) {
     const operations = [args.operation].flat();
-    const fromInput = operations.length === 1 && operations[0] === "-";
-    if (!fromInput && operations.some((operation) => operation.trim() === "")) {
-      const known = await openAny().catch(() => null);
-      const isClassic = known !== null && !isNodes(known) && classicNamed(known.config.protocol) !== null;
-      throw misuse(`an operation must not be empty; try: ${isClassic ? submitToTry(known) : `${bft`submit`} "set x 1"`}`);
-    }
-    // Node.js replaces bytes that are not UTF-8 by this character.
-    if (operations.some((operation) => operation.includes("\ufffd")))
-      throw misuse(
-        `the operation is not UTF-8 where it shows \ufffd; set the terminal to UTF-8, or convert the text: ${CONVERT}`,
-      );
-    const cluster = await openAny();
-    if (flags.race) refuseUnfitRace(cluster, operations);
-    const timeoutMs = flags.timeout ?? running(cluster).answerTimeoutMs;
-    const onFailover = flags.timeout === undefined ? (why: string) => output.hint(why) : undefined;
-    const input = fromInput ? new InputLines(process.stdin) : null;
-    const requestsUntil = (stop: AbortSignal) => input?.requestsUntil(stop) ?? [operations];
-    const stream = { requestsUntil, timeoutMs, onFailover, readOnly: flags.read };
-    if (isNodes(cluster)) return submitToNodes(running(cluster), stream, input, flags.quiet, output);
-    const classic = classicNamed(cluster.config.protocol);
-    if (classic !== null) return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
-    if (!fromInput) refuseSlips(cluster, operations, flags.race ? " --race" : "");
-    if (!flags.quiet) noteUnauthenticated(output, cluster.config);
-    const warning = tooFewWarning(cluster);
-    // Show the warning only to people, who would otherwise wonder why the command waits.
-    if (process.stderr.isTTY) output.warn(warning);
-    let answered = 0;
-    let standing = ALL_WELL;
-    let fork = savedFork(cluster);
-    const stopListening = onInterrupt(() =>
-      output.warn(
-        `stopped waiting; ${input?.progressText() ?? "what was already sent might still be executed"}; see: ${bft`explain`}`,
-      ),
-    );
-    let isWaiting = process.stderr.isTTY && warning === null && !fromInput;
-    const sayWhy = (text: string) => isWaiting && output.hint(text);
-    setTimeout(() => isWaiting && void waitingText(cluster).then(sayWhy, () => {}), WAITING_AFTER_MS).unref();
-    if (flags.race) {
-      const rivals = await race(cluster, operations, stream).catch((error) => explainFailure(error, cluster, output));
-      isWaiting = false;
-      stopListening();
-      return rivals ? reportRace(cluster, rivals, flags.quiet, output) : 1;
-    }
-    const { accepted, failure, unanswered } = await running(cluster).submitAll(stream, async (outcome) => {
-      isWaiting = false;
-      const isFirst = answered++ === 0;
-      output.warn(input?.answered(outcome.results) ?? null, cutScanWarning(cluster, outcome));
-      // With standard input, asking the replicas after each line would take longer than the lines do.
-      if (isFirst) standing = await standingOf(cluster);
-      fork = standing.fork ?? fork;
-      output.object(fork === null ? outcome : { ...outcome, fork });
-      if (flags.quiet) return output.values(outcome.results.map(({ value }) => value ?? ""));
-      if (output.json) return;
-      output.lines([...(isFirst ? [] : [[]]), ...outcomeLines(outcome, cluster.config.protocol, standing)]);
-      if (fromInput) return;
-      if (standing.liars.length > 0)
-        output.lines(findingLines(await findingsAbout(cluster, outcome, standing), outputWidth(100)));
-      const hint = hintAbout(cluster, outcome);
-      if (hint !== null) output.hint(hint);
-    });
-    isWaiting = false;
-    stopListening();
-    if (answered > 1) standing = await standingOf(cluster);
-    warnOfFork(cluster, output, standing.fork);
-    if (failure === null) return accepted ? 0 : 1;
-    output.warn(input?.progressText(unanswered) ?? null);
-    await explainFailure(input?.named(failure) ?? failure, cluster, output);
-    return 1;
+    await refuseUnusable(operations, openAny);
+    const target = targetOf(await openAny());
+    if (flags.race) refuseUnfitRace(target, operations);
+
+    const input = operations.length === 1 && operations[0] === "-" ? new InputLines(process.stdin) : null;
+    const stream = {
+      requestsUntil: (stop: AbortSignal) => input?.requestsUntil(stop) ?? [operations],
+      timeoutMs: flags.timeout ?? running(target.cluster).answerTimeoutMs,
+      onFailover: flags.timeout === undefined ? (why: string) => output.hint(why) : undefined,
+      readOnly: flags.read,
+    };
+    if (target.kind === "nodes") return submitToNodes(running(target.cluster), stream, input, flags.quiet, output);
+    if (target.kind === "single-shot")
+      return submitToClassic(target.cluster, target.classic, stream.requestsUntil(new AbortController().signal), flags, output);
+    const submit = flags.race ? submitAsRace : submitToReplicas;
+    return submit(target.cluster, { operations, input, stream, quiet: flags.quiet }, output);
   },
 });
+
+async function refuseUnusable(operations: readonly string[], openAny: () => Promise<AnyCluster>): Promise<void> {
+  if (operations.some((operation) => operation.trim() === "")) {
+    const target = await openAny().then(targetOf, () => null);
+    const example = target?.kind === "single-shot" ? submitToTry(target.cluster) : `${bft`submit`} "set x 1"`;
+    throw misuse(`an operation must not be empty; try: ${example}`);
+  }
+  // Node.js replaces bytes that are not UTF-8 by this character.
+  if (operations.some((operation) => operation.includes("\ufffd")))
+    throw misuse(`the operation is not UTF-8 where it shows \ufffd; set the terminal to UTF-8, or convert the text: ${CONVERT}`);
+}

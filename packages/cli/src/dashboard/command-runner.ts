@@ -15,7 +15,6 @@ import { faultsText } from "@bft/cluster/model/fault-list";
 import type { FeedFact } from "@bft/cluster/model/model";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
-import { classicNamed } from "@bft/core/protocols";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
 import { faultsNow } from "../faults/warning.js";
@@ -23,6 +22,7 @@ import { running } from "../running/running.js";
 import { hintAbout } from "../submit/mistyped.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
+import { targetOf } from "../submit/target.js";
 import { INSTANCE_TONES } from "../terminal/instance.js";
 import { movingOnly } from "./cut-off.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
@@ -80,10 +80,8 @@ export function commandRunner(watch: LiveWatch, onAction: (action: DashboardActi
   }
 
   async function send(operation: string) {
-    if (!isNodes(cluster)) {
-      const classic = classicNamed(cluster.config.protocol);
-      if (classic !== null) return submitAndRemember(cluster, classic, operation, closing.signal);
-    }
+    const target = targetOf(cluster);
+    if (target.kind === "single-shot") return submitAndRemember(target.cluster, target.classic, operation, closing.signal);
     return client.submit([operation], { timeoutMs: client.answerTimeoutMs, onFailover: (why) => note(why, "warn") });
   }
 

@@ -1,14 +1,13 @@
-import { asMisuse, CliError } from "@bft/basics/cli-error";
+import { CliError } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, shellWord } from "@bft/basics/errors";
 import { COLLUDE } from "@bft/basics/faults";
 import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
-import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
+import { groupBy, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { allowCustomModules, isProgram } from "@bft/testing/user-code/custom-code";
 import { COMMANDS_FOR_REPLICAS, didYouMean, synonym } from "../command-line/other-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import type { ClientLies } from "./client-lies.js";
@@ -16,14 +15,10 @@ import type { ClientLies } from "./client-lies.js";
 type Behaviours = readonly BehaviourInfo[];
 
 /** `name` can also be the path of the user's own module. */
-export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourInfo {
-  if (!isCustomModule(name)) {
-    const hint = `clients; use: ${bft`byzantine client ${name}`}`;
-    const flag = isProgram(protocol) ? ` --protocol ${shellWord(protocol)}` : "";
-    return find(name, behavioursOf(protocol), protocolNamed(protocol).title, flag ? [] : CLIENT_BEHAVIOURS, hint, flag);
-  }
-  allowCustomModules();
-  return asMisuse(() => behaviourOf(protocol, name), "", "bad-lie");
+export function builtInBehaviourNamed(protocol: ProtocolName, name: string, isProgram = false): BehaviourInfo {
+  const hint = `clients; use: ${bft`byzantine client ${name}`}`;
+  const flag = isProgram ? ` --protocol ${shellWord(protocol)}` : "";
+  return find(name, behavioursOf(protocol), protocolNamed(protocol).title, isProgram ? [] : CLIENT_BEHAVIOURS, hint, flag);
 }
 
 /** People take a crash for a lie. */

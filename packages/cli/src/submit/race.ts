@@ -2,10 +2,9 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { printable } from "@bft/basics/format";
-import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import type { Cluster } from "@bft/cluster/folder/cluster";
 import { waitForFailover } from "@bft/cluster/look/failover-wait";
 import type { Wait } from "@bft/cluster/running/interface";
-import { classicNamed } from "@bft/core/protocols";
 import { AdminClient, ClusterClient, NoQuorumError, RIVALS_MAX, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
 import { explainError } from "../command-line/explain-error.js";
 import { type Output, outputWidth } from "../command-line/output.js";
@@ -15,14 +14,15 @@ import { explainFailure } from "./failure.js";
 import { findingsAbout, standingOf } from "./lies.js";
 import { hintAbout } from "./mistyped.js";
 import { findingLines, outcomeLines } from "./submit.js";
+import type { SubmitTarget } from "./target.js";
 
 /** One request of a race, with its answer or with the reason why it has none. */
 type Rival = Readonly<{ operation: string; client: number } & ({ outcome: SubmitOutcome } | { failure: unknown })>;
 
-export function refuseUnfitRace(cluster: AnyCluster, operations: readonly string[]): void {
-  if (isNodes(cluster)) throw misuse("--race works only for bft's own replicas, and this cluster runs nodes; omit --race");
+export function refuseUnfitRace({ kind, cluster }: SubmitTarget, operations: readonly string[]): void {
+  if (kind === "nodes") throw misuse("--race works only for bft's own replicas, and this cluster runs nodes; omit --race");
   const { protocol } = cluster.config;
-  if (classicNamed(protocol) !== null) throw misuse(`${protocol} is a single-shot protocol, and has no clients; omit --race`);
+  if (kind === "single-shot") throw misuse(`${protocol} is a single-shot protocol, and has no clients; omit --race`);
   if (operations.length >= 2 && operations.length <= RIVALS_MAX && !operations.includes("-")) return;
   const example = `${bft`submit --race`} "cas seat free Alice" "cas seat free Bob"`;
   throw misuse(`--race needs 2 to ${RIVALS_MAX} operations in quotes, such as: ${example}`);

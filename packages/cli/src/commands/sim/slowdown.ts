@@ -12,7 +12,7 @@ import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { faultsFlag, numberFlag, protocolFlag, textFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
-import { behaviourNamed } from "../../faults/behaviours.js";
+import { behaviourNamed } from "../../faults/simulated-lies.js";
 import { outFlag } from "../../sim/flags.js";
 import { ProgressLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
