@@ -34,7 +34,7 @@ const batch = v.looseObject({ seq: integer, requests: v.custom<ExecutedBatch["re
 
 /**
  * Answers are checked too, because a replica might lie or run another release.
- * A new request needs a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
+ * A new request needs a handler in admin-handlers.ts. A value that is cheap to read belongs in status.ts instead.
  */
 export const REQUESTS = {
   status: request({}, reportSchema.entries),

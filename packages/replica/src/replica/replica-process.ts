@@ -1,10 +1,8 @@
-import { randomUUID } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { bft } from "@bft/basics/commands";
 import { isDiskFull, lacksInodes, reasonOf, systemCode } from "@bft/basics/errors";
 import {
-  ascending,
   type Effect,
   type InheritedState,
   inheritedStateOf,
@@ -12,37 +10,31 @@ import {
   type MessageBase,
   type NamedLog,
   NOTHING_SAVED,
-  type ReplicaId,
-  replicaId,
-  replicaPrincipal,
   rootDigest,
   type SavedState,
   stakeOf,
-  trieGet,
   withLossInLog,
 } from "@bft/core";
-import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf, sha256 } from "@bft/net";
-import { offering } from "../admin/offered-files.js";
-import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
+import { type AdminHandlers, serveAdmin } from "../admin/protocol.js";
 import { POOL_FULL, type ReplicaEvent, type ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
-import { writeLie } from "../cluster/custom-module.js";
 import { serviceOf } from "../cluster/service.js";
 import { crowdingOf } from "../cluster/timeouts.js";
-import { traceNow } from "../disk/host-clock.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
-import { answersOf, beginningAfter } from "../earlier-clusters/earlier-clusters.js";
+import { answersOf } from "../earlier-clusters/earlier-clusters.js";
 import type { MetricsServer } from "../metrics/server.js";
 import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.js";
 import { resultsDependOn } from "../processes/process-file.js";
 import { withResolvers } from "../promises.js";
+import { adminHandlers } from "./admin-handlers.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { noteEngine, refuseChangedResults } from "./engine-note.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
 import { type HeldState, heldState } from "./held-state.js";
+import { LieControl } from "./lie-control.js";
 import { LinkControl, tracedFault, withDistance } from "./link-control.js";
 import { timedService } from "./load.js";
 import type { ReplicaParts, Succeeded } from "./options.js";
@@ -56,7 +48,6 @@ const NO_LOG: DurableLog = {
   },
 };
 
-const VALUE_SHOWN = 40;
 const HAND_OVER_POLL_MS = 10;
 /**
  * A leader that shuts down waits at most this long to stop being the leader.
@@ -90,9 +81,7 @@ export class ReplicaProcess {
   readonly #race = new RaceGate();
   readonly #held: HeldState;
   #executed = new ExecutedFeed();
-  #lie: Asked<"behave"> | null = null;
-  #lieSummary: string | undefined;
-  readonly #behave: (lie: Asked<"behave">) => void;
+  readonly #lies: LieControl;
   #operationsExecuted = 0;
   #executedMs = 0;
   #poolFullAtMs: number | null = null;
@@ -101,12 +90,45 @@ export class ReplicaProcess {
   #failure: string | null = null;
 
   constructor(parts: ReplicaParts) {
-    const { id, cluster, paths, keyring, log, own, text } = parts;
+    const { id, cluster, paths, own, text } = parts;
     this.#parts = parts;
-    const config = replicaConfigOf(cluster, id);
-    const protocol = protocolNamed(cluster.protocol);
-    const ports = portsOf(keyring);
     const ended = answersOf(paths, cluster, id);
+    const { service, machine, saved, storage } = this.#recover();
+    const damage = whyLost(parts);
+    if (damage !== null) this.#report({ kind: "damaged", why: damage });
+    this.#storage = storage;
+    this.#machine = machine;
+    this.#waiting = new Waiting(machine);
+    this.#held = heldState(machine, paths.heldState(id));
+    this.#auditTrail = auditTrail(parts, machine, saved);
+    const { lastExecuted, abstaining } = machine.inspect();
+    text.info({ lastExecuted }, "recovered");
+    this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
+    this.#linkControl = new LinkControl(id, cluster.replicas.length, (event) => {
+      this.#auditTrail.trace.linkFault(event.replicas, tracedFault(event.fault));
+      own.noteLinkFaults(this.#linkControl.hasFaults);
+      this.#report(event);
+    });
+    this.#driver = this.#newDriver(ended);
+    const wired = { ...parts, machine, service, driver: this.#driver, auditTrail: this.#auditTrail, race: this.#race };
+    this.#lies = new LieControl(wired, (event) => this.#report(event));
+    this.#handlers = adminHandlers({
+      ...wired,
+      lies: this.#lies,
+      linkControl: this.#linkControl,
+      held: this.#held,
+      feed: this.#events,
+      recent: this.#recent,
+      executed: () => this.#executed,
+      status: () => this.#status(),
+      hasStarted: () => this.#hasStarted,
+      onSucceeded: this.succeeded.resolve,
+    });
+  }
+
+  /** Opens the log, and replays it into a new machine. */
+  #recover() {
+    const { id, cluster, paths, keyring, log, own, text } = this.#parts;
     const service = timedService(
       serviceOf(paths.dir, cluster, (message) => text.warn({ error: message }, "the service threw an error")),
       (ms) => {
@@ -114,7 +136,7 @@ export class ReplicaProcess {
       },
     );
     const recover = (found: SavedState, records: number) =>
-      protocol.replica(config, ports, service, {
+      protocolNamed(cluster.protocol).replica(replicaConfigOf(cluster, id), portsOf(keyring), service, {
         ...found,
         records: own.reporting(found.records, records),
         onReplayed: this.#recent.note,
@@ -128,27 +150,18 @@ export class ReplicaProcess {
     }
     const tornBytes = opened?.tornBytes ?? 0;
     if (tornBytes > 0) text.warn({ tornBytes }, "discarded the last write, because it was incomplete");
-    const damage = whyLost(parts);
-    if (damage !== null) this.#report({ kind: "damaged", why: damage });
-    this.#storage = opened?.storage ?? null;
-    this.#machine = machine;
-    this.#waiting = new Waiting(machine);
-    this.#held = heldState(machine, paths.heldState(id));
-    this.#auditTrail = auditTrail(parts, machine, saved);
-    const { lastExecuted, abstaining } = machine.inspect();
-    text.info({ lastExecuted }, "recovered");
-    this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
-    this.#linkControl = new LinkControl(id, cluster.replicas.length, (event) => {
-      this.#auditTrail.trace.linkFault(event.replicas, tracedFault(event.fault));
-      own.noteLinkFaults(this.#linkControl.hasFaults);
-      this.#report(event);
-    });
+    return { service, machine, saved, storage: opened?.storage ?? null };
+  }
+
+  #newDriver(ended: ReturnType<typeof answersOf>): Driver<MessageBase> {
+    const [parts, machine] = [this.#parts, this.#machine];
+    const { id, cluster, keyring } = parts;
     const { filter } = this.#linkControl;
     // Replicas that start together share the processor. Handshakes that begin again would only add to their work.
-    const crowding = isSpread(cluster) ? 1 : crowdingOf(config.replicas);
-    this.#driver = new Driver({
+    const crowding = isSpread(cluster) ? 1 : crowdingOf(cluster.replicas.length);
+    return new Driver({
       machine,
-      codec: protocol.codec,
+      codec: protocolNamed(cluster.protocol).codec,
       keyring,
       log: this.#auditTrail.trace.watchLog(this.#storage ?? NO_LOG),
       filter: cluster.regions === null ? filter : withDistance(cluster.regions, id, filter),
@@ -183,70 +196,6 @@ export class ReplicaProcess {
         },
         onLink: (replica, up) => this.#report({ kind: "link", replica, up }),
       },
-    });
-    this.#behave = ({ behaviour: name, accomplices: others, code }) => {
-      const accomplices = accomplicesOf(id, others, config.replicas);
-      if (name !== null && code !== null) writeLie(paths, name, code);
-      const { rivals } = this.#race;
-      const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices, rivals };
-      const lie = name === null ? null : parts.behaviour(name, context);
-      this.#auditTrail.behaviourChanged(name);
-      this.#driver.setBehaviour(lie);
-      this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
-      this.#lieSummary = lie?.summary;
-      this.#report({ kind: "behaviour", behaviour: name });
-    };
-    this.#handlers = {
-      status: () => ({ status: this.#status(), steadyMs: traceNow(), events: this.#events.since(0) }),
-      watch: ({ intervalMs }, { socket, send }) => {
-        let reported = 0;
-        const report = () => {
-          const events = this.#events.since(reported);
-          reported = this.#events.count;
-          return { status: this.#status(), steadyMs: traceNow(), events };
-        };
-        const timer = setInterval(() => send(report()), intervalMs);
-        socket.on("close", () => clearInterval(timer));
-        return report();
-      },
-      follow: ({ since }, { socket, send }) => {
-        const stop = this.#executed.follow((executed) => send({ executed }), since);
-        socket.on("close", stop);
-        return { after: machine.inspect().lastExecuted };
-      },
-      values: ({ keys }) => ({ values: keys.map((key) => trieGet(machine.state(), `s/${key}`)?.slice(0, VALUE_SHOWN) ?? null) }),
-      log: () => ({ lastExecuted: machine.inspect().lastExecuted, batches: this.#recent.latest() }),
-      race: ({ clients }) => this.#race.expect(clients),
-      behave: this.#behave,
-      begin: (asked) => this.#beginInstance(asked),
-      link: ({ change }) => this.#linkControl.apply(change),
-      ...this.#held.handlers,
-      ...offering(paths, id),
-      succeed: (asked) => {
-        const proof = Buffer.from(asked.proof, "base64");
-        const beginning = beginningAfter(cluster, proof);
-        if (beginning === null) throw new Error("this does not prove how the cluster has continued");
-        this.succeeded.resolve({ beginning, proof });
-      },
-    };
-  }
-
-  #beginInstance(asked: Asked<"begin">): void {
-    const { id, cluster, keyring } = this.#parts;
-    if (protocolNamed(cluster.protocol).classic === undefined || !this.#hasStarted)
-      throw new Error(`replica ${id} runs no classic`);
-    const signer = replicaPrincipal(replicaId(id));
-    const message = { kind: "begin", ...asked, isLying: this.#lie !== null, seed: randomUUID(), tosses: [] } as const;
-    const payload = classicCodec.encode(message);
-    const reason = classicCodec.decode(payload).ok ? this.#machine.reasonToDrop(signer, message) : "malformed";
-    if (reason !== null) throw new Error(`replica ${id} cannot begin instance ${asked.instance}: ${reason}`);
-    this.#driver.tellItself({
-      kind: "begin",
-      signer,
-      message,
-      payload,
-      signature: portsOf(keyring).sign(payload),
-      attachment: null,
     });
   }
 
@@ -349,7 +298,7 @@ export class ReplicaProcess {
     this.#executed = before.#executed;
     this.#recent.continueFrom(before.#recent);
     this.#linkControl.copy(before.#linkControl);
-    if (before.#lie !== null) this.#behave(before.#lie);
+    if (before.#lies.current !== null) this.#lies.behave(before.#lies.current);
   }
 
   links(): readonly LinkStatus[] {
@@ -434,14 +383,15 @@ export class ReplicaProcess {
     const { id, cluster, keyring, log, memory } = this.#parts;
     const { links: _links, writes: _, ...stats } = this.#driver.stats();
     const { user, system } = process.cpuUsage();
+    const lie = this.#lies.current;
     const afterSeq = this.#auditTrail.liedAfterSeq();
     return {
       id,
       pid: process.pid,
       protocol: cluster.protocol,
       service: cluster.service,
-      behaviour: this.#lie?.behaviour ?? null,
-      ...(this.#lieSummary !== undefined && { lieSummary: this.#lieSummary }),
+      behaviour: lie?.behaviour ?? null,
+      ...(lie?.summary !== undefined && { lieSummary: lie.summary }),
       ...(afterSeq !== null && { lied: { afterSeq, clusterId: cluster.clusterId } }),
       asks: log === null,
       filtersKindLists: true,
@@ -473,12 +423,6 @@ function whyLost({ cluster, log, identity, disk }: ReplicaParts): string | null 
 export function whyDown(error: unknown): string {
   if (lacksInodes(error)) return "its disk has no room for more files (inodes; see df -i); delete some files, then restart it";
   return isDiskFull(error) ? "its disk is full; free some space, then restart it" : reasonOf(error);
-}
-
-function accomplicesOf(self: number, others: readonly number[], replicas: number): readonly ReplicaId[] {
-  const unknown = others.find((id) => id < 0 || id >= replicas);
-  if (unknown !== undefined) throw new RangeError(`replica ${unknown} does not exist, so it cannot be an accomplice`);
-  return ascending(new Set([self, ...others])).map(replicaId);
 }
 
 function stateDigestOf(machine: Machine): string {
