@@ -185,6 +185,9 @@ importers:
       vega-lite:
         specifier: 6.4.3
         version: 6.4.3(vega@6.4.0)
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
     optionalDependencies:
       sodium-native:
         specifier: 5.1.0
@@ -225,6 +228,9 @@ importers:
 
   packages/counterexamples:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core

@@ -16,7 +16,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { ascending } from "@bft/core";
 import { ignoring, orNull } from "./errors.js";
 
@@ -177,4 +177,9 @@ export function readUpTo(path: string, bytesMax: number): Buffer | null {
   } finally {
     closeSync(fd);
   }
+}
+
+export function fromHere(file: string): string {
+  const near = relative(process.cwd(), file);
+  return near.startsWith("..") ? file : near;
 }

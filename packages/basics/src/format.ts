@@ -1,4 +1,3 @@
-import path from "node:path";
 import { plural, replicaList, replicasDo } from "@bft/core";
 import stringWidth from "fast-string-width";
 
@@ -34,6 +33,27 @@ function escaped(character: string): string {
 
 export function widthOf(text: string): number {
   return singleWidth.test(text) ? text.length : stringWidth(text);
+}
+
+/** A part of a text that must stay in one row, and the spaces before it. */
+type Unbroken = Readonly<{ gap: string; piece: string }>;
+
+/** Fills rows of `columns` columns. `start` is a row's position in the text, and `indentFor` gets its first piece. */
+export function wrappedRows(pieces: readonly Unbroken[], columns: number, indentFor = (_piece: string) => 0) {
+  const rows: { indent: number; start: number; text: string }[] = [];
+  let [at, width] = [0, 0];
+  for (const { gap, piece } of pieces) {
+    const row = rows.at(-1);
+    width += gap.length + widthOf(piece);
+    if (row === undefined) rows.push({ indent: 0, start: 0, text: gap + piece });
+    else if (width <= columns) row.text += gap + piece;
+    else {
+      rows.push({ indent: indentFor(piece), start: at + gap.length, text: piece });
+      width = indentFor(piece) + widthOf(piece);
+    }
+    at += gap.length + piece.length;
+  }
+  return rows;
 }
 
 /** Created on first use, because creating it takes 10 ms. */
@@ -182,9 +202,4 @@ export function countsText(counts: Readonly<Record<string, number>>, max?: numbe
 /** Shortens values such as `vvvvvvvvvv`, which benchmarks write. */
 export function withoutFiller(text: string): string {
   return text.replace(/([a-z])\1{8,}…?/gu, "$1$1$1…");
-}
-
-export function fromHere(file: string): string {
-  const near = path.relative(process.cwd(), file);
-  return near.startsWith("..") ? file : near;
 }

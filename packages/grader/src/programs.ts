@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { orNull } from "@bft/basics/errors";
+import { procText } from "@bft/basics/proc";
 import { jsonIn } from "@bft/core";
 import {
   FIRST_LINE,
@@ -410,6 +411,6 @@ export function budgetOf(ms: number): () => boolean {
  * How long the main thread has used a processor, and how long it has waited for one. Only Linux reports these times.
  */
 function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
-  const [ran = 0, waited = 0] = orNull(() => readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number)) ?? [];
+  const [ran = 0, waited = 0] = procText("self", "schedstat").split(" ").map(Number);
   return { ran, waited };
 }

@@ -1,5 +1,7 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { workerData } from "node:worker_threads";
+import { namesIn, numbersIn } from "@bft/basics/files";
+import { procText, threadsOf } from "@bft/basics/proc";
 import { filesOf, LIMITS, PLACES, type Reason } from "./limits.js";
 import { cutIfLong } from "./notes.js";
 
@@ -32,7 +34,7 @@ let warned = -1n;
 for (let looks = 1; ; looks++) {
   Atomics.wait(nobody, 0, 0, LOOK_EVERY_MS);
   // Each program has a file that is named after its process id.
-  if (looks % LOOKS_UNTIL_OTHERS === 0) for (const process of numbersIn(folder)) limitSpace(process);
+  if (looks % LOOKS_UNTIL_OTHERS === 0) for (const process of numbersIn(namesIn(folder), /^(\d+)$/)) limitSpace(process);
   const question = Atomics.load(places, PLACES.question);
   const process = Number(Atomics.load(places, PLACES.process));
   if (process === 0) continue;
@@ -80,17 +82,6 @@ function unlessGone(act: () => void): void {
   }
 }
 
-function numbersIn(place: string): readonly number[] {
-  try {
-    return readdirSync(place)
-      .filter((name) => /^\d+$/.test(name))
-      .map(Number);
-  } catch {
-    // The folder can disappear at any time.
-    return [];
-  }
-}
-
 /** How long a program and bft have waited for a free processor since they started. */
 function waitedFor(program: number): number {
   return sum([globalThis.process.pid, ...familyOf(program)].map(waitedMs));
@@ -101,8 +92,7 @@ function memoryOf(program: number): number {
 }
 
 function waitedMs(process: number): number {
-  const threads = numbersIn(`/proc/${process}/task`);
-  return sum(threads.map((thread) => Number(factsOf(process, `task/${thread}/schedstat`)[1] ?? 0))) / 1e6;
+  return sum(threadsOf(process).map((thread) => Number(factsOf(process, `task/${thread}/schedstat`)[1] ?? 0))) / 1e6;
 }
 
 function familyOf(process: number): readonly number[] {
@@ -114,11 +104,7 @@ function familyOf(process: number): readonly number[] {
 
 /** Only Linux has /proc. Elsewhere, memory is not limited, and a busy host does not extend the deadline. */
 function factsOf(process: number, file: string): readonly string[] {
-  try {
-    return readFileSync(`/proc/${process}/${file}`, "utf8").trim().split(" ");
-  } catch {
-    return [];
-  }
+  return procText(process, file).trim().split(" ");
 }
 
 function sum(values: readonly number[]): number {

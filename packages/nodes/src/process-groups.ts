@@ -6,6 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { ClusterError, ignoring, reasonOf } from "@bft/basics/errors";
 import { namesIn, openFile, replaceFile } from "@bft/basics/files";
 import { beginsLike } from "@bft/basics/own-files";
+import { until } from "@bft/basics/until";
 import { ClusterPaths, folderOf, isElsewhere, lockHolder, lookUpProcess } from "@bft/replica";
 import type { Command } from "./interface.js";
 
@@ -78,7 +79,7 @@ export async function endGroup(file: string, name: NodeJS.Signals, withinMs = KI
   if (holder === null) return;
   if (isElsewhere(holder)) throw new ClusterError("refused", "the nodes run in another container; use this command there");
   signalGroup(holder.pid, name);
-  for (let waitedMs = 0; waitedMs < withinMs && lockHolder(file) !== null; waitedMs += POLL_MS) await setTimeout(POLL_MS);
+  await until(() => lockHolder(file) === null, withinMs, { pollMs: POLL_MS, countsPolls: true });
   if (name === "SIGKILL" && lockHolder(file) !== null)
     throw new ClusterError("no-answer", `process ${holder.pid} still runs ${withinMs / 1000} s after it was killed`);
 }

@@ -5,6 +5,7 @@ import { gzipSync } from "node:zlib";
 import { misuse } from "@bft/basics/cli-error";
 import { namesIn } from "@bft/basics/files";
 import { OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
+import { stringify } from "yaml";
 
 /**
  * To build the image, Docker reads the whole folder around the Dockerfile.
@@ -38,15 +39,14 @@ function unusableName(hosts: readonly ReplicaDriver[], isValid: (name: string) =
   return hosts.find(({ host }) => !isValid(host) || names.indexOf(host) !== names.lastIndexOf(host))?.host;
 }
 
-/** Kubernetes and Docker read these words as booleans or null (YAML 1.1). */
-const KEYWORD = /^(y|n|yes|no|on|off|true|false|null)$/i;
-/** JSON leaves these characters as they are, but YAML refuses them, or takes them for the end of a line. */
+/** The library leaves these characters alone, but Kubernetes refuses them, or takes them for the end of a line. */
 const UNPRINTABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
-/** Adds quotes unless YAML reads the text as it is. */
+/** Only a name can stay without quotes, unless Kubernetes and Docker (YAML 1.1) would read it as a boolean or null. */
 function yamlText(text: string): string {
-  if (/^[a-z][\w.-]*$/i.test(text) && !KEYWORD.test(text)) return text;
-  return JSON.stringify(text).replace(UNPRINTABLE, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  const defaultStringType = /^[a-z][\w.-]*$/i.test(text) ? "PLAIN" : "QUOTE_DOUBLE";
+  const quoted = stringify(text, { version: "1.1", directives: false, defaultStringType, doubleQuotedAsJSON: true }).trimEnd();
+  return quoted.replace(UNPRINTABLE, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 /** Only one service builds the image, because parallel builds of the same image fail. */

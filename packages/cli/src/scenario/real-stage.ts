@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
+import { until } from "@bft/basics/until";
 import { SETTLE_MS } from "@bft/cluster/check/check";
 import { judgeWholeRun } from "@bft/cluster/check/whole-run";
 import type { TemporaryCluster } from "@bft/cluster/lifecycle/temporary";
@@ -80,19 +81,18 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
       });
       // Replicas do not answer for a moment while the members change.
-      const end = performance.now() + ENTER_WITHIN_MS;
-      while ((await countDown()) > downBefore && performance.now() < end) await setTimeout(ENTER_LOOK_MS);
+      await until(async () => (await countDown()) <= downBefore, ENTER_WITHIN_MS, { pollMs: ENTER_LOOK_MS });
     },
     look,
     wait: (ms) => setTimeout(ms),
     async judge() {
-      const until = traceNow();
+      const endedAt = traceNow();
       await look();
       await setTimeout(SETTLE_MS);
       const operations = answers.flatMap((answer) => answer?.results ?? []).length;
       const cost = { messages: sum(processes.values(), ({ messagesOut }) => messagesOut), operations };
       return {
-        ...(await judgeWholeRun(cluster, until)),
+        ...(await judgeWholeRun(cluster, endedAt)),
         cost,
         lies: sum(processes.values(), ({ liesTold }) => liesTold),
       };

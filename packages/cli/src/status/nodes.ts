@@ -1,4 +1,5 @@
-import { cut, fit, fromHere, glyphs, prefixed, replicasThat, shorten } from "@bft/basics/format";
+import { fromHere } from "@bft/basics/files";
+import { cut, fit, glyphs, prefixed, replicasThat, shorten } from "@bft/basics/format";
 import { sizeText } from "@bft/cluster/folder/stakes";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import { nodeFaults, replicasOf } from "@bft/cluster/model/nodes";

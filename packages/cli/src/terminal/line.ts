@@ -1,4 +1,4 @@
-import { asciiOf, cut, printable, widthOf } from "@bft/basics/format";
+import { asciiOf, cut, printable, widthOf, wrappedRows } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import chalk from "chalk";
 import { piecesOf } from "./commands.js";
@@ -68,19 +68,9 @@ export function folded(line: Line, columns: number, hanging?: number): readonly 
   if (lineWidth(line) <= columns) return [line];
   const text = lineText(line);
   const indent = hanging ?? widthOf(LABEL.exec(text)?.[0] ?? `${/^ */.exec(text)?.[0]}  `);
-  const rows: Span[][] = [];
-  let [at, width] = [0, 0];
-  for (const { gap, piece } of piecesOf(text)) {
-    const end = at + gap.length + piece.length;
-    const fits = rows.length === 0 || width + gap.length + widthOf(piece) <= columns;
-    // A piece that is too long for an indented row gets the whole width.
-    const margin = indent + widthOf(piece) <= columns ? indent : 0;
-    const added = fits ? sliced(line, at, end) : [span(" ".repeat(margin)), ...sliced(line, at + gap.length, end)];
-    if (rows.length === 0 || !fits) rows.push([]);
-    rows.at(-1)?.push(...added);
-    [at, width] = [end, (fits ? width : 0) + lineWidth(added)];
-  }
-  return rows.map(merged);
+  // A piece that is too long for an indented row gets the whole width.
+  const rows = wrappedRows(piecesOf(text), columns, (piece) => (indent + widthOf(piece) <= columns ? indent : 0));
+  return rows.map((row) => merged([span(" ".repeat(row.indent)), ...sliced(line, row.start, row.start + row.text.length)]));
 }
 
 /** `from` and `to` are positions in the line's text. */

@@ -1,4 +1,4 @@
-import { asciiOf, printable, widthOf } from "@bft/basics/format";
+import { asciiOf, printable, wrappedRows } from "@bft/basics/format";
 import { piecesOf } from "./commands.js";
 
 /** Escapes text only for a terminal. Files and programs get every byte unchanged. */
@@ -19,13 +19,7 @@ export function columnsOf(stream: Partial<Pick<NodeJS.WriteStream, "isTTY" | "co
 
 /** Breaks between words, but not inside a command. A row can thus be longer than `columns`. */
 export function wrapped(text: string, columns: number): string[] {
-  const rows: string[] = [];
-  for (const { gap, piece } of piecesOf(text)) {
-    const longer = (rows.at(-1) ?? "") + gap + piece;
-    if (rows.length === 0) rows.push(longer);
-    else if (widthOf(longer) <= columns) rows[rows.length - 1] = longer;
-    else rows.push(piece);
-  }
+  const rows = wrappedRows(piecesOf(text), columns).map((row) => row.text);
   return rows.length === 0 ? [""] : rows;
 }
 

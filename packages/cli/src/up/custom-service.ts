@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
-import { fromHere } from "@bft/basics/format";
+import { fromHere } from "@bft/basics/files";
 import { isCustomModule } from "@bft/core";
 import { builtModule, comparableCode, splitOrigin } from "@bft/modules";
 import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";

@@ -1,4 +1,5 @@
 import { setTimeout } from "node:timers/promises";
+import { until } from "@bft/basics/until";
 import type { RunningCluster } from "../running/interface.js";
 
 const WORKING_MS = 10_000;
@@ -34,6 +35,5 @@ export function untilJoined(cluster: Pick<RunningCluster, "look">, replica: numb
 }
 
 export async function waitUntil(isDone: () => boolean | Promise<boolean>, withinMs: number, signal: AbortSignal): Promise<void> {
-  const beganMs = performance.now();
-  while (performance.now() - beganMs < withinMs && !(await isDone())) await setTimeout(POLL_MS, null, { signal });
+  if (!(await until(isDone, withinMs, { signal }))) signal.throwIfAborted();
 }

@@ -1,3 +1,4 @@
+import { widthOf, wrappedRows } from "@bft/basics/format";
 import type { Beat } from "./counterexample.js";
 
 export type RowPiece = Pick<Beat, "text" | "tone">;
@@ -11,24 +12,19 @@ export function rowsOf(sentences: readonly RowPiece[], columns: number): readonl
   let room = 0;
   for (const { text, tone } of sentences) {
     const row = rows.at(-1);
-    if (row !== undefined && tone !== "rule" && text.length < room) {
+    if (row !== undefined && tone !== "rule" && widthOf(text) < room) {
       row.push({ text, tone });
-      room -= text.length + 1;
+      room -= widthOf(text) + 1;
       continue;
     }
     const lines = wrapped(text, columns);
     rows.push(...lines.map((line) => [{ text: line, tone }]));
-    room = tone === "rule" ? 0 : columns - (lines.at(-1)?.length ?? 0);
+    room = tone === "rule" ? 0 : columns - widthOf(lines.at(-1) ?? "");
   }
   return rows;
 }
 
 function wrapped(text: string, columns: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.match(WORDS) ?? []) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length < columns) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(lines.length === 0 ? word : `  ${word}`);
-  }
-  return lines;
+  const words = (text.match(WORDS) ?? []).map((piece, index) => ({ gap: index === 0 ? "" : " ", piece }));
+  return wrappedRows(words, columns, () => 2).map((row) => " ".repeat(row.indent) + row.text);
 }

@@ -3,6 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/errors";
 import type { KillPoint, NodePart } from "@bft/basics/faults";
 import { sizeOfFile } from "@bft/basics/files";
+import { until } from "@bft/basics/until";
 import { without } from "@bft/core";
 import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
 import { type Answers, oneLine, withoutEscapes } from "../answers.js";
@@ -20,7 +21,6 @@ import { DeniedCalls } from "./denied-calls.js";
 import { endingOf } from "./endings.js";
 import { NodeReader } from "./node-reader.js";
 import { type Program, Survivors } from "./survivors.js";
-import { until } from "./until.js";
 
 const OPENS_WITHIN_MS = 30_000;
 const LAST_ANSWER_MS = 1_000;
@@ -418,7 +418,7 @@ export class NodeProcess {
   /** A node that has panicked can keep a request waiting for ever, so this gives up soon after a failure. */
   async submit(operation: string, withinMs: number): Promise<Answers["submit"]> {
     const answered = new AbortController();
-    const failed = until(() => this.hasHalted, Number.POSITIVE_INFINITY, answered.signal).then(async () => {
+    const failed = until(() => this.hasHalted, Number.POSITIVE_INFINITY, { signal: answered.signal }).then(async () => {
       await setTimeout(LAST_ANSWER_MS);
       throw new Error("it has failed");
     });

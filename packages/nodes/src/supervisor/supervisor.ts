@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { readJson } from "@bft/basics/decode";
 import { ClusterError } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
+import { until } from "@bft/basics/until";
 import { type QuorumSystem, range, stakeIn } from "@bft/core";
 import { wallNow } from "@bft/net";
 import { ClusterPaths, traceNow } from "@bft/replica";
@@ -19,7 +20,6 @@ import { AppLies } from "./app-lies.js";
 import { NodeProcess, type Owner } from "./node-process.js";
 import { Relays } from "./relays.js";
 import { setUpOnce } from "./set-up-once.js";
-import { until } from "./until.js";
 
 const READ_EVERY_MS = 500;
 /** A look at all nodes waits only this long for a slow one. */
@@ -191,7 +191,7 @@ export class Supervisor implements Owner {
 
   /** Keeps reading the nodes until `isDone` returns true. */
   readUntil(isDone: () => boolean, withinMs: number, signal: AbortSignal, withPositions = false): Promise<boolean> {
-    return until(() => this.read(withPositions).then(isDone), withinMs, signal);
+    return until(() => this.read(withPositions).then(isDone), withinMs, { signal });
   }
 
   get view(): NodesView {

@@ -4,6 +4,7 @@ import { closeSync, existsSync, mkdirSync, openSync, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, ignoring, orNull, reasonOf, userNamed } from "@bft/basics/errors";
+import { until } from "@bft/basics/until";
 import { truthy } from "@bft/core";
 import { ClusterClient } from "../client/cluster-client.js";
 import type { ClusterConfig } from "../cluster/config.js";
@@ -195,9 +196,7 @@ export async function endProcess(
   const isThere = () => lookUpProcess(pid)?.started === started;
   if (isThere()) ignoring(["ESRCH"], () => process.kill(pid, name));
   expirePsAnswer();
-  // Count polls instead of time, because this process can be suspended.
-  for (let waitedMs = 0; waitedMs < timeoutMs && isThere(); waitedMs += POLL_MS) await setTimeout(POLL_MS);
-  return !isThere();
+  return until(() => !isThere(), timeoutMs, { pollMs: POLL_MS, countsPolls: true });
 }
 
 /**
@@ -224,7 +223,7 @@ export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfi
   if (!answers.some(Boolean)) return;
   // Only a handshake shows whose ports these are. Busy replicas answer it late.
   const client = await ClusterClient.open(dir).catch(() => null);
-  for (let waitedMs = 0; client?.reachable === 0 && waitedMs < HANDSHAKE_MS; waitedMs += POLL_MS) await setTimeout(POLL_MS);
+  await until(() => client?.reachable !== 0, HANDSHAKE_MS, { pollMs: POLL_MS, countsPolls: true });
   const reachable = client?.reachable ?? 0;
   await client?.close();
   // The replicas that answered might have just started from this very folder.

@@ -1,8 +1,10 @@
 // Finds the processes of a cluster without its files, which can be deleted, or belong to another user.
-import { readFileSync, realpathSync, statSync } from "node:fs";
+
+import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { orNull } from "@bft/basics/errors";
-import { linkAt, namesIn, numbersIn } from "@bft/basics/files";
+import { linkAt } from "@bft/basics/files";
+import { processIds, procText } from "@bft/basics/proc";
 import { lookUpProcess } from "./lock.js";
 
 /** A replica, or the supervisor of nodes. */
@@ -17,14 +19,6 @@ export interface ClusterProcess {
 
 /** The command line that `spawnDetached` gives a process. Each word ends with a zero byte. */
 const COMMAND = /^[^\0]+\0[^\0]*\/(?:replica|supervisor)-main\.c?js\0--dir\0([^\0]+)\0(?:--id\0(\d+)\0)?$/;
-
-export function processIds(): readonly number[] {
-  return numbersIn(namesIn("/proc"), /^(\d+)$/);
-}
-
-export function procText(pid: number | "self", name: string): string {
-  return orNull(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
-}
 
 const realOf = (path: string) => orNull(() => realpathSync.native(path)) ?? resolve(path);
 

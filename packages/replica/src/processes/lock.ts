@@ -5,7 +5,8 @@ import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { readJson } from "@bft/basics/decode";
 import { ignoring } from "@bft/basics/errors";
-import { ensureFolder, linkAt, namesIn, openFile, textIfThere, unfinishedFor } from "@bft/basics/files";
+import { ensureFolder, linkAt, openFile, textIfThere, unfinishedFor } from "@bft/basics/files";
+import { statOf, threadsOf } from "@bft/basics/proc";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/host-clock.js";
@@ -78,21 +79,12 @@ export function folderOf(path: string): string {
   return found === undefined ? "" : `${found.dev}:${found.ino}`;
 }
 
-/** Field 3 is the state, and field 22 the start time (proc(5)). */
 function lookUpLinux(pid: number): FoundProcess | null {
-  const stat = textIfThere(`/proc/${pid}/stat`);
-  if (stat === null) return null;
-  // The command's name is in parentheses, and can contain anything.
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  const state = fields[0];
-  if (state === "Z" || state === "X") return null;
-  return { started: fields[19] ?? "", paused: state === "T" || (state === "t" && areAllThreadsStopped(pid)) };
-}
-
-/** A tracer stops all threads of a paused process, but only one thread for a write to a slow disk. */
-function areAllThreadsStopped(pid: number): boolean {
-  const threads = `/proc/${pid}/task`;
-  return namesIn(threads).every((id) => /\) t [^)]*$/i.test(textIfThere(`${threads}/${id}/stat`) ?? ""));
+  const stat = statOf(pid);
+  if (stat === null || stat.state === "Z" || stat.state === "X") return null;
+  // A tracer stops all threads of a paused process, but only one thread for a write to a slow disk.
+  const isStopped = (thread: string) => statOf(`${pid}/task/${thread}`)?.state?.toLowerCase() === "t";
+  return { started: stat.started, paused: stat.state === "T" || (stat.state === "t" && threadsOf(pid).every(isStopped)) };
 }
 
 /** Returns null if a running process holds the lock. */

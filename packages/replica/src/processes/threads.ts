@@ -1,11 +1,12 @@
 // Linux counts threads against its limits on processes. Node.js aborts without a usable message if it gets no thread,
 // and can do so long after its start. So bft checks for room before it starts replicas.
+
 import { statSync } from "node:fs";
 import { dirname } from "node:path";
 import { ClusterError, orNull } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
+import { processIds, procText } from "@bft/basics/proc";
 import { sum } from "@bft/core";
-import { processIds, procText } from "./find.js";
 
 /** Node.js starts seven threads, and four more at its first asynchronous access to a file. */
 const THREADS_PER_REPLICA = 11;

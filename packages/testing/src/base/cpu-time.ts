@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
+import { procText, statOf, threadsOf } from "@bft/basics/proc";
 import { sum, truthy } from "@bft/core";
 
 /** Linux counts these times in hundredths of a second. */
@@ -12,14 +12,8 @@ export function cpuTimeMs(): number {
 }
 
 function timesOf(id: string): Readonly<Record<"ownMs" | "descendantsMs", number>> {
-  const read = (file: string) => orNull(() => readFileSync(`/proc/${id}/${file}`, "utf8")) ?? "";
-  // The fields follow the name, which can contain spaces. The last two are about children that have ended.
-  const fields = read("stat")
-    .replace(/^.*\) /s, "")
-    .split(" ");
-  const [user = 0, system = 0, endedUser = 0, endedSystem = 0] = fields.slice(11, 15).map(Number);
-  const threads = orNull(() => readdirSync(`/proc/${id}/task`)) ?? [];
-  const children = truthy(threads.flatMap((thread) => read(`task/${thread}/children`).split(" "))).map(timesOf);
+  const { ticks = 0, endedTicks = 0 } = orNull(() => statOf(id)) ?? {};
+  const children = truthy(threadsOf(id).flatMap((thread) => procText(id, `task/${thread}/children`).split(" "))).map(timesOf);
   const runningMs = sum(children, ({ ownMs, descendantsMs }) => ownMs + descendantsMs);
-  return { ownMs: TICK_MS * (user + system), descendantsMs: TICK_MS * (endedUser + endedSystem) + runningMs };
+  return { ownMs: TICK_MS * ticks, descendantsMs: TICK_MS * endedTicks + runningMs };
 }

@@ -1,4 +1,4 @@
-import { fromHere } from "@bft/basics/format";
+import { fromHere } from "@bft/basics/files";
 import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { refuseUnsigned } from "@bft/cluster/folder/unsigned";

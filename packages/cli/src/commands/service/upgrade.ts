@@ -1,4 +1,4 @@
-import { fromHere } from "@bft/basics/format";
+import { fromHere } from "@bft/basics/files";
 import { manualPage } from "@bft/basics/manual";
 import { refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { changeAlone } from "@bft/cluster/lifecycle/lock";

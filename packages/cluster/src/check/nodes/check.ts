@@ -1,4 +1,5 @@
-import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
+import { fromHere } from "@bft/basics/files";
+import { counted, idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
 import { evidenceText, forkText, type Loss, type NodesReading, type NodeView, withoutEscapes } from "@bft/nodes";

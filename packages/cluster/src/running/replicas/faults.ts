@@ -1,7 +1,7 @@
-import { setTimeout } from "node:timers/promises";
 import type { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import { COLLUDE, type KillOptions, type RestartOptions, teamOf } from "@bft/basics/faults";
+import { until } from "@bft/basics/until";
 import { isCustomModule, range } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import { beginTracking, endTracking, isTracked, killAt, requireOwnFolder, trackingWords } from "@bft/nodes/faults";
@@ -121,8 +121,7 @@ async function pause(cluster: Cluster, id: number): Promise<void> {
   if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
   // Under strace, the signal waits for strace. Until then, a resume would be refused.
   const isUnderStrace = () => hasTracer(replicaProcess(cluster.dir, id)?.pid ?? null);
-  const deadline = performance.now() + STOPS_WITHIN_MS;
-  while (isUnderStrace() && stateOf(cluster, id) !== "paused" && performance.now() < deadline) await setTimeout(POLL_MS);
+  await until(() => !isUnderStrace() || stateOf(cluster, id) === "paused", STOPS_WITHIN_MS, { pollMs: POLL_MS });
 }
 
 async function resume(cluster: Cluster, id: number, links: ReplicaLinks): Promise<void> {
