@@ -4,8 +4,8 @@ import { isDroppedBy, type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "./
 import { isTooLate } from "./reading.js";
 
 // A trace tells of a message twice: its sender writes `sent`, and its receiver writes `took` or `dropped`. A real
-// network writes nothing about what it loses. This file pairs those events, and is the only place that decides what has
-// become of a message. Accounts, charts and `bft explain` only word its result.
+// network writes nothing about what it loses. This file pairs those events, and decides what has become of a message.
+// Charts word its result. Accounts (account/post.ts) add fates, and `bft explain` and the board have their own.
 //
 // A message keeps its id if it is sent again or passed on, so each way over one link is a *copy*. An arrival belongs to
 // the oldest copy that is still under way on its link. A copy counts as lost only if the simulator says so, or if its

@@ -71,21 +71,28 @@ export type PacedOutcome = Pick<Outcome, "results" | "load" | "view" | "ordered"
 /** Decides how many requests a client may have unanswered. Times are milliseconds of any steady clock. */
 export class Pace {
   readonly #viewTimeoutMs: number;
+  /** The bytes that may be open. It shrinks only after a late answer or while unused. One request may exceed it. */
   #window: number = WINDOW.firstBytes;
+  /** When the window was last needed, or last halved for being unused. */
   #usedAtMs = 0;
+  /** These two sum up exactly the requests that are `sent`, and neither `answered` nor `failed`. */
   #openBytes = 0;
   #openRequests = 0;
+  /** Latencies. The least never rises, and `#expectedMs` never exceeds the latest. */
   #leastMs = Number.POSITIVE_INFINITY;
   #latestMs = 0;
   #expectedMs = 0;
+  /** True from a late answer until the window is halved for being unused. */
   #wasLate = false;
   /** The highest counts of active clients in this round trip, which has begun at `sinceMs`, and in the one before. */
   #clients = { now: 0, before: 0, sinceMs: Number.NEGATIVE_INFINITY };
-  /** How often the share is halved, and when that number has last changed. */
+  /** How often the share is halved, from 0 to `SHARE.halvingsMax`, and when that number has last changed. */
   #halvings = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   /** A short request can have a long answer. So each request also counts the size of the recent answers. */
   #answerBytes = 0;
+  /** The running total in the latest ordered answer. Only the difference between two totals has a meaning. */
   #othersBytes = 0;
+  /** Never decreases. */
   #view = 0;
 
   constructor(viewTimeoutMs: number) {
@@ -125,15 +132,19 @@ export class Pace {
     if (2 * this.#openBytes >= this.#window) this.#usedAtMs = nowMs;
     if (view !== null && view > this.#view) this.#view = view;
     this.#adjustHalvings(request, nowMs);
-    const shareBytes = this.#shareBytes(request, outcome, nowMs);
+    this.#noteLoad(request, outcome, nowMs);
+    // The share counts this request as still open.
+    const shareBytes = this.#shareBytes(request, outcome);
     this.#release(request);
     this.#latestMs = latencyMs;
     this.#leastMs = Math.min(this.#leastMs, latencyMs);
+    const headroom = (LATE.factor * this.#leastMs + LATE.ms) / latencyMs;
+    this.#wasLate ||= headroom < 1;
     this.#expectedMs = Math.min(latencyMs, request.earlierLatencyMs);
     this.#answerBytes = Math.max(bytesOfAnswer(results), Math.floor(this.#answerBytes / 2));
 
     const grownBytes = Math.max(this.#window, SHARE.growth * request.openBytes);
-    this.#window = Math.max(Math.min(shareBytes, grownBytes), this.#timelyBytes(request, latencyMs));
+    this.#window = Math.max(Math.min(shareBytes, grownBytes), this.#timelyBytes(request, latencyMs, headroom));
     // A client with 64 short requests uses little of a large share, but this answer alone justifies its window.
     if (this.#window <= Math.min(shareBytes, SHARE.growth * request.openBytes)) this.#usedAtMs = nowMs;
   }
@@ -144,9 +155,7 @@ export class Pace {
   }
 
   /** The window at which answers would just be timely. At worst, the latency grows as fast as the open bytes. */
-  #timelyBytes({ bytes, openBytes, earlierLatencyMs }: SentRequest, latencyMs: number): number {
-    const headroom = (LATE.factor * this.#leastMs + LATE.ms) / latencyMs;
-    this.#wasLate ||= headroom < 1;
+  #timelyBytes({ bytes, openBytes, earlierLatencyMs }: SentRequest, latencyMs: number, headroom: number): number {
     if (headroom < 1) return headroom * openBytes;
     // The first answers can't be compared with any other, so they could hide a backlog.
     if (earlierLatencyMs === 0 && latencyMs > LATE.ms) return this.#window;
@@ -161,12 +170,11 @@ export class Pace {
    * Beyond the equal share, all clients grow by the same factor until the room is full. If each took all the room that
    * is free, they would overfill it together.
    */
-  #shareBytes(request: SentRequest, { load, ordered }: PacedOutcome, nowMs: number): number {
+  #shareBytes(request: SentRequest, { load, ordered }: PacedOutcome): number {
     const roomBytes = SHARE.totalBytes / 2 ** this.#halvings.count;
-    const equalPart = 1 / this.#mostClients(request, load?.clients ?? SHARE.unknownClients, nowMs);
+    const equalPart = 1 / Math.max(this.#clients.now, this.#clients.before);
     // Replicas count only the requests that they order, so the load says nothing about the fast reads of others.
     if (load === null || !ordered) return equalPart * roomBytes;
-    this.#othersBytes = load.othersBytes;
     // What the others have got during one round trip is about what they have open.
     const othersBytes = Math.max(0, load.othersBytes - request.othersBytes);
     const ownBytes = Math.max(request.openBytes, this.#openBytes);
@@ -174,10 +182,10 @@ export class Pace {
   }
 
   /** If a client's requests are in adjacent batches, only the first of them shows how many others came before. */
-  #mostClients({ atMs }: SentRequest, count: number, nowMs: number): number {
+  #noteLoad({ atMs }: SentRequest, { load, ordered }: PacedOutcome, nowMs: number): void {
     if (atMs >= this.#clients.sinceMs) this.#clients = { now: 0, before: this.#clients.now, sinceMs: nowMs };
-    this.#clients.now = Math.max(this.#clients.now, count);
-    return Math.max(this.#clients.now, this.#clients.before);
+    this.#clients.now = Math.max(this.#clients.now, load?.clients ?? SHARE.unknownClients);
+    if (load !== null && ordered) this.#othersBytes = load.othersBytes;
   }
 
   /** Takes at most one step in a round trip. */
