@@ -47,8 +47,8 @@ export type NodeEvent = Readonly<{
   number: number;
   /** What the wall clock showed. */
   atMs: number;
-  /** The time of `traceNow`. Missing in earlier releases. */
-  steadyMs?: number;
+  /** The time of `traceNow`. */
+  steadyMs: number;
   text: string;
   tone: "plain" | "warn" | "bad" | "lying";
   /** Set if the event is about the process of a replica. */

@@ -2,6 +2,7 @@ import { fail } from "node:assert";
 import { CUT, type Fault } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { TICK_MS } from "@bft/cluster/look/watcher";
+import type { DatedEvent } from "@bft/cluster/model/feed";
 import type { ClusterFacts } from "@bft/cluster/model/model";
 import { newModel, observe, type WatchAction } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
@@ -39,7 +40,7 @@ interface Process {
   convicted: readonly number[];
   readonly links: LinkControl;
   /** Those that the dashboard has not fetched yet. */
-  readonly reports: ReplicaEvent[];
+  readonly reports: DatedEvent[];
   readonly startedAt: number;
   readonly earlierLies: number;
 }
@@ -274,7 +275,7 @@ export class Lecture implements Played {
     this.cluster.obey({ kind: "link", from: [replica], to: without(this.ids, replica), oneWay: true, impairment: null });
     const earlierLies = this.#simulated(replica).lies;
     this.processes[replica] = { ...this.#newProcess(replica, this.now), state: up ? "running" : "down", earlierLies };
-    const report: ReplicaEvent = { atMs: START_MS + this.now, event: { kind: "link", replica, up } };
+    const report: DatedEvent = { atMs: START_MS + this.now, event: { kind: "link", replica, up } };
     for (const id of without(witnesses, replica)) this.processOf(id).reports.push(report);
   }
 
@@ -320,20 +321,24 @@ export class Lecture implements Played {
     if (report !== null && !isOfRestart) own.reports.push({ atMs: START_MS + event.at, event: report });
   }
 
-  #lookAt(id: number, reports: ReplicaEvent[]): readonly WatchAction[] {
+  #lookAt(id: number, reports: DatedEvent[]): readonly WatchAction[] {
     const atMs = START_MS + this.now;
     const { state, behaviour, convicted, startedAt, earlierLies } = this.processOf(id);
     if (state === "down") return [isDown(id, atMs)];
     if (state === "paused") return [{ ...isPaused(id), atMs }];
     const { lies, timers } = this.#simulated(id);
-    const usual = status(id, this.replicas, { protocol: this.protocol, machine: this.machineOf(id) });
+    const usual = status(id, this.replicas, {
+      protocol: this.protocol,
+      machine: this.machineOf(id),
+      liesTold: lies - earlierLies,
+    });
     const links = usual.links.map((link) => ({
       ...link,
       connected: this.processOf(link.replica).state !== "down",
       fault: this.faultOn(id, link.replica),
     }));
     const due = timers.all().map((timer) => ({ timer: timer.name, dueInMs: timer.due - this.now }));
-    const own = { behaviour, links, convicted, liesTold: lies - earlierLies, uptimeMs: this.now - startedAt, timers: due };
+    const own = { behaviour, links, convicted, uptimeMs: this.now - startedAt, timers: due };
     return [runs(id, atMs), { kind: "status", id, atMs, status: { ...usual, ...own }, events: reports.splice(0) }];
   }
 

@@ -22,7 +22,8 @@ const honest = {
     againstPeers: { "replica 2": { "signature-invalid": 1 } },
     machine: { slots: [slot(1)], viewChange: { view: 1, votes: [1] }, transfer: { seq: 1, fetched: 0, missing: null } },
   }),
-  events: EVENTS.map((event) => ({ atMs: START_MS, event })),
+  steadyMs: 2000,
+  events: EVENTS.map((event) => ({ atMs: START_MS, steadyMs: 1000, event })),
 };
 
 /** All copies of `value` in which one part is replaced with `by`. */

@@ -34,16 +34,6 @@ describe("a pool that has dropped requests", () => {
     expect(notesAfter(full, isPaused(1))).to.deep.equal([]);
   });
 
-  it("counts as recent in an earlier release only if the count was seen to grow within 5 s", () => {
-    const [first, grown] = [reports(7, { uptimeMs: 60_000 }), reports(9, { uptimeMs: 61_000 })];
-    const isRecent = (...later: WatchAction[]) => factsAfter(first, ...later)[0]?.isRecent;
-    expect(factsAfter(first)).to.deep.equal([{ replica: 1, count: 7, agoMs: null, isRecent: false }]);
-    expect(isRecent(grown, reports(9, { uptimeMs: 64_000 }))).to.equal(true);
-    expect(isRecent(grown, reports(9, { uptimeMs: 66_000 })), "the count stands still").to.equal(false);
-    expect(isRecent(reports(9, { uptimeMs: 90_000 })), "after a gap").to.equal(false);
-    expect(isRecent(grown, reports(20, { uptimeMs: 30_000, pid: 7 })), "after a restart").to.equal(false);
-  });
-
   it("appears in bft explain if the drop is recent, or if the request still waits", () => {
     const four = (each: StatusOther, poolFullAgoMs: number) => ({
       replicas: [each, drops(1_204, { ...each, poolFullAgoMs }), each, each],

@@ -32,12 +32,11 @@ export function hasStepped(beforeMs: number, afterMs: number): boolean {
   return Math.abs(afterMs - beforeMs) >= SAME_MS;
 }
 
-/** How another process has dated an event. Earlier releases give only their wall clock. */
-type Reported = Readonly<{ atMs: number; steadyMs?: number }>;
+/** How another process has dated an event. */
+type Reported = Readonly<{ atMs: number; steadyMs: number }>;
 
 /** Dates an event of a process on this host. */
 export function datedHere({ atMs: wallMs, steadyMs }: Reported): Dated {
-  if (steadyMs === undefined) return { atMs: Math.min(modelNow(), wallMs - wallAheadNow()) };
   const atMs = fromSteady(steadyMs);
   return { atMs, wallAheadMs: leadOf(wallMs, atMs) };
 }
@@ -50,9 +49,9 @@ export function eventDater(isOnThisHost: boolean) {
   let shiftMs = Number.POSITIVE_INFINITY;
   return ({ events, steadyMs: reportedMs }: StatusAnswer) => {
     const nowMs = modelNow();
-    if (reportedMs !== undefined) shiftMs = Math.min(shiftMs, nowMs - reportedMs);
+    shiftMs = Math.min(shiftMs, nowMs - reportedMs);
     return events.map(({ event, ...times }) => {
-      if (isOnThisHost || times.steadyMs === undefined) return { ...datedHere(times), event };
+      if (isOnThisHost) return { ...datedHere(times), event };
       return { atMs: Math.min(nowMs, Math.round(times.steadyMs + shiftMs)), event };
     });
   };
@@ -65,8 +64,7 @@ export function eventDater(isOnThisHost: boolean) {
 export function withoutRepeatedEvents(): (answer: StatusAnswer) => StatusAnswer {
   let latest: Reported | undefined;
   return (answer) => {
-    const isLatest = ({ atMs, steadyMs }: Reported) =>
-      steadyMs !== undefined && steadyMs === latest?.steadyMs && atMs === latest.atMs;
+    const isLatest = ({ atMs, steadyMs }: Reported) => steadyMs === latest?.steadyMs && atMs === latest.atMs;
     const events = answer.events.slice(answer.events.findLastIndex(isLatest) + 1);
     latest = events.at(-1) ?? latest;
     return { ...answer, events };

@@ -59,8 +59,6 @@ export interface Observation extends ObservedProcess {
    * latest look, and `before` the highest that an earlier process or an earlier lie might have asked for.
    */
   readonly wanted: Readonly<Record<"now" | "before", number>>;
-  /** If the replica's pool has dropped requests, the latest drop came after this uptime of the replica (pool.ts). */
-  readonly droppedAfterUptimeMs: number;
   readonly samples: readonly Sample[];
   readonly slots: readonly SlotStatus[];
 }

@@ -19,7 +19,6 @@ import {
   throughput,
 } from "./model.js";
 import { withNodes } from "./nodes.js";
-import { droppedAfter } from "./pool.js";
 import type { Tone } from "./tone.js";
 import { viewChangeOf, wantedAfter } from "./view-change.js";
 
@@ -63,7 +62,7 @@ const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
 
 const QUIET = { answers: false, busy: false, samples: [] };
-const UNHEARD = { ...QUIET, status: null, heardAtMs: null, droppedAfterUptimeMs: 0, slots: [] };
+const UNHEARD = { ...QUIET, status: null, heardAtMs: null, slots: [] };
 
 export const nothingPast: Past = { moments: [], roundTrips: [] };
 
@@ -125,9 +124,8 @@ function withLiar(model: ClusterModel, { id, afterSeq }: Liar): ClusterModel {
   return isNews ? withReplica(model, { ...replica, hasLied: true, liedAfterSeq: afterSeq }) : model;
 }
 
-function withOwnLies(model: ClusterModel, id: number, { lied, liesTold }: ReplicaStatus): ClusterModel {
-  // A replica of an earlier release only counts its lies.
-  if (lied === undefined) return liesTold > 0 ? withLiar(model, { id, afterSeq: 0 }) : model;
+function withOwnLies(model: ClusterModel, id: number, { lied }: ReplicaStatus): ClusterModel {
+  if (lied === undefined) return model;
   // After `bft replace`, the old member can answer for a moment in place of the new one.
   return lied.clusterId === model.facts.clusterId ? withLiar(model, { id, afterSeq: lied.afterSeq }) : model;
 }
@@ -161,7 +159,6 @@ function onStatus(model: ClusterModel, before: Observation, { id, atMs, status, 
     answers: true,
     busy: false,
     wanted: wantedAfter(model, before, status),
-    droppedAfterUptimeMs: droppedAfter(before, status),
     samples: withSample(before.samples, sample),
     slots: remembered(before.slots, status.machine),
   };

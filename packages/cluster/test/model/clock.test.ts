@@ -1,7 +1,7 @@
 import { type StatusAnswer, traceNow } from "@bft/replica";
 import { expect } from "chai";
 import { withWallClock } from "../../src/look/look.js";
-import { datedHere, eventDater, labelOf, modelNow, wallTimeOf, withoutRepeatedEvents } from "../../src/model/clock.js";
+import { eventDater, labelOf, modelNow, wallTimeOf, withoutRepeatedEvents } from "../../src/model/clock.js";
 import { withNodes } from "../../src/model/nodes.js";
 import { newModel, observe, type WatchAction } from "../../src/model/observe.js";
 import { facts, START_MS, status } from "../support/fixtures.js";
@@ -62,13 +62,6 @@ describe("the times of the model", () => {
       return newsIn({ status: status(0), steadyMs: 2000, events }).events.map(({ event }) => event.view);
     };
     expect([views(1, 2), views(), views(1, 2, 3), views(4)]).to.deep.equal([[1, 2], [], [3], [4]]);
-  });
-
-  it("date an event of an earlier release by its label, and never in the future", () => {
-    const beforeStep = { atMs: Date.now() };
-    setWallClock(-5 * HOUR);
-    const ages = [beforeStep, { atMs: Date.now() - HOUR }].map((event) => hours(modelNow() - datedHere(event).atMs));
-    expect(ages).to.deep.equal([0, 1]);
   });
 
   it("order the events of nodes by the supervisor's steady clock", () => {

@@ -114,6 +114,8 @@ export function status(id: number, n = 4, { machine, ...other }: StatusOther = {
     filtersKindLists: true,
     operationsExecuted: 0,
     liesTold: 0,
+    // A replica reports since when it has lied.
+    ...((other.liesTold ?? 0) > 0 && { lied: { afterSeq: 0, clusterId: facts().clusterId } }),
     memory: { residentBytes: 70_000_000, heapUsedBytes: 20_000_000, heapLimitBytes: 2 ** 32, heapAlmostFull: false },
     ...other,
   };

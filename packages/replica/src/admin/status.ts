@@ -120,7 +120,7 @@ const status = v.object({
   waitedMs: v.exactOptional(number),
   /** The leaders that the replica has given up on during `waitedMs`. Missing in earlier releases. */
   formerLeaders: v.exactOptional(listOf(v.object(numbers("leader", "agoMs")))),
-  /** The time since the latest drop for the reason `POOL_FULL`. Missing before the first, and in earlier releases. */
+  /** The time since the latest drop for the reason `POOL_FULL`. Missing before the first. */
   poolFullAgoMs: v.exactOptional(number),
   links: listOf(link),
   timers: listOf(v.object({ timer: word, dueInMs: number })),
@@ -151,8 +151,8 @@ function kind<const Name extends string, Entries extends v.ObjectEntries>(name: 
 const event = v.object({
   /** What the replica's wall clock showed. */
   atMs: number,
-  /** The replica's `traceNow`. Missing in earlier releases. */
-  steadyMs: v.exactOptional(number),
+  /** The replica's `traceNow`. */
+  steadyMs: number,
   event: v.variant("kind", [
     kind("executed", { ...numbers("seq", "view", "operations"), first: v.string() }),
     kind("output", { instance: number, value: classicValueSchema }),
@@ -176,8 +176,8 @@ export type ExecutedBatch = Readonly<{ seq: number; requests: readonly ExecutedR
 
 export const reportSchema = v.object({
   status,
-  /** The replica's `traceNow` when it made this report. Missing in earlier releases. */
-  steadyMs: v.exactOptional(number),
+  /** The replica's `traceNow` when it made this report. */
+  steadyMs: number,
   /** Skips unknown events, because later releases can have more kinds. */
   events: v.pipe(
     v.array(v.unknown()),
