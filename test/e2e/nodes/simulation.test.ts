@@ -28,11 +28,11 @@ describe("bft test --app", function () {
   });
   afterEach(() => lab.close());
 
-  it("passes a correct application, and tries each behaviour in its first chain", async () => {
+  it("passes a correct application, and tries each behaviour in its first two chains", async () => {
     const { code, application, obstacles } = await test(toyApplication(), "--work", "3", "--no-fail-if-short", ...invariant());
     expect([code, obstacles]).to.deep.equal([0, []]);
     const never = Object.entries(application?.faults ?? {}).filter(([, count]) => count === 0);
-    expect(never.map(([name]) => name)).to.deep.equal(["small-limits"]);
+    expect(never).to.deep.equal([]);
     expect(application?.lies["tx-omit"]).to.have.property("refused");
     expect(application?.invariants).to.be.above(0);
   });

@@ -41,7 +41,7 @@ export interface HeightResult {
   readonly faults: readonly ("outage" | "kill" | "wipe" | "state-sync" | "lie" | "rounds" | "queries" | "long-gaps")[];
   /** Of the clients' transactions, how many have succeeded in the block. */
   readonly succeeded: number;
-  /** The size of the transactions that an honest application has added to the block. */
+  /** The size of the transactions that an honest application has added to the block, from honest votes. */
   readonly injectedBytes: number;
 }
 
@@ -230,7 +230,10 @@ export class SimulatedChain {
     for (const tx of succeeded) this.#succeeded.add(tx);
     const failed = block.txs.find((tx, index) => !hasWorked(tx, index) && offered.has(keyOfTx(tx)));
     if (failed) this.lastRefusal = `FinalizeBlock has returned an error for ${excerptOf(failed, 0)}`;
-    const injected = told === null ? block.txs.filter((tx) => !offered.has(keyOfTx(tx))) : [];
+    const hasFalseVote = this.attempts
+      .slice(-4)
+      .some((each) => each.told?.height === block.height - 1 && each.told.part === "extension" && each.told.block === "has it");
+    const injected = told === null && !hasFalseVote ? block.txs.filter((tx) => !offered.has(keyOfTx(tx))) : [];
     return { succeeded: succeeded.length, injectedBytes: sizeOfProposal(injected) };
   }
 
@@ -254,6 +257,7 @@ export class SimulatedChain {
     try {
       use(first.fields);
     } catch (error) {
+      if (error instanceof ChainEnd) throw error;
       const why = error instanceof InvalidValue ? error.message : "an update is no message";
       throw node.breach("invalid-response", method, `has returned what CometBFT refuses from ${method} (${why})`, { height });
     }

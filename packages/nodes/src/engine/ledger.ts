@@ -1,9 +1,9 @@
 import { FLAGS } from "../abci/messages.js";
 import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
 import type { ExtendedCommit } from "../interface.js";
-import { InvalidValue } from "./checks.js";
+import { ChainEnd, InvalidValue } from "./checks.js";
 import { encodeInitChain, type Genesis, NANOS_PER_MS } from "./genesis.js";
-import { type ConsensusParams, encodeNanos, requireValidChange, roomInBlock, withParams } from "./params.js";
+import { type ConsensusParams, encodeNanos, requireValidChange, reservedBytes, roomInBlock, withParams } from "./params.js";
 import type { ChainConditions } from "./steps.js";
 import {
   encodeValidator,
@@ -79,11 +79,16 @@ export class Ledger {
   params: ConsensusParams;
   appVersion = 0n;
   validators = NO_VALIDATORS;
+  readonly #smallBlocks: ChainConditions["smallBlocks"];
   #next = NO_VALIDATORS;
   #nextHash = NO_BYTES;
 
-  constructor(genesis: Genesis, { startMs, blockBytes }: ChainConditions) {
-    const limits = blockBytes === undefined ? {} : { blockBytes: BigInt(blockBytes), evidenceBytes: 0n };
+  constructor(genesis: Genesis, { startMs, smallBlocks }: ChainConditions) {
+    const limits = smallBlocks && {
+      blockBytes: BigInt(reservedBytes(smallBlocks.validators) + smallBlocks.room),
+      evidenceBytes: 0n,
+    };
+    this.#smallBlocks = smallBlocks;
     const start = BigInt(startMs) * NANOS_PER_MS;
     this.params = { ...genesis.params, ...limits };
     this.genesis = { ...genesis, params: this.params };
@@ -94,6 +99,11 @@ export class Ledger {
   /** The height of the next block. */
   get height(): number {
     return this.genesis.initialHeight + this.blocks.length;
+  }
+
+  /** False also once the application has set a limit of its own. */
+  get hasSmallBlocks(): boolean {
+    return this.#smallBlocks !== undefined && this.params.blockBytes === this.genesis.params.blockBytes;
   }
 
   blocksAfter(height: number): readonly DecidedBlock[] {
@@ -135,6 +145,8 @@ export class Ledger {
   }
 
   #advance(validators: ValidatorSet, next: ValidatorSet): void {
+    if (this.hasSmallBlocks && validators.members.length > (this.#smallBlocks?.validators ?? 0))
+      throw new ChainEnd("the application has added more validators than bft had left room for in its small blocks");
     roomInBlock(this.params, validators.members.length);
     if (next !== this.#next) this.#nextHash = hashOfValidators(next.members);
     this.validators = validators;

@@ -5,7 +5,7 @@ import * as v from "valibot";
 // CometBFT's rules don't allow at that height. So any list of steps is a valid run, and shrinking can remove any part.
 
 const LOST_ROUNDS_MAX = 20;
-const MICROS_MAX = 100_000;
+export const KILL_MICROS_MAX = 500_000;
 const TEN_YEARS_MS = 3_650 * 86_400_000;
 
 /** The calls next to which a step can put a kill or other calls. */
@@ -61,7 +61,7 @@ export const heightStepSchema = v.partial(
     /** After this call, the node gets Info, a query, and CheckTx for `tx`. */
     noise: v.strictObject({ node, method, query, tx: v.string() }),
     /** The node is killed after this call, or `micros` after its beginning. */
-    kill: v.strictObject({ node, method, micros: v.optional(v.pipe(natural, v.maxValue(MICROS_MAX))) }),
+    kill: v.strictObject({ node, method, micros: v.optional(v.pipe(natural, v.maxValue(KILL_MICROS_MAX))) }),
     /** After the block, the user's invariant is checked for this node. */
     check: node,
   }),
@@ -76,7 +76,11 @@ export const conditionsSchema = v.strictObject({
   startMs: natural,
   /** Set if the steps' times have followed the wall clock. The engine itself never reads that. */
   followsClock: yes,
-  /** Replaces `block.max_bytes` of the genesis. Such blocks have no room for evidence. */
-  blockBytes: v.optional(natural),
+  /**
+   * Replaces `block.max_bytes` of the genesis, so that a block with the votes of so many `validators` has `room` for
+   * its transactions, and none for evidence. The chain ends if it gets more validators, because the limit is not the
+   * user's.
+   */
+  smallBlocks: v.optional(v.strictObject({ validators: natural, room: natural })),
 });
 export type ChainConditions = v.InferOutput<typeof conditionsSchema>;

@@ -37,6 +37,8 @@ export class AppProcess {
   isGrpc: boolean | null = null;
   /** Where the output of the latest start begins in the log. */
   logStart = 0;
+  /** By method, how long its latest call has taken. */
+  readonly tookMicros = new Map<AbciMethod, number>();
   readonly #dir: string;
   readonly #app: AppCommands;
   #groups: ProcessGroup[] = [];
@@ -55,8 +57,13 @@ export class AppProcess {
 
   async perform(effect: AppEffect, withinMs: number, signal: AbortSignal): Promise<AppReply> {
     if (effect.kind === "start") return this.#start(effect.wipes, Math.max(withinMs, START_MS), signal);
+    const beganMs = performance.now();
     const answer = this.#send(effect.method, effect.request);
-    if (effect.kind === "call") return this.#replyFor(await unlessSilent(answer, withinMs), withinMs);
+    if (effect.kind === "call") {
+      const answered = await unlessSilent(answer, withinMs);
+      this.tookMicros.set(effect.method, 1_000 * (performance.now() - beganMs));
+      return this.#replyFor(answered, withinMs);
+    }
     // No timer is exact enough for this.
     await Promise.resolve();
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, effect.micros / 1_000);

@@ -7,13 +7,13 @@ export { bytesOfOperation } from "../engine/disturbances.js";
 export { readGenesis } from "../engine/genesis.js";
 export type { LieAttempt } from "../engine/liar.js";
 export type { LoggedEffect } from "../engine/node.js";
-export { reservedBytes } from "../engine/params.js";
 export {
   type ChainConditions,
   CONSENSUS_CALLS,
   conditionsSchema,
   type HeightStep,
   heightStepSchema,
+  KILL_MICROS_MAX,
   type LieWish,
 } from "../engine/steps.js";
 export { readUsersGenesis } from "../genesis-file.js";

@@ -3,6 +3,7 @@ import type { Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ANSWER_BYTES_MAX } from "../abci/grpc.js";
+import type { AbciMethod } from "../abci/messages.js";
 import { createNodes, type NodesOptions } from "../create.js";
 import { type ChainOptions, SimulatedChain } from "../engine/chain.js";
 import { keyFrom, readGenesis } from "../engine/genesis.js";
@@ -103,6 +104,11 @@ export class Testbed {
     await this.#killAll();
     this.#latest = Promise.resolve();
     this.queries.length = 0;
+  }
+
+  /** How long the latest call of this method has taken on a node. Undefined if it has had none. */
+  tookMicros(id: number, method: AbciMethod): number | undefined {
+    return this.#processes[id]?.tookMicros.get(method);
   }
 
   /** The file with a node's output, and where the output of its latest start begins. */

@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { APP_CHECKS, type AppCheck, Breach } from "../../src/engine/checks.js";
+import { APP_CHECKS, type AppCheck, Breach, ChainEnd } from "../../src/engine/checks.js";
 import { diagnose, HASH_CAUSES, type HashCause } from "../../src/engine/diagnosis.js";
 import type { HeightStep } from "../../src/engine/steps.js";
 import { APP_LIES } from "../../src/lies/catalogue.js";
@@ -55,7 +55,8 @@ const CAUSES: readonly (readonly [Mistake, readonly HeightStep[], HashCause])[] 
   ["lossy-snapshot", sync, "state sync"],
 ];
 
-const chainWith = (mistake?: Mistake) => new ToyChain({ mistake, conditions: { liar: LIAR, startMs: 1e12, blockBytes: 15_000 } });
+const chainWith = (mistake?: Mistake) =>
+  new ToyChain({ mistake, conditions: { liar: LIAR, startMs: 1e12, smallBlocks: { validators: 4, room: 800 } } });
 
 function breachOf(toy: ToyChain, steps: readonly HeightStep[]): Breach | null {
   try {
@@ -75,6 +76,11 @@ describe("the checks of an application", () => {
       expect(breach?.symptom).to.contain(words);
       expect(breachOf(chainWith(), steps)).to.equal(null);
     });
+
+  it("doesn't blame the application if bft's own small blocks have no room for its validators", () => {
+    const conditions = { startMs: 1e12, smallBlocks: { validators: 3, room: 800 } };
+    expect(() => new ToyChain({ conditions })).to.throw(ChainEnd, "more validators");
+  });
 
   it("lets the user allow repeated transactions", () => {
     const steps = [{}, { txs: ["a=1"] }, { proposal: lie("tx-repeat", 1) }];

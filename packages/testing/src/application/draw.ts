@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
-import { range, sum } from "@bft/core";
+import { range, sum, without } from "@bft/core";
 import {
   type ChainConditions,
   CONSENSUS_CALLS,
   encodeMessage,
   type HeightStep,
+  KILL_MICROS_MAX,
   type LieWish,
-  reservedBytes,
 } from "@bft/nodes/simulation";
 import type { SimulatedFault } from "./faults.js";
 import type { LieChoice } from "./lie-choice.js";
@@ -33,15 +33,21 @@ const FAULT_OF: Readonly<Record<Behaviour, readonly SimulatedFault[]>> = {
 const OPENING: readonly Behaviour[] = ["noise", "lost", "late", "absent", "kill", "gap", "wipe"];
 const OPENING_BEGINS = 3;
 
+/**
+ * The most validators that a chain has had, and the most bytes of one transaction, and of what the application injects.
+ */
+export type Largest = Record<"validators" | "transaction" | "injected", number>;
+
 /** What the draw of a chain must know. */
 export interface ChainChoices {
   readonly faults: readonly SimulatedFault[];
   readonly stakes: readonly number[];
   readonly lies: LieChoice;
-  readonly isOpening: boolean;
+  /** How many chains the test has begun before. */
+  readonly index: number;
   readonly nowMs: number;
-  /** The most bytes that one transaction, or what the application injects, has needed. Null if the limits must stay. */
-  readonly largestBytes: number | null;
+  /** What the earlier chains have needed. Null if the limits must stay. */
+  readonly largest: Largest | null;
 }
 
 /** What the draw of a step must know about the running chain. */
@@ -51,6 +57,7 @@ export interface ChainView {
   /** How far the chain's clock is behind the wall clock. */
   readonly lagMs: number;
   readonly mayRestart: boolean;
+  tookMicros(node: number, method: (typeof CONSENSUS_CALLS)[number]): number | undefined;
   /** From the load, as material for further calls. */
   readonly latestTx: string | undefined;
   readonly latestQuery: string | undefined;
@@ -65,26 +72,32 @@ export class ChainDraw {
   readonly #faults: readonly SimulatedFault[];
   readonly #crowd: (typeof RATES.crowds)[keyof typeof RATES.crowds];
   readonly #ids: readonly number[];
+  readonly #isOpening: boolean;
   #count = 0;
   #planned: LieWish | undefined;
   #absent: number | undefined;
 
   constructor(random: Random, choices: ChainChoices) {
-    const { faults, stakes, isOpening, nowMs, largestBytes } = choices;
+    const { faults, stakes, index, nowMs, largest } = choices;
+    const isOpening = index === 0;
+    const triesLimits = index === 1 && faults.includes("small-limits") && largest !== null;
+    this.#isOpening = isOpening;
     this.#random = random;
     this.#choices = choices;
     this.#ids = range(stakes.length);
-    this.#faults = faults.filter(() => isOpening || faults.length === 1 || !random.chance(RATES.faultLeftOut));
-    this.heights = isOpening ? RATES.openingHeights : random.pick(RATES.heights);
-    this.#crowd = RATES.crowds[isOpening ? "usual" : random.pick(RATES.crowdOfChain)];
+    const drawn = faults.filter(() => isOpening || triesLimits || faults.length === 1 || !random.chance(RATES.faultLeftOut));
+    this.heights = isOpening || triesLimits ? RATES.openingHeights[isOpening ? 0 : 1] : random.pick(RATES.heights);
     const liars = this.#ids.filter((id) => 3 * (stakes[id] ?? 0) < sum(stakes, (stake) => stake));
-    const isPast = this.#faults.includes("long-gaps") && (isOpening || random.chance(RATES.pastChain));
-    const isSmall = this.#faults.includes("small-limits") && !isOpening && random.chance(RATES.smallLimits);
-    const { times, bytes } = RATES.roomInSmallBlock;
+    const isPast = drawn.includes("long-gaps") && (isOpening || random.chance(RATES.pastChain));
+    const isSmall = drawn.includes("small-limits") && largest !== null && (triesLimits || random.chance(RATES.smallLimits));
+    // An application that accepts large extensions may rely on its own limits to make room for them.
+    this.#faults = isSmall ? without(drawn, "app-lie") : drawn;
+    // A limit matters only if the transactions reach it.
+    this.#crowd = RATES.crowds[isOpening ? "usual" : isSmall ? "crowded" : random.pick(RATES.crowdOfChain)];
     this.conditions = {
       ...(liars.length > 0 && { liar: random.pick(liars) }),
       startMs: isPast ? nowMs - RATES.pastMs : nowMs,
-      ...(isSmall && largestBytes !== null && { blockBytes: reservedBytes(stakes.length) + bytes + times * largestBytes }),
+      ...(isSmall && { smallBlocks: drawSmallBlocks(random, stakes.length, largest) }),
       ...(!isPast && { followsClock: true }),
     };
   }
@@ -92,7 +105,7 @@ export class ChainDraw {
   /** Which clients send before the next step, and how many transactions each. */
   drawClients(clients: number): Readonly<{ clients: readonly number[]; each: number }> {
     const random = this.#random;
-    const isFirst = this.#choices.isOpening && this.#count <= OPENING_BEGINS;
+    const isFirst = this.#isOpening && this.#count <= OPENING_BEGINS;
     const count = Math.min(clients, isFirst ? 2 : random.pick(this.#crowd.clients));
     return { clients: random.sample(range(clients), count), each: random.pick(this.#crowd.each) };
   }
@@ -115,19 +128,11 @@ export class ChainDraw {
     if (this.#absent === undefined || !random.chance(RATES.staysAbsent)) this.#absent = has("absent") ? node() : undefined;
     if (this.#absent !== undefined) step.absent = this.#absent;
     if (has("noise")) step.noise = { node: node(), method: method(), ...this.#drawNoise(view) };
-    if (has("kill")) {
-      const micros = random.chance(RATES.withinCall) && { micros: random.below(random.pick(RATES.killMicros)) };
-      // Only these calls come at each node and height.
-      step.kill = {
-        node: node(),
-        method: random.chance(RATES.killAtBlock) ? random.pick(["FinalizeBlock", "Commit"]) : method(),
-        ...micros,
-      };
-    }
+    if (has("kill")) step.kill = this.#drawKill(view);
     if (has("wipe")) {
       const ways = FAULT_OF.wipe.filter((fault) => this.#faults.includes(fault));
       // Early in the first chain, there is seldom a snapshot.
-      const way = this.#choices.isOpening ? ways.at(2 * this.#count < this.heights ? 0 : -1) : random.pick(ways);
+      const way = this.#isOpening ? ways.at(2 * this.#count < this.heights ? 0 : -1) : random.pick(ways);
       step.wipe = {
         node: random.pick(this.#ids.filter((id) => id !== step.absent || this.#ids.length === 1)),
         ...(way === "state-sync" && { syncs: true }),
@@ -139,7 +144,7 @@ export class ChainDraw {
 
   #has(behaviour: Behaviour, { mayRestart }: ChainView): boolean {
     if (!FAULT_OF[behaviour].some((fault) => this.#faults.includes(fault))) return false;
-    const { isOpening } = this.#choices;
+    const isOpening = this.#isOpening;
     if (isOpening && OPENING[this.#count - OPENING_BEGINS] === behaviour) return true;
     if (behaviour === "evidence")
       return this.#count > RATES.evidence.after * this.heights && this.#random.chance(isOpening ? 1 : RATES.evidence.chance);
@@ -167,6 +172,16 @@ export class ChainDraw {
     return { ...(proposal && { proposal: sparing(proposal) }), ...(next.extension && { extension: sparing(next.extension) }) };
   }
 
+  #drawKill({ tookMicros }: ChainView): HeightStep["kill"] {
+    const random = this.#random;
+    const node = random.pick(this.#ids);
+    const moment = random.pick(RATES.kills);
+    const method = CONSENSUS_CALLS.find((name) => moment.endsWith(name)) ?? random.pick(CONSENSUS_CALLS);
+    if (moment.startsWith("after")) return { node, method };
+    const callMicros = Math.ceil(tookMicros(node, method) ?? random.pick(RATES.callMicros));
+    return { node, method, micros: random.below(Math.min(callMicros, KILL_MICROS_MAX)) };
+  }
+
   #drawLostRound(): NonNullable<HeightStep["lost"]>[number] {
     const random = this.#random;
     const late = random.sample(this.#ids, Math.min(this.#ids.length, random.pick([1, 1, 2, this.#ids.length])));
@@ -180,4 +195,10 @@ export class ChainDraw {
     const ofKey = encodeMessage({ 1: latestTx?.replace(/=.*/s, "").slice(0, RATES.garbageBytes) ?? "" }).toString("base64");
     return { query: random.pick([latestQuery ?? ofKey, ofKey]), tx: random.pick([latestTx ?? garbage, garbage]) };
   }
+}
+
+function drawSmallBlocks(random: Random, nodes: number, largest: Largest): NonNullable<ChainConditions["smallBlocks"]> {
+  const { ofInjected, transactions, bytes } = RATES.roomInSmallBlock;
+  const room = Math.ceil(ofInjected * largest.injected) + random.pick(transactions) * (largest.transaction + bytes);
+  return { validators: Math.max(nodes, largest.validators), room };
 }

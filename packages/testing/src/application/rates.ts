@@ -7,8 +7,11 @@ export const CHAIN_RATES = {
    * A short chain gives a short finding, and a long one reaches snapshots, pruning and what is due after many blocks.
    */
   heights: [15, 40, 40, 120, 120, 600],
-  /** The first chain has room to try each behaviour once. */
-  openingHeights: 50,
+  /**
+   * The first chain has room to try each behaviour once. It shows how small a block can be, which the second then
+   * tries.
+   */
+  openingHeights: [50, 15],
   /**
    * Each fault is left out of this share of the chains, so that a bug which one of them triggers cannot hide the
    * others.
@@ -25,8 +28,8 @@ export const CHAIN_RATES = {
   },
   crowdOfChain: ["quiet", "usual", "usual", "crowded"],
   smallLimits: 0.25,
-  /** A small block still holds so many times the largest transaction, and what the application has injected. */
-  roomInSmallBlock: { times: 3, bytes: 512 },
+  /** A small block holds what the application injects, with a margin, and so many of the largest transactions. */
+  roomInSmallBlock: { ofInjected: 1.5, transactions: [1, 2, 4], bytes: 16 },
   /** The other chains follow the wall clock. This one begins so long ago that its gaps never lead into the future. */
   pastChain: 0.5,
   pastMs: 800 * DAY,
@@ -53,11 +56,19 @@ export const CHAIN_RATES = {
   lacksVotes: 0.3,
   unheard: 0.2,
   staysAbsent: 0.5,
-  withinCall: 0.5,
-  killAtBlock: 0.5,
+  /** Where a kill falls. An application writes to its disk in Commit, so a kill within that call is worth most. */
+  kills: [
+    "during Commit",
+    "during Commit",
+    "during Commit",
+    "after Commit",
+    "after FinalizeBlock",
+    "during any call",
+    "after any call",
+  ],
+  /** A kill falls anywhere into the time that the call took last. With a budget of work, that time is one of these. */
+  callMicros: [100, 500, 2_000, 10_000],
   garbageBytes: 40,
-  /** Most calls take less than a millisecond, but a commit to a disk takes several. */
-  killMicros: [100, 500, 2_000, 10_000],
   /** Evidence can end the liar's career, so it comes only in the last part of a chain, at this chance. */
   evidence: { after: 0.8, chance: 0.3, ageMax: 8 },
 

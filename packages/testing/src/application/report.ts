@@ -49,14 +49,13 @@ export function chainReport(finding: ChainFinding): CounterexampleLines {
 }
 
 function stepTexts({ run: { script, chain } }: ChainFinding): readonly string[] {
-  const { blockBytes } = script.conditions;
   const texts = script.steps.flatMap((step, index) => {
     const text = stepText(step, script.conditions.liar);
     return text === "" ? [] : `height ${chain.ledger.genesis.initialHeight + index}: ${text}`;
   });
   const hidden = texts.length - SHOWN.steps;
   return truthy([
-    blockBytes !== undefined && `block.max_bytes is ${blockBytes}`,
+    script.conditions.smallBlocks && `bft has set block.max_bytes to ${chain.ledger.genesis.params.blockBytes}`,
     hidden > 0 && `(${counted(hidden, "earlier height")} with steps)`,
     ...texts.slice(-SHOWN.steps),
   ]);

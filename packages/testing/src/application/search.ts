@@ -43,7 +43,7 @@ export class TimeShares {
 export type ChainSearch = Readonly<{ rig: ChainRig; tally: ChainTally; shares: TimeShares; isOver(): boolean }>;
 
 /** Draws one chain from a seed, and plays it under load until it ends, breaks, or the search is over. */
-export function searchChain(search: ChainSearch, seed: number, isOpening: boolean): Promise<ChainOutcome> {
+export function searchChain(search: ChainSearch, seed: number): Promise<ChainOutcome> {
   const { rig, tally } = search;
   const { origin, layout } = rig.testbed;
   const random = new Random(seed, "chain");
@@ -54,13 +54,13 @@ export function searchChain(search: ChainSearch, seed: number, isOpening: boolea
     faults: rig.options.faults,
     stakes: layout.replicas.map(({ id }) => stakeOfOne(rig.options.setup.size, id)),
     lies: tally.lies,
-    isOpening,
+    index: tally.counts.chains,
     nowMs: Date.now(),
-    largestBytes: hasOwnLimits || tally.counts.succeeded === 0 ? null : tally.largestBytes,
+    largest: hasOwnLimits || tally.counts.succeeded === 0 ? null : tally.largest,
   });
   tally.counts.chains += 1;
   return runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
-    if (player.chain.ledger.params.blockBytes === BigInt(draw.conditions.blockBytes ?? 0)) tally.noteSmallLimits();
+    if (player.chain.ledger.hasSmallBlocks) tally.noteSmallLimits();
     using load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
     try {
       await playDrawn(search, { draw, random, load, player });
@@ -76,17 +76,20 @@ type DrawnChain = Readonly<{ draw: ChainDraw; random: Random; load: ChainLoad; p
 async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, random, load, player }: DrawnChain): Promise<void> {
   const { testbed, options, signal } = rig;
   const { chain } = player;
+  // Such a chain is there to fill its blocks, and is short if the load has used up its share.
+  const isSmall = chain.ledger.hasSmallBlocks;
   const latest: Pick<ChainView, "latestTx" | "latestQuery"> = { latestTx: undefined, latestQuery: undefined };
+  const tookMicros: ChainView["tookMicros"] = (node, method) => (shares.isTimed ? testbed.tookMicros(node, method) : undefined);
   let bytes = 0;
   for (let count = 1, isLast = false; !isLast; count++) {
     // The Cosmos SDK answers no query before its first block.
-    const { clients, each } = draw.drawClients(count > 1 && shares.allows("load") ? options.setup.load.clients : 0);
+    const { clients, each } = draw.drawClients(count > 1 && (isSmall || shares.allows("load")) ? options.setup.load.clients : 0);
     const txs = await shares.spend("load", () => load.take(clients, each, signal));
     const queries = testbed.queries.splice(0);
     Object.assign(latest, { latestTx: txs.at(-1) ?? latest.latestTx, latestQuery: queries.at(-1)?.query ?? latest.latestQuery });
     const mayRestart = shares.isTimed ? shares.allows("restarts") : random.chance(CHAIN_RATES.work.restartChance);
     const { mayLie, hasExtensions, clockMs } = chain;
-    const drawn = draw.drawStep({ mayLie, hasExtensions, lagMs: Date.now() - clockMs, mayRestart, ...latest });
+    const drawn = draw.drawStep({ mayLie, hasExtensions, lagMs: Date.now() - clockMs, mayRestart, tookMicros, ...latest });
     const step: HeightStep = { ...(txs.length > 0 && { txs: [...txs] }), ...drawn };
 
     const attempts = chain.attempts.length;
@@ -94,7 +97,8 @@ async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, ra
     tally.noteHeight(step, await (step.kill || step.wipe ? shares.spend("restarts", play) : play()), chain);
 
     bytes += JSON.stringify(player.steps.at(-1)).length;
-    isLast = count >= draw.heights || bytes > STEP_BYTES_MAX || isOver();
+    const isCostly = isSmall && count >= CHAIN_RATES.openingHeights[1] && !shares.allows("load");
+    isLast = count >= draw.heights || isCostly || bytes > STEP_BYTES_MAX || isOver();
     const isDue = shares.isTimed ? shares.allows("invariant") : count % CHAIN_RATES.work.invariantEvery === 0;
     if (options.setup.invariant === undefined || !(isLast || isDue)) continue;
     tally.counts.invariants += 1;

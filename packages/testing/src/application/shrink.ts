@@ -32,7 +32,7 @@ function* candidates(present: () => ChainScript, isNoticedLate: boolean): Genera
   }
   yield* ends(steps().length);
   for (const field of distinct(steps().flatMap(Object.keys))) yield withoutFields(present(), [field as keyof HeightStep]);
-  const { blockBytes: _, ...usual } = present().conditions;
+  const { smallBlocks: _, ...usual } = present().conditions;
   yield { ...present(), conditions: usual };
   yield* cuts(steps, withSteps);
   // A lie often needs an earlier height with transactions, but nothing else of it.

@@ -3,6 +3,7 @@ import { manualPage } from "@bft/basics/manual";
 import { objectOf, truthy } from "@bft/core";
 import { type AppLie, bytesOfOperation, type HeightResult, type HeightStep, type SimulatedChain } from "@bft/nodes/simulation";
 import type { ApplicationCoverage } from "../report/application-coverage.js";
+import type { Largest } from "./draw.js";
 import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.js";
 import { LieChoice } from "./lie-choice.js";
 import type { ApplicationOptions } from "./options.js";
@@ -14,8 +15,7 @@ const NO_EXTENSIONS = "the chain has no vote extensions; if your application has
 export class ChainTally {
   readonly lies: LieChoice;
   readonly counts = { chains: 0, blocks: 0, sent: 0, succeeded: 0, invariants: 0 };
-  /** The most bytes that one transaction, or what the application injects, has needed. */
-  largestBytes = 0;
+  readonly largest: Largest = { validators: 0, transaction: 0, injected: 0 };
   /** The latest reason for which a transaction has not come, or not succeeded. */
   lastRefusal: string | null = null;
   readonly doubts: string[] = [];
@@ -36,12 +36,14 @@ export class ChainTally {
   }
 
   noteHeight(step: HeightStep, result: HeightResult, chain: SimulatedChain): void {
-    const { counts } = this;
+    const { counts, largest } = this;
     const txs = step.txs ?? [];
     counts.blocks += 1;
     counts.sent += txs.length;
     counts.succeeded += result.succeeded;
-    this.largestBytes = Math.max(this.largestBytes, result.injectedBytes, ...txs.map((tx) => bytesOfOperation(tx).length));
+    largest.validators = Math.max(largest.validators, chain.ledger.validators.members.length);
+    largest.transaction = txs.reduce((most, tx) => Math.max(most, bytesOfOperation(tx).length), largest.transaction);
+    largest.injected = Math.max(largest.injected, result.injectedBytes);
     this.#hasExtensions ||= chain.hasExtensions;
     this.#hasLiar ||= chain.mayLie;
     for (const fault of result.faults) this.#faults[fault] += 1;

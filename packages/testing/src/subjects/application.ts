@@ -93,7 +93,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     const work = async (rig: ChainRig, job: number) => {
       const shares = new TimeShares(isTimed);
       for (let count = 0; count === 0 || !isOver(); count++) {
-        const outcome = await searchChain({ rig, tally, shares, isOver }, context.seedFor(job, count), job + count === 0);
+        const outcome = await searchChain({ rig, tally, shares, isOver }, context.seedFor(job, count));
         if (outcome.kind === "cut") tally.cuts.push(outcome.why);
         if (outcome.kind === "broken") await this.#examine(rig, outcome, shares, context);
       }
