@@ -150,7 +150,12 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
   // Users of a single-shot protocol expect that every attack was tried.
   const isSample = outcome === "passed" && verdict.singleShot?.isComplete === false;
-  const caveats = truthy([unjudgedIn(verdict), tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT]);
+  const isUnproven = outcome === "passed" && !hasSearched && replays.some((each) => each.outcome === "not-shown");
+  const caveats = truthy([
+    unjudgedIn(verdict),
+    isUnproven && "a saved finding has not shown, which is no proof of a fix",
+    tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT,
+  ]);
   return [
     [
       span(word, tone === "good" && caveats.length > 0 ? "warn" : tone),

@@ -10,7 +10,7 @@ import { type DecidedBlock, type FirstAnswer, Ledger } from "./ledger.js";
 import { type LieAttempt, SimulatedLiar } from "./liar.js";
 import { keyOfTx } from "./mempool.js";
 import { hasSucceeded, SimulatedNode } from "./node.js";
-import { encodeNanos, hasExtensions } from "./params.js";
+import { encodeNanos, hasExtensions, reservedBytes } from "./params.js";
 import type { HeightContext } from "./precommits.js";
 import { catchUp, initChain, startNew, wipe } from "./recovery.js";
 import { type Decision, Rounds } from "./rounds.js";
@@ -36,9 +36,10 @@ export interface ChainOptions {
   readonly allowsRepeats: boolean;
 }
 
-/** What a step has really done. */
+type ChainFault = "outage" | "kill" | "wipe" | "state-sync" | "lie" | "rounds" | "queries" | "long-gaps";
+
+/** What has come of the transactions of one height. */
 export interface HeightResult {
-  readonly faults: readonly ("outage" | "kill" | "wipe" | "state-sync" | "lie" | "rounds" | "queries" | "long-gaps")[];
   /** Of the clients' transactions, how many have succeeded in the block. */
   readonly succeeded: number;
   /** The size of the transactions that an honest application has added to the block, from honest votes. */
@@ -57,6 +58,8 @@ export class SimulatedChain {
   readonly nodes: readonly SimulatedNode[];
   /** The latest transaction of a client that the application has refused, and where. */
   lastRefusal: string | null = null;
+  /** The faults that the latest step has really caused, also if it has ended the chain. */
+  faults: readonly ChainFault[] = [];
   readonly #options: ChainOptions;
   readonly #liar: SimulatedLiar | null;
   /** The liar is the last, so that the first answer to a call is an honest node's. */
@@ -96,6 +99,10 @@ export class SimulatedChain {
   }
 
   *boot(): EngineTask {
+    const { params, validators } = this.#options.genesis;
+    const needed = reservedBytes(validators.length || this.nodes.length);
+    if (params.blockBytes >= 0n && params.blockBytes < needed)
+      throw new Error(`block.max_bytes in the genesis is too small; a block's header and commit alone take ${needed} bytes`);
     const [info = []] = yield* together(this.#inOrder, startNew);
     this.ledger.appVersion = integerAt(info, 3);
     yield* together(this.#inOrder, initChain);
@@ -104,7 +111,8 @@ export class SimulatedChain {
 
   *play(step: HeightStep): EngineTask<HeightResult> {
     const { ledger } = this;
-    const faults: HeightResult["faults"][number][] = [];
+    const faults: ChainFault[] = [];
+    this.faults = faults;
     for (const { node, query } of step.queries ?? [])
       if (this.nodes[node]) yield* this.nodes[node].call("Query", Buffer.from(query, "base64"));
     if (!ledger.isQuorum(this.nodes))
@@ -116,9 +124,7 @@ export class SimulatedChain {
 
     const wiped = nodes.find(({ id }) => id === step.wipe?.node);
     const peer = nodes.find((node) => node !== wiped && !node.isTainted);
-    const joined = wiped && peer && (yield* wipe(wiped, peer, step.wipe?.syncs === true));
-    if (joined) faults.push(joined);
-    if (joined) wiped.commit = ledger.blocks.at(-1)?.commit ?? wiped.commit;
+    if (wiped && peer) yield* wipe(wiped, peer, step.wipe?.syncs === true, (way) => faults.push(way));
 
     const txs = (step.txs ?? []).map(bytesOfOperation);
     yield* together(
@@ -135,13 +141,14 @@ export class SimulatedChain {
       evidence,
       answerBytesMax: this.#options.answerBytesMax(),
     });
-    const decision = yield* rounds.decide();
-    const sizes = yield* this.#execute(decision, at);
-    if (at.calls.hasKilled) faults.push("kill");
-    if (at.calls.hasMadeNoise) faults.push("queries");
-    if (rounds.played > 1) faults.push("rounds");
     if ((step.ms ?? 0) >= LONG_GAP_MS) faults.push("long-gaps");
-    return { faults, ...sizes };
+    try {
+      return yield* this.#execute(yield* rounds.decide(), at);
+    } finally {
+      if (at.calls.hasKilled) faults.push("kill");
+      if (at.calls.hasMadeNoise) faults.push("queries");
+      if (rounds.played > 1) faults.push("rounds");
+    }
   }
 
   *#rejoin(node: SimulatedNode): EngineTask {
@@ -196,7 +203,7 @@ export class SimulatedChain {
       });
   }
 
-  *#execute(decision: Decision, { nodes, calls }: HeightContext): EngineTask<Pick<HeightResult, "succeeded" | "injectedBytes">> {
+  *#execute(decision: Decision, { nodes, calls }: HeightContext): EngineTask<HeightResult> {
     const { ledger } = this;
     const { told, mempool, commit } = decision;
     const block: DecidedBlock = { ...decision.block, commit, first: null, appVersion: 0n };

@@ -31,14 +31,20 @@ export class Breach extends Error {
   readonly symptom: string;
   /** The nodes whose calls show it. The first is the one at which the engine has noticed it. */
   readonly nodes: readonly number[];
+  /** The height of the call, which is an earlier one if a node executes a block again. */
+  readonly height: number;
   readonly method: AbciMethod | null;
   readonly failure: AppFailure | null;
 
-  constructor(check: AppCheck, about: Pick<Breach, "symptom" | "nodes" | "method"> & { what: string; failure?: AppFailure }) {
+  constructor(
+    check: AppCheck,
+    about: Pick<Breach, "symptom" | "nodes" | "method" | "height"> & { what: string; failure?: AppFailure },
+  ) {
     super(about.what);
     this.check = check;
     this.symptom = about.symptom;
     this.nodes = about.nodes;
+    this.height = about.height;
     this.method = about.method;
     this.failure = about.failure ?? null;
   }

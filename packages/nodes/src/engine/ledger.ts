@@ -1,6 +1,8 @@
+import { counted } from "@bft/basics/format";
 import { FLAGS } from "../abci/messages.js";
 import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
 import type { ExtendedCommit } from "../interface.js";
+import { excerptOf } from "../lies/difference.js";
 import { ChainEnd, InvalidValue } from "./checks.js";
 import { encodeInitChain, type Genesis, NANOS_PER_MS } from "./genesis.js";
 import { type ConsensusParams, encodeNanos, requireValidChange, reservedBytes, roomInBlock, withParams } from "./params.js";
@@ -42,6 +44,34 @@ export function outcomeOfStart(answer: readonly Field[]): BlockOutcome {
 
 export function differenceOf(one: BlockOutcome, other: BlockOutcome): keyof BlockOutcome | null {
   return (Object.keys(one) as (keyof BlockOutcome)[]).find((part) => !one[part].equals(other[part])) ?? null;
+}
+
+const RESULT_FIELDS = [
+  [1, "code"],
+  [2, "data"],
+  [5, "gas_wanted"],
+  [6, "gas_used"],
+] as const;
+
+/** The first place in which one part of two outcomes differs, as each of them has it. */
+export function differenceTexts(part: keyof BlockOutcome, one: Buffer, other: Buffer): readonly [string, string] {
+  const excerpts = (a: Buffer, b: Buffer) => {
+    const at = a.findIndex((byte, index) => byte !== b[index]);
+    return [excerptOf(a, at), excerptOf(b, at)] as const;
+  };
+  if (part !== "results") return excerpts(one, other);
+  const [ours, theirs] = [listAt(fieldsOf(one), 1).map(fieldsOf), listAt(fieldsOf(other), 1).map(fieldsOf)];
+  if (ours.length !== theirs.length) return [counted(ours.length, "result"), `${theirs.length}`];
+  for (const [index, result] of ours.entries())
+    for (const [field, name] of RESULT_FIELDS) {
+      const wanted = theirs[index] ?? [];
+      const [got, right] =
+        name === "data"
+          ? excerpts(bytesAt(result, field), bytesAt(wanted, field))
+          : [`${integerAt(result, field)}`, `${integerAt(wanted, field)}`];
+      if (got !== right) return [`${name} ${got} for transaction ${index + 1}`, right];
+    }
+  return excerpts(one, other);
 }
 
 /** What a proposer knows of its block before it has the transactions. */

@@ -3,10 +3,17 @@ import { counted } from "@bft/basics/format";
 import type { AbciMethod } from "../abci/messages.js";
 import { encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
 import type { ExtendedCommit } from "../interface.js";
-import { excerptOf } from "../lies/difference.js";
 import { type AppCheck, Breach, ChainEnd } from "./checks.js";
 import type { ValidatorKey } from "./genesis.js";
-import { type BlockOutcome, type DecidedBlock, differenceOf, type FirstAnswer, type Ledger, outcomeOf } from "./ledger.js";
+import {
+  type BlockOutcome,
+  type DecidedBlock,
+  differenceOf,
+  differenceTexts,
+  type FirstAnswer,
+  type Ledger,
+  outcomeOf,
+} from "./ledger.js";
 import { Mempool } from "./mempool.js";
 import { roomInBlock } from "./params.js";
 import { type AppEffect, type AppFailure, type EngineTask, perform } from "./task.js";
@@ -50,11 +57,11 @@ export class SimulatedNode {
 
   /** @param deed what the application has done, as in "has returned no results" */
   breach(check: AppCheck, method: AbciMethod | null, deed: string, more: BreachDetails = {}): Error {
-    const { details, other, failure } = more;
+    const { details, other, failure, height = this.ledger.height } = more;
     if (this.isTainted || other?.isTainted) return new ChainEnd("the liar's own application has failed after a false commit");
-    const what = `at height ${more.height ?? this.ledger.height}, the application of replica ${this.id} ${deed}${details ? `: ${details}` : ""}`;
+    const what = `at height ${height}, the application of replica ${this.id} ${deed}${details ? `: ${details}` : ""}`;
     const nodes = other === undefined || other.id === this.id ? [this.id] : [this.id, other.id];
-    return new Breach(check, { symptom: `the application ${deed}`, what, nodes, method, ...(failure && { failure }) });
+    return new Breach(check, { symptom: `the application ${deed}`, what, nodes, method, height, ...(failure && { failure }) });
   }
 
   *perform(effect: AppEffect, height = this.ledger.height): EngineTask<Buffer> {
@@ -133,9 +140,8 @@ export class SimulatedNode {
     const part = differenceOf(first.outcome, outcome);
     if (part === null) return;
     const whose = first.node === this.id ? "it had returned before" : `replica ${first.node} has`;
-    const [got, wanted] = [outcome[part], first.outcome[part]];
-    const at = got.findIndex((byte, index) => byte !== wanted[index]);
-    const details = `${excerptOf(got, at)}, but ${whose} ${excerptOf(wanted, at)}`;
+    const [got, wanted] = differenceTexts(part, outcome[part], first.outcome[part]);
+    const details = `${got}, but ${whose} ${wanted}`;
     const other = { id: first.node, isTainted: false };
     throw this.breach("wrong-hash", method, `has returned ${part === "app hash" ? "another" : "other"} ${part} from ${method}`, {
       details,

@@ -84,11 +84,17 @@ export function* catchUp(node: SimulatedNode): EngineTask {
   for (const block of node.ledger.blocksAfter(node.height)) yield* node.execute(block);
 }
 
-/** Lets a node lose its data and join again. Returns how it has joined, or null if its peer allows neither way. */
-export function* wipe(node: SimulatedNode, peer: SimulatedNode, syncs: boolean): EngineTask<"wipe" | "state-sync" | null> {
+/** Lets a node lose its data and join again, unless its peer allows neither way. */
+export function* wipe(
+  node: SimulatedNode,
+  peer: SimulatedNode,
+  syncs: boolean,
+  onWipe: (way: "wipe" | "state-sync") => void,
+): EngineTask {
   const hasAllBlocks = peer.base <= node.ledger.genesis.initialHeight;
   const snapshot = syncs || !hasAllBlocks ? yield* fetchSnapshot(peer) : null;
-  if (snapshot === null && !hasAllBlocks) return null;
+  if (snapshot === null && !hasAllBlocks) return;
+  onWipe(snapshot === null ? "wipe" : "state-sync");
   if (snapshot === null) {
     yield* startNew(node);
     yield* initChain(node);
@@ -98,7 +104,7 @@ export function* wipe(node: SimulatedNode, peer: SimulatedNode, syncs: boolean):
     yield* restore(node, snapshot, peer);
   }
   yield* catchUp(node);
-  return snapshot === null ? "wipe" : "state-sync";
+  node.commit = node.ledger.blocks.at(-1)?.commit ?? node.commit;
 }
 
 type Snapshot = Readonly<{ message: Buffer; block: DecidedBlock; chunks: readonly Buffer[] }>;

@@ -1,7 +1,9 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
+import { encodeMessage } from "../../src/abci/protobuf.js";
 import { APP_CHECKS, type AppCheck, Breach, ChainEnd } from "../../src/engine/checks.js";
 import { diagnose, HASH_CAUSES, type HashCause } from "../../src/engine/diagnosis.js";
+import { differenceTexts } from "../../src/engine/ledger.js";
 import type { HeightStep } from "../../src/engine/steps.js";
 import { APP_LIES } from "../../src/lies/catalogue.js";
 import { LIAR, lie, QUERY, ToyChain } from "./in-process.js";
@@ -80,6 +82,19 @@ describe("the checks of an application", () => {
   it("doesn't blame the application if bft's own small blocks have no room for its validators", () => {
     const conditions = { startMs: 1e12, smallBlocks: { validators: 3, room: 800 } };
     expect(() => new ToyChain({ conditions })).to.throw(ChainEnd, "more validators");
+  });
+
+  it("names the transaction and the field in which results differ", () => {
+    const results = (gas: number) => encodeMessage({ 1: [encodeMessage({ 2: "ok" }), encodeMessage({ 2: "ok", 6: gas })] });
+    expect(differenceTexts("results", results(20), results(10))).to.deep.equal(["gas_used 20 for transaction 2", "10"]);
+  });
+
+  it("blames a genesis whose blocks are too small, and not the application", () => {
+    const { genesis } = new ToyChain().chain.ledger;
+    const tiny = { ...genesis, params: { ...genesis.params, blockBytes: 4_000n } };
+    expect(() => new ToyChain({ genesis: tiny }))
+      .to.throw("in the genesis is too small")
+      .and.not.be.instanceOf(Breach);
   });
 
   it("lets the user allow repeated transactions", () => {

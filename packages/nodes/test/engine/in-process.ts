@@ -28,7 +28,7 @@ export class ToyChain {
   }
 
   play(...steps: readonly HeightStep[]) {
-    return steps.map((step) => this.run(this.chain.play(step)));
+    return steps.map((step) => ({ ...this.run(this.chain.play(step)), faults: this.chain.faults }));
   }
 
   /** The node's calls at this height, with `start` for a new process. */

@@ -43,8 +43,8 @@ export interface ChainChoices {
   readonly faults: readonly SimulatedFault[];
   readonly stakes: readonly number[];
   readonly lies: LieChoice;
-  /** How many chains the test has begun before. */
-  readonly index: number;
+  readonly isOpening: boolean;
+  readonly hasTriedLimits: boolean;
   readonly nowMs: number;
   /** What the earlier chains have needed. Null if the limits must stay. */
   readonly largest: Largest | null;
@@ -72,16 +72,13 @@ export class ChainDraw {
   readonly #faults: readonly SimulatedFault[];
   readonly #crowd: (typeof RATES.crowds)[keyof typeof RATES.crowds];
   readonly #ids: readonly number[];
-  readonly #isOpening: boolean;
   #count = 0;
   #planned: LieWish | undefined;
   #absent: number | undefined;
 
   constructor(random: Random, choices: ChainChoices) {
-    const { faults, stakes, index, nowMs, largest } = choices;
-    const isOpening = index === 0;
-    const triesLimits = index === 1 && faults.includes("small-limits") && largest !== null;
-    this.#isOpening = isOpening;
+    const { faults, stakes, isOpening, hasTriedLimits, nowMs, largest } = choices;
+    const triesLimits = !hasTriedLimits && faults.includes("small-limits") && largest !== null;
     this.#random = random;
     this.#choices = choices;
     this.#ids = range(stakes.length);
@@ -105,7 +102,7 @@ export class ChainDraw {
   /** Which clients send before the next step, and how many transactions each. */
   drawClients(clients: number): Readonly<{ clients: readonly number[]; each: number }> {
     const random = this.#random;
-    const isFirst = this.#isOpening && this.#count <= OPENING_BEGINS;
+    const isFirst = this.#choices.isOpening && this.#count <= OPENING_BEGINS;
     const count = Math.min(clients, isFirst ? 2 : random.pick(this.#crowd.clients));
     return { clients: random.sample(range(clients), count), each: random.pick(this.#crowd.each) };
   }
@@ -132,7 +129,7 @@ export class ChainDraw {
     if (has("wipe")) {
       const ways = FAULT_OF.wipe.filter((fault) => this.#faults.includes(fault));
       // Early in the first chain, there is seldom a snapshot.
-      const way = this.#isOpening ? ways.at(2 * this.#count < this.heights ? 0 : -1) : random.pick(ways);
+      const way = this.#choices.isOpening ? ways.at(2 * this.#count < this.heights ? 0 : -1) : random.pick(ways);
       step.wipe = {
         node: random.pick(this.#ids.filter((id) => id !== step.absent || this.#ids.length === 1)),
         ...(way === "state-sync" && { syncs: true }),
@@ -144,13 +141,17 @@ export class ChainDraw {
 
   #has(behaviour: Behaviour, { mayRestart }: ChainView): boolean {
     if (!FAULT_OF[behaviour].some((fault) => this.#faults.includes(fault))) return false;
-    const isOpening = this.#isOpening;
+    const { isOpening } = this.#choices;
     if (isOpening && OPENING[this.#count - OPENING_BEGINS] === behaviour) return true;
     if (behaviour === "evidence")
       return this.#count > RATES.evidence.after * this.heights && this.#random.chance(isOpening ? 1 : RATES.evidence.chance);
     // The more blocks a node replays, or a snapshot has, the more a wipe shows.
-    if (behaviour === "wipe" && this.#count === this.heights - 1) return true;
+    // The latest snapshot can't be verified for two heights, so the first chain tries twice.
+    const left = this.heights - this.#count;
+    if (behaviour === "wipe" && (left === 1 || (isOpening && left === 3))) return true;
     if ((behaviour === "kill" || behaviour === "wipe") && !mayRestart) return false;
+    // The first block has no votes to inject, and no transactions.
+    if (behaviour === "proposal" && this.#count === 1 && !this.#random.chance(RATES.lieInFirstBlock)) return false;
     if (isOpening && (behaviour === "proposal" || behaviour === "extension")) return this.#count > 1;
     return this.#random.chance(RATES.chances[behaviour]);
   }

@@ -16,6 +16,8 @@ export interface ChainFinding extends TestFinding {
   readonly diagnosis: Diagnosis | null;
   /** The number of heights before shrinking. */
   readonly firstHeights: number;
+  /** Set if the time for shrinking has run out. */
+  readonly mightBeSmaller?: boolean;
   /** Whether the same steps don't always fail, so that a replay without a failure proves nothing. */
   readonly varies: boolean;
 }
@@ -82,6 +84,12 @@ export async function identify(rig: ChainRig, first: BrokenChain): Promise<Chain
   return chainFinding(run, { needs, firstHeights });
 }
 
+/** Whether the failure can depend on the moment of a kill within a call. */
+export function mightNeedTiming({ breach, script: { steps } }: BrokenChain, needs: readonly string[]): boolean {
+  const isAfterRestart = needs.includes("a restart") || ["recovery", "crash"].includes(breach.check);
+  return isAfterRestart && steps.some(({ kill }) => kill?.micros !== undefined);
+}
+
 export function chainFinding(
   run: BrokenChain,
   known: Pick<ChainFinding, "needs" | "firstHeights"> & Partial<Pick<ChainFinding, "diagnosis" | "varies">>,
@@ -91,7 +99,6 @@ export function chainFinding(
   const signature = { checker: check, symptom: symptomOfChain(run), needs };
   const error = run.crash?.error ?? (failure?.kind === "error" ? failure.text : null);
   const title = check === "wrong-hash" ? signature.symptom : error === null ? words : `${words}: ${oneLine(error)}`;
-  const isTimed = run.script.steps.some(({ kill }) => kill?.micros !== undefined);
-  const varies = known.varies === true || needs.includes("non-determinism") || isTimed;
+  const varies = known.varies === true || needs.includes("non-determinism") || mightNeedTiming(run, needs);
   return { ...signature, id: idOf(signature, check), title, what, format: "chain", run, diagnosis, firstHeights, varies };
 }

@@ -29,7 +29,7 @@ export const CHAIN_RATES = {
   crowdOfChain: ["quiet", "usual", "usual", "crowded"],
   smallLimits: 0.25,
   /** A small block holds what the application injects, with a margin, and so many of the largest transactions. */
-  roomInSmallBlock: { ofInjected: 1.5, transactions: [1, 2, 4], bytes: 16 },
+  roomInSmallBlock: { ofInjected: 1.25, transactions: [1, 2, 4], bytes: 16 },
   /** The other chains follow the wall clock. This one begins so long ago that its gaps never lead into the future. */
   pastChain: 0.5,
   pastMs: 800 * DAY,
@@ -50,6 +50,7 @@ export const CHAIN_RATES = {
     wipe: 0.01,
   },
   /** The chances of details, given their behaviour. */
+  lieInFirstBlock: 0.3,
   spared: 0.15,
   locks: 0.3,
   votesNil: 0.5,

@@ -39,7 +39,10 @@ export function chainReport(finding: ChainFinding): CounterexampleLines {
     ...rows("chain", stepTexts(finding)),
     ...rows("lies", lieTexts(finding)),
     ...callGroups(finding).flatMap(({ node, texts }) => rows(`replica ${node}`, texts)),
-    ...rows("shrunk", [length < firstHeights && `from ${counted(firstHeights, "height")} to ${length}`]),
+    ...rows("shrunk", [
+      length < firstHeights && `from ${counted(firstHeights, "height")} to ${length}`,
+      finding.mightBeSmaller && "the time for shrinking has run out, so fewer steps might be enough",
+    ]),
     ...rows("varies", [varies && "a replay can need several runs"]),
   ];
   const headline = printableLines(breach.message)
@@ -48,16 +51,16 @@ export function chainReport(finding: ChainFinding): CounterexampleLines {
   return [...headline, ...lines.map((text) => [{ text, tone: "plain" }])];
 }
 
-function stepTexts({ run: { script, chain } }: ChainFinding): readonly string[] {
-  const texts = script.steps.flatMap((step, index) => {
-    const text = stepText(step, script.conditions.liar);
-    return text === "" ? [] : `height ${chain.ledger.genesis.initialHeight + index}: ${text}`;
-  });
-  const hidden = texts.length - SHOWN.steps;
+/** The last heights, and the one whose block a node has got wrong when it executed it again. */
+function stepTexts({ run: { script, chain, breach } }: ChainFinding): readonly string[] {
+  const all = script.steps
+    .map((step, index) => ({ height: chain.ledger.genesis.initialHeight + index, text: stepText(step, script.conditions.liar) }))
+    .filter(({ text }) => text !== "");
+  const shown = all.filter(({ height }, index) => height === breach.height || index >= all.length - SHOWN.steps);
   return truthy([
     script.conditions.smallBlocks && `bft has set block.max_bytes to ${chain.ledger.genesis.params.blockBytes}`,
-    hidden > 0 && `(${counted(hidden, "earlier height")} with steps)`,
-    ...texts.slice(-SHOWN.steps),
+    shown.length < all.length && `(${counted(all.length - shown.length, "other height")} with steps)`,
+    ...shown.map(({ height, text }) => `height ${height}: ${text}`),
   ]);
 }
 
@@ -107,11 +110,13 @@ function callGroups({
     ["CheckTx", "Query", "VerifyVoteExtension", "ExtendVote"].includes(effect.method) &&
     effect.method !== breach.method;
   const textsOf = (log: readonly LoggedEffect[], count: number) =>
-    log.slice(-count).map((entry) => `${entry.height}: ${callText(entry, chain)}`);
+    log.slice(-count).map((entry) => (entry.effect.kind === "start" ? "" : `${entry.height}: `) + callText(entry, chain));
   if (diagnosis !== null && !diagnosis.causes.includes("non-determinism"))
     return [{ node: diagnosis.node, texts: textsOf(diagnosis.history, SHOWN.calls) }];
   return breach.nodes.map((node, index) => {
-    const log = (chain.nodes[node]?.log ?? []).filter((entry, at, all) => !isRoutine(entry, all[at + 1]));
+    const log = (chain.nodes[node]?.log ?? []).filter(
+      (entry, at, all) => !isRoutine(entry, all[at + 1]) && (index === 0 || entry.height <= breach.height),
+    );
     return { node, texts: textsOf(log, index === 0 ? SHOWN.calls - 2 * breach.nodes.length : 2) };
   });
 }

@@ -89,7 +89,7 @@ export class ChainPlayer {
     if (line.verdict !== "violated" || testbed.unknownMethods.size > 0) return void this.doubts.push(whyUnknown(testbed) ?? why);
     const what = `at height ${node.height}, the invariant is violated ${testbed.withoutFolder(why)}`;
     const symptom = `the invariant fails: ${oneLine(why.replace(/^at replica \d+: |\n.*/gs, ""))}`;
-    throw new Breach("invariant", { what, symptom, nodes: [node.id], method: null });
+    throw new Breach("invariant", { what, symptom, nodes: [node.id], method: null, height: node.height });
   }
 }
 

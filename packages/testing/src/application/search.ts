@@ -54,7 +54,8 @@ export function searchChain(search: ChainSearch, seed: number): Promise<ChainOut
     faults: rig.options.faults,
     stakes: layout.replicas.map(({ id }) => stakeOfOne(rig.options.setup.size, id)),
     lies: tally.lies,
-    index: tally.counts.chains,
+    isOpening: tally.counts.chains === 0,
+    hasTriedLimits: tally.hasTriedLimits,
     nowMs: Date.now(),
     largest: hasOwnLimits || tally.counts.succeeded === 0 ? null : tally.largest,
   });
@@ -93,7 +94,7 @@ async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, ra
     const step: HeightStep = { ...(txs.length > 0 && { txs: [...txs] }), ...drawn };
 
     const attempts = chain.attempts.length;
-    const play = () => player.play(step, queries).finally(() => tally.noteAttempts(chain.attempts.slice(attempts)));
+    const play = () => player.play(step, queries).finally(() => tally.noteFaults(chain.faults, chain.attempts.slice(attempts)));
     tally.noteHeight(step, await (step.kill || step.wipe ? shares.spend("restarts", play) : play()), chain);
 
     bytes += JSON.stringify(player.steps.at(-1)).length;

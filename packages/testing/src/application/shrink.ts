@@ -1,6 +1,6 @@
 import { distinct, range } from "@bft/core";
 import type { HeightStep } from "@bft/nodes/simulation";
-import { type ChainFinding, chainFinding, endAlike, identify, withoutFields } from "./finding.js";
+import { type ChainFinding, chainFinding, endAlike, identify, mightNeedTiming, withoutFields } from "./finding.js";
 import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.js";
 
 /** A run that fails only by luck gets so many chances, and its shrunk form must then fail so often in a row. */
@@ -31,6 +31,11 @@ function* candidates(present: () => ChainScript, isNoticedLate: boolean): Genera
     if (steps().length > middle) holds = middle;
   }
   yield* ends(steps().length);
+  // Few bugs need more than one kind of fault, so whole kinds go first.
+  yield withoutFields(present(), ["proposal", "extension", "evidence"]);
+  yield withoutFields(present(), ["lost", "late", "votesNil", "lacksVotes", "unheard", "absent"]);
+  yield withoutFields(present(), ["noise", "queries"]);
+  yield withoutFields(present(), ["kill", "wipe"]);
   for (const field of distinct(steps().flatMap(Object.keys))) yield withoutFields(present(), [field as keyof HeightStep]);
   const { smallBlocks: _, ...usual } = present().conditions;
   yield { ...present(), conditions: usual };
@@ -69,6 +74,15 @@ function* cuts<Item>(
 
 /** Returns a simpler finding with the same id, or the same one. */
 export async function shrinkChain(rig: ChainRig, finding: ChainFinding, hasTime: () => boolean): Promise<ChainFinding> {
+  let mightBeSmaller = false;
+  const shrunk = await shrunkWhile(rig, finding, () => {
+    mightBeSmaller = !hasTime();
+    return !mightBeSmaller;
+  });
+  return { ...shrunk, mightBeSmaller };
+}
+
+async function shrunkWhile(rig: ChainRig, finding: ChainFinding, hasTime: () => boolean): Promise<ChainFinding> {
   const { testbed } = rig;
   const { check, nodes } = finding.run.breach;
   const isLuck = finding.needs.includes("non-determinism") || finding.needs.includes("luck");
@@ -80,10 +94,9 @@ export async function shrinkChain(rig: ChainRig, finding: ChainFinding, hasTime:
     return chances === 0 ? null : ((await failure(script)) ?? firstFailure(script, chances - 1));
   }
   /** Whether a later replay will probably show it too. */
-  async function isReliable(script: ChainScript): Promise<boolean> {
-    const isTimed = script.steps.some(({ kill }) => kill?.micros !== undefined);
-    for (const _ of range(isLuck || (isTimed && finding.needs.includes("a restart")) ? LUCK.confirmations - 1 : 0))
-      if ((await failure(script)) === null) return false;
+  async function isReliable(run: BrokenChain): Promise<boolean> {
+    for (const _ of range(isLuck || mightNeedTiming(run, finding.needs) ? LUCK.confirmations - 1 : 0))
+      if ((await failure(run.script)) === null) return false;
     return true;
   }
 
@@ -101,7 +114,7 @@ export async function shrinkChain(rig: ChainRig, finding: ChainFinding, hasTime:
       if (tried.has(key) || checked.length > best.script.steps.length) continue;
       tried.add(key);
       const run = await firstFailure({ ...candidate, steps: JSON.parse(JSON.stringify(checked)) }, isLuck ? LUCK.chances : 1);
-      if (run !== null && (await isReliable(run.script))) best = run;
+      if (run !== null && (await isReliable(run))) best = run;
     }
   } finally {
     testbed.withinMs = withinMs;

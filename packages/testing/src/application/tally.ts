@@ -46,17 +46,22 @@ export class ChainTally {
     largest.injected = Math.max(largest.injected, result.injectedBytes);
     this.#hasExtensions ||= chain.hasExtensions;
     this.#hasLiar ||= chain.mayLie;
-    for (const fault of result.faults) this.#faults[fault] += 1;
-    if (step.wipe?.syncs && !result.faults.includes("state-sync"))
+    if (step.wipe?.syncs && !chain.faults.includes("state-sync"))
       this.whyNot.set("state-sync", "the application has listed no snapshot of an earlier height");
-    if (step.wipe && !step.wipe.syncs && !result.faults.includes("wipe")) this.whyNot.set("wipe", "no other node had all blocks");
-    if (step.absent !== undefined && !result.faults.includes("outage"))
+    if (step.wipe && !step.wipe.syncs && !chain.faults.includes("wipe")) this.whyNot.set("wipe", "no other node had all blocks");
+    if (step.absent !== undefined && !chain.faults.includes("outage"))
       this.whyNot.set("outage", "the other validators are no quorum");
   }
 
-  noteAttempts(attempts: SimulatedChain["attempts"]): void {
+  /** For each step, also for one that has ended its chain. */
+  noteFaults(faults: SimulatedChain["faults"], attempts: SimulatedChain["attempts"]): void {
+    for (const fault of faults) this.#faults[fault] += 1;
     for (const attempt of attempts) this.lies.note(attempt);
     this.#faults["app-lie"] += attempts.filter(({ told }) => told !== null).length;
+  }
+
+  get hasTriedLimits(): boolean {
+    return this.#faults["small-limits"] > 0;
   }
 
   noteSmallLimits(): void {
@@ -83,13 +88,14 @@ export class ChainTally {
 
   get coverage(): ApplicationCoverage {
     const { faults: allowed, requested, replayFlags } = this.#options;
-    const lies = this.lies.counts;
+    const { counts: lies, reasons } = this.lies;
+    const hasPlayed = this.counts.blocks > 0;
     const leftOut = SIMULATED_FAULTS.filter((fault) => !allowed.includes(fault));
     const whyNot = {
-      ...this.lies.reasons,
-      ...(!this.#hasExtensions && objectOf(this.lies.needingExtensions, () => NO_EXTENSIONS)),
+      ...objectOf(Object.keys(reasons), (name) => `at its last turn, ${reasons[name]}`),
+      ...(hasPlayed && !this.#hasExtensions && objectOf(this.lies.needingExtensions, () => NO_EXTENSIONS)),
       ...Object.fromEntries(this.whyNot),
-      ...(!this.#hasLiar && objectOf(["app-lie", "lie", ...Object.keys(lies)], () => NO_LIAR)),
+      ...(hasPlayed && !this.#hasLiar && objectOf(["app-lie", "lie", ...Object.keys(lies)], () => NO_LIAR)),
       ...objectOf(leftOut, () => "left out by your flags"),
     };
     const [ofLie] = Object.keys(lies).flatMap((name) => (whyNot as Record<string, string>)[name] ?? []);

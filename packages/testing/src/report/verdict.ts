@@ -95,7 +95,7 @@ export function verdictOf(
     ...replays.map(
       ({ file, wasStall }) => wasStall === true && `the stall in ${file} might still be there, because its replay is unconfirmed`,
     ),
-    hasOnlyReplayed && whyReplaysAreTooFew(replays),
+    hasOnlyReplayed && !(isInterrupted && replays.length === 0) && whyReplaysAreTooFew(replays),
     tooShort === null && !hasNewFinding && hasNeverExecuted(unusedCode) && NOTHING_EXECUTED,
     isStrict && tooShort !== null && TOO_SHORT,
   ]);
