@@ -15,7 +15,19 @@ describe("bft test --app", function () {
   let lab: Lab;
 
   async function test(app: string, ...flags: string[]): Promise<VerdictJson & { code: number | null }> {
-    const { code, stdout, stderr } = await lab.run("test", "--app", app, "--folder", "f", "--seed", "1", "--json", ...flags);
+    const { code, stdout, stderr } = await lab.run(
+      "test",
+      "--app",
+      app,
+      "--stakes",
+      "10,10,10,10",
+      "--folder",
+      "f",
+      "--seed",
+      "1",
+      "--json",
+      ...flags,
+    );
     expect(stdout, stderr).to.contain('"outcome"');
     return { ...JSON.parse(stdout), code };
   }
@@ -33,6 +45,9 @@ describe("bft test --app", function () {
     expect([code, obstacles]).to.deep.equal([0, []]);
     const never = Object.entries(application?.faults ?? {}).filter(([, count]) => count === 0);
     expect(never).to.deep.equal([]);
+    expect(
+      Object.entries(application?.lies ?? {}).flatMap(([name, fates]) => (Object.keys(fates).length > 0 ? [] : name)),
+    ).to.deep.equal([]);
     expect(application?.lies["tx-omit"]).to.have.property("refused");
     expect(application?.invariants).to.be.above(0);
   });

@@ -139,6 +139,13 @@ export class ChainDraw {
     return step;
   }
 
+  /**
+   * A block can be decided before the liar has had its turn. The deck has dealt that lie, so it gets the next height.
+   */
+  postpone(proposal: LieWish): void {
+    this.#planned ??= proposal;
+  }
+
   #has(behaviour: Behaviour, { mayRestart }: ChainView): boolean {
     if (!FAULT_OF[behaviour].some((fault) => this.#faults.includes(fault))) return false;
     const { isOpening } = this.#choices;

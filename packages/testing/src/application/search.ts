@@ -96,6 +96,7 @@ async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, ra
     const attempts = chain.attempts.length;
     const play = () => player.play(step, queries).finally(() => tally.noteFaults(chain.faults, chain.attempts.slice(attempts)));
     tally.noteHeight(step, await (step.kill || step.wipe ? shares.spend("restarts", play) : play()), chain);
+    if (step.proposal && !chain.attempts.slice(attempts).some(({ wish }) => wish === step.proposal)) draw.postpone(step.proposal);
 
     bytes += JSON.stringify(player.steps.at(-1)).length;
     const isCostly = isSmall && count >= CHAIN_RATES.openingHeights[1] && !shares.allows("load");
