@@ -159,13 +159,20 @@ describe("bft grade", () => {
       /^class\/dan,0,0,+"class\/dan has no file named replica, such as replica.py, but pbft.sh;/,
       /^class\/eve,0,0,+class\/eve has several programs/,
       /^class\/fay,0,0,+"class\/fay has no file/,
-      /^class\/gus,0,0,+"?class\/gus cannot be read/,
     ];
     expect(first).to.have.length(expected.length);
     for (const [index, row] of expected.entries()) expect(first[index]).to.match(row);
+    const mistyped = await lab.run("grade", "class/gus", "class/ann/gus.sh", ...FIRST_TEST, "--csv", "class.csv");
+    expect(mistyped.code).to.equal(1);
+    expect(mistyped.stderr).to.include("class/gus does not exist");
+    expect(mistyped.stdout).to.include("class/gus cannot be read").and.not.include("ENOENT");
+    await lab.run("grade", "class/dan", "--stage", "8", "--csv", "class.csv");
     const second = await rows("class/dan/pbft.sh");
     expect(second[3]).to.match(/^class\/dan\/pbft.sh,4,4,+$/);
     expect(second.toSpliced(3, 1)).to.deep.equal(first.toSpliced(3, 1));
+    expect(await rows("./class/ann/", "class/dan")).to.deep.equal(second);
+    write("class/dan/replica.sh", good);
+    expect(await rows("class/dan")).to.deep.equal(second.with(3, second[3]?.replace("/pbft.sh", "") ?? ""));
     // The command of --run stays in the current folder.
     expect((await lab.run("grade", "--run", ". ./class/ann/rules.sh;", ...FIRST_TEST)).code).to.equal(0);
   });
@@ -188,6 +195,8 @@ describe("bft grade", () => {
     const grading = lab.spawn("grade", "before.sh", "kills.sh", "after.sh", ...FIRST_TEST, "--csv", "cut.csv");
     await once(grading, "exit");
     expect(read("cut.csv").match(/^\w+\.sh,\w+/gm)).to.deep.equal(["before.sh,4", "kills.sh,unfinished", "after.sh,unfinished"]);
+    await once(lab.spawn("grade", "kills.sh", "before.sh", ...FIRST_TEST, "--csv", "cut.csv"), "exit");
+    expect(read("cut.csv")).to.match(/^before\.sh,unfinished \(was 4\),4,+$/m);
   });
 
   it("tells a student on Gradescope why nothing ran, and how to repeat a failure at home", async () => {

@@ -15,6 +15,7 @@ import { reportToClassroom } from "../grade/reports.js";
 import { courseRules, courseRuleText } from "../grade/rules.js";
 import { runGrade } from "../grade/run.js";
 import { submissionsOf } from "../grade/submissions.js";
+import { programsIn } from "../grade/table.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 
@@ -80,7 +81,7 @@ export default command({
     if (test !== null && test > tests.length) throw misuse(`stage ${stage} has only ${tests.length} tests`);
     const worlds = test === null ? 0 : (tests[test - 1]?.worlds.length ?? 0);
     if (world !== null && world > worlds) throw misuse(`this test has only ${worlds} worlds`);
-    const submissions = submissionsOf(argv, flags.run);
+    const submissions = submissionsOf(argv, flags.run, flags.csv === undefined ? [] : programsIn(flags.csv));
     const isForService = flags.gradescope !== undefined || flags.classroom;
     if (submissions.length > 1 && isForService)
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");

@@ -11,7 +11,7 @@ import type { Submission } from "./submissions.js";
 
 /** `unusable` says why the program could not be graded at all. */
 export interface Grade {
-  readonly submission: Pick<Submission, "name" | "typed" | "typedAtHome" | "aliases">;
+  readonly submission: Pick<Submission, "name" | "typed" | "typedAtHome" | "aliases" | "replaces">;
   readonly choice: Choice;
   readonly unusable: string | null;
   readonly results: readonly TestResult[];

@@ -45,7 +45,14 @@ export async function runGrade(
   const toTable = csv === undefined ? null : openTable(csv);
   const waiting = withoutResult(ungraded(choice, ""), NOT_YET);
   // If the command is stopped, the table must also list those whose turn has not come.
-  toTable?.(submissions.map((submission) => ({ submission, choice, unusable: null, results: waiting, seconds: 0 })));
+  const present = submissions.filter(({ isMissing }) => !isMissing);
+  toTable?.(
+    present.map((submission) => ({ submission, choice, unusable: null, results: waiting, seconds: 0 })),
+    "waiting",
+  );
+  // A world blocks the event loop, so a handler that said this after Ctrl+C would delay the end.
+  if (csv !== undefined && present.length > 1)
+    output.hint(`if you stop this, ${csv} says "unfinished" for each program without a line below`);
   const programs = new Programs({ watchdog: bundled("watchdog.js"), forkServer: bundled("fork-server.py") });
   /** If there are several programs, each gets only a line of summary. */
   const details = submissions.length === 1 ? output : null;
@@ -56,6 +63,8 @@ export async function runGrade(
       const grade = await gradeOne(submission);
       output.object(gradeObject(grade));
       if (details === null) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
+      if (csv !== undefined && submission.isMissing)
+        output.warn(`${submission.name} does not exist, so nothing about it is written to ${csv}`);
       grades.push(grade);
     }
     return grades;
@@ -71,7 +80,7 @@ export async function runGrade(
       const grade = { submission, choice, unusable, results, seconds: (performance.now() - began) / 1_000 };
       latest = results;
       // Save after each step, because a grading service might stop bft early.
-      toTable?.([grade]);
+      if (!submission.isMissing) toTable?.([grade], "begun");
       toGradescope?.(grade);
       return grade;
     };

@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { lstatSync, statSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { bft, shellOperation, shellWord } from "@bft/basics/commands";
@@ -17,8 +17,12 @@ export interface Submission {
   readonly typed: string;
   /** The same on the student's computer, which doesn't have the absolute paths of a grading service. */
   readonly typedAtHome: string;
-  /** Other names under which an earlier grading can have listed this submission. */
+  /** Other names of the same program, under which an earlier grading can have listed it. */
   readonly aliases: readonly string[];
+  /** Names of what the same student has handed in instead. Its results don't apply to this program. */
+  readonly replaces: readonly string[];
+  /** Nothing has this name, so it is probably mistyped. */
+  readonly isMissing: boolean;
   /** An error says why there is nothing to run. */
   readonly launch: Launch | CliError;
 }
@@ -26,32 +30,63 @@ export interface Submission {
 const PROGRAM = /^replica(\.\w+)?$/i;
 const NAMES_SHOWN = 5;
 
-export function submissionsOf(names: readonly string[], command: string | undefined): readonly Submission[] {
+/** @param listed the programs that the table of `--csv` has already */
+export function submissionsOf(
+  names: readonly string[],
+  command: string | undefined,
+  listed: readonly string[],
+): readonly Submission[] {
   if (process.platform === "win32") throw misuse("bft grade needs Linux or macOS; on Windows, run it in WSL");
   if (names.length > 0 && command !== undefined) throw misuse("name a program or use --run, not both");
   if (command !== undefined) {
     const typed = `--run ${shellOperation(command)}`;
     const launch = { command: directCommand(command), cwd: process.cwd() };
-    return [{ name: command, typed, typedAtHome: typed, aliases: [], launch }];
+    return [{ name: command, typed, typedAtHome: typed, aliases: [], replaces: [], isMissing: false, launch }];
   }
   if (names.length === 0)
     throw misuse(
       `name your program, for example: ${bft`grade replica.py`}; to begin one: ${bft`grade --starter python > replica.py`}`,
     );
-  return [...new Map(names.map((name) => [path.resolve(name), name])).values()].map(submissionAt);
+  const submissions = names.map((name) => (isFolder(name) ? submissionIn(name, listed) : submissionOf(name)));
+  return [...new Map(submissions.map((each) => [path.resolve(each.name), each])).values()];
 }
 
-function submissionAt(name: string): Submission {
-  const file = isFolder(name) ? programIn(name) : name;
+/** If the teacher has named a file of this folder before, that file stays its program until it has a better one. */
+function submissionIn(folder: string, listed: readonly string[]): Submission {
+  const file = programIn(folder);
+  const inside = listed.filter((name) => isSamePath(path.dirname(name), folder) && !isFolder(name));
+  const [chosen] = inside.length === 1 ? inside : [];
+  if (file instanceof CliError && chosen !== undefined && exists(chosen)) return submissionOf(chosen);
+  const aliases = file instanceof CliError ? [] : [file];
+  return { ...submissionAt(folder, file), aliases, replaces: chosen === undefined ? [] : [chosen] };
+}
+
+function submissionOf(file: string): Submission {
+  const folder = path.dirname(file);
+  const usual = programIn(folder);
+  const isUsual = !(usual instanceof CliError) && isSamePath(usual, file);
+  return { ...submissionAt(file, file), aliases: isUsual ? [folder] : [], replaces: isUsual ? [] : [folder] };
+}
+
+function submissionAt(name: string, file: string | CliError): Omit<Submission, "aliases" | "replaces"> {
   const program = file instanceof CliError ? null : file;
   const atHome = program === null ? "." : `./${path.basename(program)}`;
   return {
     name,
     typed: shellWord(name),
     typedAtHome: shellWord(path.isAbsolute(name) ? atHome : name),
-    aliases: program === null ? [] : [program, path.dirname(program)],
+    isMissing: !exists(name),
     launch: file instanceof CliError ? file : launchOf(file),
   };
+}
+
+function isSamePath(one: string, other: string): boolean {
+  return path.resolve(one) === path.resolve(other);
+}
+
+/** Also true for a broken link, and for a path that we may not look at. */
+function exists(name: string): boolean {
+  return orNull(() => lstatSync(name, { throwIfNoEntry: false })) !== undefined;
 }
 
 function isFolder(name: string): boolean {

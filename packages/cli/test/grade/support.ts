@@ -15,6 +15,6 @@ export const FAILED: TestResult = {
 export const UNFINISHED: TestResult = { stage: 1, test: 3, title: "restarted", points: 0, maximum: 3, failed: UNTESTED };
 
 export function gradeOf(name: string, results: readonly TestResult[], choice: Partial<Choice> = {}): Grade {
-  const submission = { name, typed: name, typedAtHome: name, aliases: [] };
+  const submission = { name, typed: name, typedAtHome: name, aliases: [], replaces: [] };
   return { submission, choice: { ...ALL, ...choice }, unusable: null, results, seconds: 12.4 };
 }

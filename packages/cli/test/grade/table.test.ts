@@ -6,7 +6,7 @@ import { FAILED, gradeOf, PASSED, UNFINISHED } from "./support.js";
 
 /** The cells that are not empty, after one grading for each of these grades. */
 function rowsAfter(text: string, ...grades: readonly Grade[]): readonly Record<string, string>[] {
-  const [head = [], ...rows] = csvRows(grades.reduce((table, grade) => tableWith(table, [grade]), text)) ?? [];
+  const [head = [], ...rows] = csvRows(grades.reduce((table, grade) => tableWith(table, [grade], "begun"), text)) ?? [];
   return rows.map((row) => Object.fromEntries(row.flatMap((cell, index) => (cell === "" ? [] : [[head[index], cell]]))));
 }
 
@@ -21,9 +21,9 @@ describe("the table of a class", () => {
     "see it": "bft grade ann.py --stage 1 --test 2 --world 2 --seed 7",
   };
 
-  it("keeps the other rows and their order when a student is graded again", () => {
+  it("keeps the other rows and their order, and the row its spelling, when a student is graded again", () => {
     const rows = rowsAfter("", gradeOf("bob.py", [FAILED]), ann, gradeOf("./bob.py", [PASSED]));
-    expect(rows).to.deep.equal([{ program: "./bob.py", points: "4", "1.1": "4" }, annRow]);
+    expect(rows).to.deep.equal([{ program: "bob.py", points: "4", "1.1": "4" }, annRow]);
   });
 
   it("has no text that a spreadsheet would execute, and still finds such a row again", () => {
@@ -57,7 +57,25 @@ describe("the table of a class", () => {
 
   it("still shows the earlier points after a second grading was cut off", () => {
     const cutOff = gradeOf("ann.py", [{ ...UNFINISHED, test: 1 }]);
-    expect(rowsAfter("", ann, cutOff, cutOff)[0]).to.include({ points: "unfinished", "1.1": "unfinished (was 4)" });
+    expect(rowsAfter("", ann, cutOff, cutOff)[0]).to.include({ points: "unfinished (was 4)", "1.1": "unfinished (was 4)" });
+  });
+
+  it("changes only the total of a student whose turn has not come", () => {
+    const waiting = gradeOf(
+      "ann.py",
+      [1, 2].map((test) => ({ ...UNFINISHED, test })),
+    );
+    const table = tableWith(tableWith("", [ann], "begun"), [waiting], "waiting");
+    expect(rowsAfter(table)).to.deep.equal([{ ...annRow, points: "unfinished (was 4)" }]);
+    expect(rowsAfter(table, ann)).to.deep.equal([annRow]);
+  });
+
+  it("keeps the other stages under another name of the program, but not for another program", () => {
+    const folder = gradeOf("dan", [{ ...FAILED, stage: 8, maximum: 0 }], { stage: 8 });
+    const file = gradeOf("dan/a.py", [PASSED]);
+    const after = (names: object) => rowsAfter("", folder, { ...file, submission: { ...file.submission, ...names } });
+    expect(after({ replaces: ["dan"] })).to.deep.equal([{ program: "dan/a.py", points: "4", "1.1": "4" }]);
+    expect(after({ aliases: ["dan"] })[0]).to.include({ program: "dan", points: "4", "8.2": "failed" });
   });
 
   it("can have the columns of 0.13.0, and the line ends and the mark of a spreadsheet", () => {

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import path from "node:path";
-import { misuse, reasonOf } from "@bft/basics/cli-error";
+import { misuse, whyUnreadable } from "@bft/basics/cli-error";
 import { bft, shellOperation } from "@bft/basics/commands";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { bytesIn, REPEATABLE } from "@bft/grader";
@@ -89,6 +89,6 @@ function firstLineOf(file: string): string {
   try {
     return bytesIn(file, 0, FIRST_LINE_BYTES).toString().split("\n", 1)[0] ?? "";
   } catch (error) {
-    throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
+    throw misuse(`${file} cannot be read: ${whyUnreadable(error)}`);
   }
 }
