@@ -5,7 +5,7 @@ export { placeOfField, refuseIgnoredFields, whyIgnoredRules } from "./user-modul
 export type { Instrumented } from "./user-module/instrument.js";
 export { defaultExportOf, runnable, UserModule } from "./user-module/load.js";
 export { type Position, splitOrigin } from "./user-module/origin.js";
-export { packageTypeIn } from "./user-module/package-type.js";
+export { noFileText, packageTypeIn } from "./user-module/package-type.js";
 export { BuiltIns } from "./user-module/state/built-ins.js";
 export type { Exposed } from "./user-module/state/expose.js";
 export { Roots } from "./user-module/state/roots.js";

@@ -31,6 +31,13 @@ describe("the names in a user's module", () => {
       expect(new UserModule(file, builtModule(file)).copy()).to.include(name);
     });
 
+  it("include that of its file, which an error suggests if only the m of .mts is missing", () => {
+    const file = path.join(folder, "lesson");
+    writeFileSync(`${file}.mts`, "export default {};");
+    expect(() => builtModule(`${file}.ts`)).to.throw(`there is no file ${file}.ts; did you mean ${file}.mts?`);
+    expect(() => builtModule(`${file}.js`)).to.throw(`there is no file ${file}.js; name a module`);
+  });
+
   it("cost nothing if the bundler has changed none", () => {
     const file = moduleWith("function send() {} export default send.name;");
     expect(builtModule(file)).to.include(comparableCode(file));

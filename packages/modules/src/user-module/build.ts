@@ -6,7 +6,7 @@ import { orNull, reasonOf } from "@bft/basics/errors";
 import { objectOf } from "@bft/core";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, OutputFile, Plugin } from "esbuild";
 import { isInLibrary, type Mappings, splitOrigin, withOrigin } from "./origin.js";
-import { type PackageType, packageTypeOf } from "./package-type.js";
+import { noFileText, type PackageType, packageTypeOf } from "./package-type.js";
 
 /** A built module, with the user's own files of code. All paths are relative to the working directory. */
 export type Bundle = Readonly<{ built: string; main: string; files: readonly SourceFile[] }>;
@@ -132,7 +132,7 @@ function refuse(name: string, error: unknown): never {
   const [first] = (error as Partial<BuildFailure>).errors ?? [];
   if (first === undefined) throw error;
   if (first.location === null && first.text.startsWith("Could not resolve"))
-    throw new RangeError(`there is no file ${name}; name a module, such as ./mine.js`);
+    throw new RangeError(noFileText(name, "name a module, such as ./mine.js"));
   throw new RangeError(sentenceOf(first, name, (file) => (resolve(file) === resolve(name) ? name : file)));
 }
 

@@ -19,3 +19,10 @@ export function packageTypeOf(file: string): PackageType {
   if (/\.m[jt]s$/.test(file)) return "module";
   return /\.c[jt]s$/.test(file) ? "commonjs" : packageTypeIn(dirname(file));
 }
+
+/** In a CommonJS project, `bft new` writes mine.mts for mine.ts. Without such a file, gives the `advice`. */
+export function noFileText(file: string, advice?: string): string {
+  const other = file.replace(/\.([jt]s)$/, ".m$1");
+  const next = other !== file && existsSync(other) ? `did you mean ${other}?` : advice;
+  return `there is no file ${file}${next === undefined ? "" : `; ${next}`}`;
+}

@@ -21,6 +21,7 @@ import MagicString from "magic-string";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
 import { mightUse, refusalOf } from "../user-module/ignored.js";
 import { isInLibrary, type Mappings, Places, splitOrigin, withOrigin } from "../user-module/origin.js";
+import { noFileText } from "../user-module/package-type.js";
 import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
 import { CALL_DEPTH_MAX } from "./meter.js";
 import { ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
@@ -45,7 +46,7 @@ export async function build(path: string): Promise<BuiltService> {
   const file = resolve(path);
   const shown = shownPath(file);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile())
-    throw bad(`there is no file ${shown || path}; give the path of a service's module`);
+    throw bad(noFileText(shown || path, "give the path of a service's module"));
   const requireText = (source: string) => requireUtf8File(source, shownPath(source));
   // An operation must not show the engine's messages, but the author needs them.
   let engineError = null as string | null;
