@@ -242,5 +242,24 @@ describe("each kind of control of the built page", () => {
         await onBoard(".level-name", ".level-list a:nth-child(3)", ".add-lie", ".tell");
         await page.waitForSelector(".moves li");
       });
+
+      it("a won level is no wider than the screen", async () => {
+        await open("board=three-replicas");
+        await page.waitForSelector(".level-name");
+        for (const phase of ["pre-prepare", "commit"])
+          for (const [id, name] of [
+            [1, "Alice"],
+            [2, "Bob"],
+          ] as const) {
+            await page.waitForSelector('.cells[aria-busy="false"]');
+            await press(
+              `[aria-label="Lie to replica ${id}: ${phase} of view 0"]`,
+              `.popover ${named(name).replace("//*", ".//*")}`,
+              ".tell",
+            );
+          }
+        await page.waitForSelector(".level-name .won");
+        expect(await page.evaluate("document.documentElement.scrollWidth")).to.equal(viewport.width);
+      });
     });
 });

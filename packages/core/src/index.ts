@@ -49,7 +49,13 @@ export {
   type RecordType,
   withoutNull,
 } from "./runtime/one-file/table/table.js";
-export { type Thresholds, thresholdsOf, type VotesToDecide, votesToDecide } from "./runtime/one-file/thresholds.js";
+export {
+  type Thresholds,
+  thresholdsOf,
+  type VotesToDecide,
+  votesAsDeclared,
+  votesToDecide,
+} from "./runtime/one-file/thresholds.js";
 export { loadAsAttachment } from "./runtime/replication/active-clients.js";
 export { agreedTime } from "./runtime/replication/agreed-time.js";
 export { EMPTY_DIGEST, makeValue, noOp, readBatch, readValue, type Value } from "./runtime/replication/batch.js";

@@ -108,8 +108,8 @@ function livePage(live: Live) {
         <section class="story" aria-label="Story">
           <h1>A real cluster</h1>
           <p>
-            These are {replicas} running replicas. The picture shows their latest requests in slow motion, from what they wrote
-            down. Whatever you do here really happens to them.
+            Replicas running: {state.replicas.filter(({ up }) => up).length} of {replicas}. The picture shows their latest
+            requests in slow motion, from what they wrote down. Whatever you do here really happens to them.
           </p>
           <ul class="summary">
             {state.replicas.map(({ id, up, lie, lastExecuted }) => (

@@ -480,6 +480,10 @@ const CLAIMS: readonly Claim[] = [
       return t >= log.brokenAt && said[0] !== said[2] && isAt(said[0], said[1]) && isAt(said[2], said[3]);
     },
   ],
+  [
+    /^“(2×(.+))” is a batch with “\2” twice\.$/,
+    (log, t, [, name]) => log.until("executed", t).some(({ digest }) => log.shortNameOf(digest) === name),
+  ],
   [/^Neither can take that back\.$/, (log, t) => t >= log.brokenAt],
   [
     /^(.+) were (?:both|all) told that the seat is theirs(?:: replica (\d) has “(\w+)”, and replica (\d) has “(\w+)”)?\.$/,

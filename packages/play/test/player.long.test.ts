@@ -50,6 +50,16 @@ describe("the comparison of protocols", () => {
       const [, safe] = verdictsAt(momentOf(player.run, player.t), player.isAtRest);
       expect(ending?.isBad === true).to.equal(safe?.state === "bad");
     });
+
+  it("calls no protocol more than safe so far with two liars among four, and the fork explains its names", () => {
+    const player = playerOf();
+    player.act([{ kind: "byzantine", replicas: [0, 1], behaviour: "collude" }]);
+    player.act([book(0, "Alice")]);
+    player.finish();
+    while (player.compare(["pbft", "hotstuff", "tendermint"], 1_000));
+    expect(player.endings?.map(({ text }) => text)).to.deep.equal(["replicas disagree", "safe so far", "safe so far"]);
+    expect(captionAt(player.run, player.t, true).text).to.contain("“2×Alice” is a batch with “Alice” twice.");
+  });
 });
 
 describe("a run on the page", () => {

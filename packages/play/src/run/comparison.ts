@@ -1,4 +1,4 @@
-import { momentOf } from "./moment.js";
+import { liarsAllowed } from "./moment.js";
 import { type Setup, type TimedOrder, translated } from "./orders.js";
 import { isMisleading, Simulation } from "./simulation.js";
 
@@ -16,6 +16,10 @@ export type Comparison = Generator<undefined, readonly Ending[]>;
 /** Yields after every simulated step, so that the page stays responsive. */
 export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols: readonly string[]): Comparison {
   const endings: Ending[] = [];
+  // Count the reader's liars, because fewer of them lie in a protocol that lacks their lie.
+  const liars = new Set(
+    orders.flatMap(({ order }) => (order.kind === "byzantine" && order.behaviour !== null ? order.replicas : [])),
+  );
   for (const protocol of protocols) {
     const own = { ...setup, protocol };
     const simulation = new Simulation(own, false);
@@ -26,14 +30,14 @@ export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols:
     }
     const end = (orders.at(-1)?.at ?? 0) + AFTER_MS;
     for (; simulation.cluster.nextDue < end; simulation.step()) yield;
-    endings.push({ protocol, ...verdictOn(simulation) });
+    endings.push({ protocol, ...verdictOn(simulation, liars.size) });
   }
   return endings;
 }
 
-function verdictOn({ run, cluster, isAnswered }: Simulation) {
+function verdictOn({ run, cluster, isAnswered }: Simulation, liars: number) {
   if (run.disagreement !== null) return { text: "replicas disagree", isBad: true };
   if (cluster.judge().violations.some(isMisleading)) return { text: "a client was misled", isBad: true };
-  const agreement = momentOf(run, cluster.now).hasTooManyLiars ? "all agree so far" : "all agree";
+  const agreement = liars > liarsAllowed(run.facts) ? "safe so far" : "all agree";
   return { text: isAnswered ? agreement : `${agreement}, no answer`, isBad: false };
 }

@@ -16,14 +16,28 @@ export class Contents {
   readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
   readonly #unnamed: string[] = [];
+  readonly #meanings = new Map<string, string>();
 
   /** A key is the digest of a batch, or identifies a request or an answer. */
   define(key: string, operations: readonly string[]): void {
     // A liar can put the same request into a batch twice.
-    const counted = [...groupBy(operations, shortNameOf)].map(([name, { length }]) =>
-      length === 1 ? name : `${length}×${name}`,
-    );
+    const counted = [...groupBy(operations, shortNameOf)].map(([name, { length }]) => {
+      if (length === 1) return name;
+      const short = `${length}×${name}`;
+      this.#meanings.set(short, `“${short}” is a batch with “${name}” ${length === 2 ? "twice" : `${length} times`}.`);
+      return short;
+    });
     this.call(key, counted.join(", "), operations.some(isWrite));
+  }
+
+  /** A sentence that explains a name such as `2×Alice`. Null if the name needs none. */
+  meaningOf(name: string): string | null {
+    return (
+      name
+        .split(", ")
+        .map((part) => this.#meanings.get(part))
+        .find((meaning) => meaning !== undefined) ?? null
+    );
   }
 
   /** A key keeps its first name. Equal names share a colour, so the answer `Alice` looks like Alice's booking. */

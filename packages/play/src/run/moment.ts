@@ -41,6 +41,10 @@ export interface Moment {
   heardBy(replica: number): readonly Message[];
 }
 
+export function liarsAllowed({ toleratesLies, faults }: Facts): number {
+  return toleratesLies ? faults : 0;
+}
+
 export function momentOf(run: Run, t: number): Moment {
   const past = <Event extends { readonly at: number }>(event: Event | null) => (event !== null && event.at <= t ? event : null);
   const messages = run.messages.filter(({ sent }) => sent <= t);
@@ -83,7 +87,7 @@ export function momentOf(run: Run, t: number): Moment {
     executions: run.executions.filter(past),
     disagreement: past(run.disagreement),
     isSafe: run.misledAt > t && past(run.disagreement) === null,
-    hasTooManyLiars: liars.length > (run.facts.toleratesLies ? run.facts.faults : 0),
+    hasTooManyLiars: liars.length > liarsAllowed(run.facts),
     isCaught: (liar: number) => (run.caught.get(liar) ?? Number.POSITIVE_INFINITY) <= t,
 
     storiesOf(liar: number) {

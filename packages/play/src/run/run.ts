@@ -7,7 +7,7 @@ import {
   runsOf,
   type SlotStatus,
   type VotesToDecide,
-  votesToDecide,
+  votesAsDeclared,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Falsehood, falsehoodOf, seenTruths } from "@bft/observe/account";
@@ -19,7 +19,7 @@ export function factsOf(protocol: string, faults: number, replicas = protocolNam
   const system = quorums(replicas, faults);
   const { answers } = clientRules(system, "ordered");
   const { leaderTimeout } = explanations.timers;
-  const needed = votesToDecide(plain?.module, system);
+  const needed = votesAsDeclared(plain?.module, system);
   return { title, words, toleratesLies, replicas, faults, quorum: system.quorum, needed, answers, leaderTimeout };
 }
 
@@ -31,7 +31,7 @@ export interface Facts {
   readonly replicas: number;
   readonly faults: number;
   readonly quorum: number;
-  /** A file with `decides` can need more votes than a quorum. */
+  /** A file with `decides` can need more votes than a quorum, and a flawed one fewer. */
   readonly needed: VotesToDecide;
   /** How many matching answers a client waits for. */
   readonly answers: number;

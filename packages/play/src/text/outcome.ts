@@ -20,6 +20,8 @@ export function harmAt(now: Moment): string | null {
 /** Use this only if `harmAt` has nothing to say. */
 export function outcomeAt(now: Moment): string {
   const { run, facts } = now;
+  const areAllKnown = run.states.every(({ length }) => length > 0);
+  if (run.isRecorded && areAllKnown && now.states.every(({ up }) => !up)) return "All replicas are down.";
   if (now.open.length > 0 || (run.isRecorded && endsUndecided(now))) return whyNoAnswer(now);
   const changed = lastChange(now);
   const news = now.answered.filter(({ answer }) => answer.at > changed.at);
@@ -95,7 +97,7 @@ function despiteText({ run, t, states, isSafe, hasTooManyLiars }: Moment): strin
   // Don't claim "no harm" for a recording, because it shows only a part of what clients were told.
   if (lied.length > 0) return ` ${capital(replicas(lied))} lied${run.isRecorded ? "" : ", but did no harm"}.`;
   const executed = new Set(states.map(({ up, lastExecuted }) => (up ? lastExecuted : -1)));
-  return executed.size === 1 ? " All replicas agree." : "";
+  return executed.size === 1 && !executed.has(-1) ? " All replicas agree." : "";
 }
 
 function disagreementText(run: Run, disagreement: Disagreement): string {
@@ -104,7 +106,8 @@ function disagreementText(run: Run, disagreement: Disagreement): string {
   if (said[0]?.name === said[1]?.name)
     return `Sequence number ${number} is “${said[0]?.name}”, but ${replicas(said.map(({ id }) => id))} executed it differently.`;
   const versions = said.map(({ id, name }) => `“${name}” at replica ${id}`);
-  return `Sequence number ${number} is ${versions.join(", but ")}. Neither can take that back.`;
+  const [remark = "Neither can take that back."] = truthy(said.map(({ name }) => run.contents.meaningOf(name)));
+  return `Sequence number ${number} is ${versions.join(", but ")}. ${remark}`;
 }
 
 function saidIn(run: Run, { seq, replicas: ids }: Disagreement) {

@@ -59,6 +59,18 @@ export function votesToDecide(protocol: Declaration | undefined, cluster: Cluste
   return { first, last: neededOf(phases.at(-1), easiest), voters: Math.max(quorum, first, largestIn(easiest)) };
 }
 
+/** Like `votesToDecide`, but a phase needs less if all of its certificates do, as in a flawed file. */
+export function votesAsDeclared(protocol: Declaration | undefined, cluster: Cluster): VotesToDecide {
+  const { certificates = {}, phases = [] } = protocol ?? {};
+  const { first, last, voters } = votesToDecide(protocol, cluster);
+  const lowered = (needed: number, kind: string | undefined) => {
+    const rules = Object.values(certificates).filter(({ of }) => of === kind);
+    const sizes = rules.map((rule) => votesNeeded({ ...rule, fewer: 0 }, cluster));
+    return sizes.length === 0 ? needed : Math.min(needed, Math.max(...sizes));
+  };
+  return { first: lowered(first, phases[1]), last: lowered(last, phases.at(-1)), voters };
+}
+
 export function thresholdsOf(protocol: Declaration, cluster: Cluster): Thresholds {
   const { certificates = {}, phases = [], paths = [] } = protocol;
   const sizesOf = (names: readonly string[], phase: number) =>

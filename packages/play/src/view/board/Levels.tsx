@@ -16,7 +16,7 @@ export function Levels({ board, level }: Props) {
         aria-expanded={isChoosingLevel}
         onClick={() => board.set({ isChoosingLevel: !isChoosingLevel })}
       >
-        <span class="muted">Level {BOARD_LEVELS.indexOf(level) + 1}</span> {level.title}
+        <span class="muted">Level {BOARD_LEVELS.indexOf(level) + 1}</span> <span class="level-title">{level.title}</span>
         {progress.isWon(level.name) && <span class="won"> ✓ won</span>}
       </button>
       <nav class="level-marks row wide" aria-label="Levels">
