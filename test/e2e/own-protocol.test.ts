@@ -51,7 +51,7 @@ describe("a user's own protocol", () => {
     const wrong = right.replace("promises.length >= replica.quorum", "promises.length >= 1");
     expect(wrong).to.not.equal(right);
     writeFileSync(join(lab.dir, "wrong.js"), wrong);
-    const { code, stdout } = await lab.run("sim", "run", "--protocol", "./wrong.js", "--seeds", "50", "--jobs", "1", "--json");
+    const { code, stdout } = await lab.run("sim", "run", "--protocol", "./wrong.js", "--seeds", "100", "--jobs", "1", "--json");
     expect(code).to.equal(1);
     const [found] = (JSON.parse(stdout) as { violations: { transcript: string; violation: { checker: string } }[] }).violations;
     expect(found?.violation.checker).to.be.oneOf(["finality", "agreement"]);

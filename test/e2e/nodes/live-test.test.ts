@@ -176,7 +176,7 @@ describe("bft test on real processes", function () {
     expect(error.message).to.contain("which your flags leave out");
     expect((await test(2, ...NODE, ...BRIEFLY, "--behaviour", "tx-omit")).live.whyNot.kill).to.equal("left out by your flags");
     describeNode(":", 'checkApp() { throw new Error("it is too old"); }');
-    expect(await refusal(...NODE)).to.equal("it is too old");
+    expect(await refusal(...NODE)).to.equal("could not test: it is too old");
     describeNode(":", "load: undefined");
     expect(await refusal(...NODE)).to.contain("has no load()");
   });
