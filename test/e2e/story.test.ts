@@ -159,11 +159,13 @@ describe("the story of a protocol with votes outside its phases", () => {
       .and.include("stall-ed572c83: replicas are stuck after notar; needs lies");
   });
 
-  it("takes no hash from a message with other numbers than the script names, and warns of an unknown field", async () => {
-    const lines = forkWith("id in block slot 2 seq 1 from 1").with(2, "deliver block {view: 7} from 0 to 1");
+  it("takes no hash from a message with other numbers than the script names, and refuses an unknown field", async () => {
+    const lines = forkWith("id in block slot 2 seq 1 from 1");
     write("wrong.txt", transcriptOf(3, 1, lines, "agreement"));
-    expect(await told("sim", "replay", "wrong.txt"))
-      .to.include("this run has no <id in block slot 2 seq 1 from 1>")
-      .and.match(/line \d+: there is no field block.view, so the replay ignores it/);
+    expect(await told("sim", "replay", "wrong.txt")).to.include("this run has no <id in block slot 2 seq 1 from 1>");
+    write("wrong.txt", transcriptOf(3, 1, lines.with(2, "deliver block {view: 7} from 0 to 1"), "agreement"));
+    expect(await told("sim", "replay", "wrong.txt")).to.match(
+      /line \d+: there is no field block.view.*; correct its name, or remove it/,
+    );
   });
 });

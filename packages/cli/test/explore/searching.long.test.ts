@@ -23,7 +23,7 @@ describe("the closing lines of bft sim explore", () => {
       /\n +depth +exhaustive only for the safety of the first sequence number within 1 view without timers, with 4 replicas, 0 liars and two requests, where nothing is executed yet\n/,
     );
     expect(text).to.match(
-      /\n +next +--views 2 .*; not tried here: later views, liars, replicas that stop for good, an adversary/,
+      /\n +next +--views 2 .*; not tried here: later views, liars, replicas that stop for good, replicas that stay deaf or mute, an adversary/,
     );
   });
 
