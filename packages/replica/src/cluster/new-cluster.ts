@@ -84,9 +84,6 @@ const DEFAULTS = {
   timeouts: DEFAULT_TIMEOUTS,
   limits: DEFAULT_LIMITS,
 } as const;
-/** With room for only four large values, the votes and syncs of a batch would cost more than its bytes. */
-const PBFT_LIMITS = { ...DEFAULT_LIMITS, batchBytesMax: 1 << 20 };
-
 type Chosen = keyof typeof DEFAULTS;
 
 export interface NewClusterOptions extends Settings<Chosen>, Staked {
@@ -240,7 +237,6 @@ function planOf(options: Omit<NewClusterOptions, "faults">) {
   const { service, initial = null, migrations = [], clients = CLIENTS } = options;
   const settings = {
     ...DEFAULTS,
-    ...((options.protocol ?? DEFAULT_PROTOCOL) === "pbft" && { limits: PBFT_LIMITS }),
     ...given(options, Object.keys(DEFAULTS) as Chosen[]),
     ...serviceFields(options),
     ...stakesField(options),

@@ -16,9 +16,7 @@ const LATEST_SHARE = 1 / 8;
 
 /** These zeros extend the file in advance, because a sync is faster if the file's length has not changed. */
 const ROOM = new Uint8Array(256 << 10);
-const SHORT_GROUP_BYTES_MAX = 32 << 10;
-/** A long group would overwrite the zeros at once. So they wait for this many short groups in a row. */
-const SHORT_GROUPS_MIN = 16;
+const WITH_ROOM_BYTES_MAX = 64 << 10;
 /** Larger writes are split into several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
 
@@ -35,7 +33,6 @@ export class FileLog {
   readonly #file: number;
   readonly #durability: Durability;
   readonly #mark: number;
-  #shortGroups = SHORT_GROUPS_MIN;
   #end: number;
   /** Everything before this position is durable, as `Durability` defines it. */
   durableBytes: number;
@@ -112,8 +109,7 @@ export class FileLog {
 
   #writeGroup(records: readonly Uint8Array[], mustSync: boolean): void {
     const group = this.#end === 0 ? encodeGroup(records, this.#mark) : encodeGroup(records, this.durableBytes, this.#mark);
-    this.#shortGroups = group.length > SHORT_GROUP_BYTES_MAX ? 0 : this.#shortGroups + 1;
-    if (mustSync && this.#shortGroups >= SHORT_GROUPS_MIN) this.#makeRoom(group.length);
+    if (mustSync) this.#makeRoom(group.length);
     this.#write(group, this.#end);
     this.#end += group.length;
   }
@@ -124,7 +120,7 @@ export class FileLog {
   }
 
   #makeRoom(groupBytes: number): void {
-    if (this.#end + groupBytes <= this.#bytes) return;
+    if (this.#end + groupBytes <= this.#bytes || groupBytes > WITH_ROOM_BYTES_MAX) return;
     const from = Math.max(this.#end, this.#bytes);
     this.#write(ROOM, from);
     this.#bytes = from + ROOM.length;

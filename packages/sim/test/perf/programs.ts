@@ -64,10 +64,7 @@ export class Programs {
     const timeouts = { viewChangeTimeoutMs: trial.viewTimeoutMs ?? 1_500, statusIntervalMs: 250, clientRetryMs: 500 };
     const sizes = { replicas: protocolNamed(protocol).replicasFor(faults), batchOperations: 1024, pipelineDepth: 2 };
     const run = { protocol: this.#watched(protocol), service: "kv", load: { clients: programs }, faults: [], seed };
-    this.cluster = new MeasuredCluster(
-      { ...network, ...host, ...timeouts, ...sizes, ...run },
-      { batchBytesMax: protocol === "pbft" ? 1 << 20 : 1 << 18 },
-    );
+    this.cluster = new MeasuredCluster({ ...network, ...host, ...timeouts, ...sizes, ...run }, { batchBytesMax: 1 << 18 });
     this.#programs = range(programs).map((id) => this.#program(id));
     this.cluster.start();
     this.wait(1_000);
