@@ -5,7 +5,8 @@ import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { readUpTo, textIfThere } from "@bft/basics/files";
 import { objectOfRaw, rawMembersOf } from "./abci/json.js";
 import { oneLine } from "./answers.js";
-import { DEFAULT_PARAMS, readGenesis } from "./engine/genesis.js";
+import { DEFAULT_PARAMS, type Genesis, NANOS_PER_MS, readGenesis } from "./engine/genesis.js";
+import type { Ledger } from "./engine/ledger.js";
 import type { Cluster, Node } from "./interface.js";
 
 /** A finding's file contains the genesis, and has a limit of its own. */
@@ -54,14 +55,30 @@ function merged(written: string, given: string): string {
   return objectOfRaw({ ...members, ...own, ...(!isPast && { genesis_time: now }) });
 }
 
-function paramsIn(text: string): object {
+function paramsIn(text: string): Readonly<Record<string, object>> {
   const { consensus_params: params, consensus } = JSON.parse(text);
   return params ?? consensus?.params ?? DEFAULT_PARAMS;
 }
 
 function withExtensions(text: string): string {
+  return withParamsIn(text, { abci: { vote_extensions_enable_height: `${readGenesis(text).initialHeight}` } });
+}
+
+/** An application can read the file, so it must say what InitChain says, also where the simulation has changed that. */
+export function genesisAsPlayed(text: string, file: Genesis, { genesis: { params }, genesisTime }: Ledger): string {
+  const time = JSON.stringify(new Date(Number(genesisTime / NANOS_PER_MS)));
+  const timed = genesisTime === file.time ? text : objectOfRaw({ ...rawMembersOf(text), genesis_time: time });
+  if (params.blockBytes === file.params.blockBytes) return timed;
+  const { block, evidence } = paramsIn(text);
+  return withParamsIn(timed, {
+    block: { ...block, max_bytes: `${params.blockBytes}` },
+    evidence: { ...evidence, max_bytes: `${params.evidenceBytes}` },
+  });
+}
+
+function withParamsIn(text: string, groups: object): string {
   const members = rawMembersOf(text);
-  const params = { ...paramsIn(text), abci: { vote_extensions_enable_height: `${readGenesis(text).initialHeight}` } };
+  const params = { ...paramsIn(text), ...groups };
   const { consensus } = JSON.parse(text);
   const changed = consensus
     ? { consensus: JSON.stringify({ ...consensus, params }) }

@@ -90,6 +90,38 @@ describe("bft test --app", function () {
     expect(readdirSync(join(lab.dir, "f"))).to.not.include("findings");
   });
 
+  it("doesn't pass if a command has called a method that the RPC lacks, even if it has then exited with 0", async () => {
+    writeFileSync(join(lab.dir, "block.mjs"), 'await fetch("http://" + process.env.BFT_ADDRESS + "/block"); console.log("a=1");');
+    for (const flag of ["--invariant", "--load"]) {
+      const command = `"${process.execPath}" block.mjs`;
+      const { code, obstacles } = await test(toyApplication(), "--faults", "rounds", ...briefly, flag, command);
+      expect([code, obstacles.length]).to.deep.equal([2, 1]);
+      expect(obstacles[0]).to.contain("your command has called block");
+    }
+  });
+
+  it("goes on with long chains and lies if InitChain sets the limits", async () => {
+    const flags = ["--faults", "app-lie,small-limits", "--no-fail-if-short", "--work"];
+    const [early, late] = [
+      await test(toyApplication("sets-limits"), ...flags, "3"),
+      await test(toyApplication("sets-limits"), ...flags, "7"),
+    ];
+    expect(late.application?.faults["app-lie"]).to.be.above(early.application?.faults["app-lie"] ?? Number.NaN);
+    expect(late.obstacles.join()).to.match(/small-limits, but it never happened: InitChain sets the limits$/);
+  });
+
+  it("checks the invariant before a chain loses its quorum, and doesn't pass if all chains end so early", async () => {
+    const { code, obstacles, application } = await test(
+      toyApplication("hands-over"),
+      "--faults",
+      "rounds",
+      ...briefly,
+      ...invariant(),
+    );
+    expect([code, application?.invariants]).to.deep.equal([2, application?.chains]);
+    expect(obstacles.join()).to.contain("ended after at most 4 blocks: the application has given a third of the power");
+  });
+
   it("merges shards", async () => {
     for (const shard of ["1/2", "2/2"]) await test(toyApplication(), "--faults", "rounds", "--work", "1", "--shard", shard);
     const { application, outcome } = JSON.parse((await lab.run("test", "merge", "f", "--json", "--no-fail-if-short")).stdout);

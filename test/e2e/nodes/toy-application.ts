@@ -1,4 +1,4 @@
-// The toy application as a process. Its arguments can be `grpc`, `records`, and the name of a mistake.
+// The toy application as a process. Its arguments can be those of `OWN_WORDS`, and the name of a mistake.
 import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer as createGrpcServer } from "node:http2";
 import { createServer } from "node:net";
@@ -7,6 +7,8 @@ import { type AbciMethod, METHODS } from "../../../packages/nodes/src/abci/messa
 import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.js";
 import { type Mistake, toyApp } from "../../../packages/nodes/test/engine/toy-app.js";
 
+const FLUSH = 2;
+const OWN_WORDS = ["grpc", "records", "lacks-flush"];
 const words = process.argv.slice(2);
 const home = process.env["ABCI_HOME"];
 const file = `${home}/toy.json`;
@@ -17,7 +19,7 @@ const disk = {
     renameSync(`${file}.new`, file);
   },
 };
-const app = toyApp(disk, words.find((word) => word !== "grpc" && word !== "records") as Mistake | undefined);
+const app = toyApp(disk, words.find((word) => !OWN_WORDS.includes(word)) as Mistake | undefined);
 
 function answerTo(method: AbciMethod | undefined, request: Buffer): Buffer | null {
   if (method === undefined) return NO_BYTES;
@@ -39,7 +41,10 @@ const overSocket = createServer({ noDelay: true }, (socket) => {
           value as Buffer,
         );
         if (answer === null) return void socket.pause();
-        socket.write(withLength(encodeField(number + 1, answer)));
+        const isRefused = words.includes("lacks-flush") && number === FLUSH;
+        socket.write(
+          withLength(isRefused ? encodeField(1, encodeField(1, Buffer.from("no Flush"))) : encodeField(number + 1, answer)),
+        );
       }
       unread = unread.subarray(next.end);
     }
@@ -50,6 +55,7 @@ const overGrpc = createGrpcServer().on("stream", async (stream, headers) => {
   stream.on("error", () => stream.destroy());
   const request = (await buffer(stream.iterator({ destroyOnReturn: false }))).subarray(5);
   try {
+    if (words.includes("lacks-flush") && headers[":path"]?.endsWith("/Flush")) throw new Error("no Flush");
     const answer =
       answerTo(
         names.find((name) => headers[":path"]?.endsWith(`/${name}`)),

@@ -1,7 +1,7 @@
 import { connect, type Socket } from "node:net";
 import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX } from "./calls.js";
+import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.js";
 import { METHODS, RELAYED } from "./messages.js";
 import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.js";
 
@@ -9,7 +9,8 @@ import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "
 // An application can keep its answers in a buffer until it gets the request Flush.
 
 const LENGTH_BYTES_MAX = 10;
-const FLUSH = withLength(encodeField(2, NO_BYTES));
+const FLUSH_FIELD = 2;
+const FLUSH = withLength(encodeField(FLUSH_FIELD, NO_BYTES));
 const EXCEPTION = 1;
 
 /** Carries one connection of the engine to the application. If either side hangs up, so does the other. */
@@ -56,7 +57,11 @@ export function relaySocket(engine: Socket, appPort: number, handlers: CallHandl
 export function callsOverSocket(socket: Socket): AbciConnection {
   const waiting: ((frame: Buffer | null) => void)[] = [];
   const nextFrame = () => new Promise<Buffer | null>((resolve) => waiting.push(resolve));
-  onFrames(socket, (frame) => waiting.shift()?.(frame));
+  let hasSentUnasked = false;
+  onFrames(socket, (frame) => {
+    hasSentUnasked ||= waiting.length === 0;
+    waiting.shift()?.(frame);
+  });
   // A reset frees the application's port at once, so that it can listen there again after a restart.
   const close = () => void (socket.destroyed || socket.resetAndDestroy());
   socket.on("end", close).on("close", () => {
@@ -65,18 +70,26 @@ export function callsOverSocket(socket: Socket): AbciConnection {
   return {
     close,
     async call(method, request) {
+      if (hasSentUnasked) return { error: "before this call, it has sent a response without a request" };
       if (socket.destroyed) return { error: null };
       const { field } = METHODS[method];
       socket.write(Buffer.concat([withLength(encodeField(field, request)), FLUSH]));
       const [answered, flushed] = [nextFrame(), nextFrame()];
-      const frame = await answered;
-      if (frame === null) return { error: null };
-      const { number, body } = contentOf(frame);
-      if (number === field + 1 && body !== null) return (await flushed) === null ? { error: null } : body;
-      const exception = number === EXCEPTION && body !== null ? orNull(() => bytesAt(fieldsOf(body), 1).toString()) : null;
-      return { error: exception ?? `its response has the field ${number}, but that of ${method} is ${field + 1}` };
+      const answer = answerIn(await answered, method, field);
+      if (!Buffer.isBuffer(answer)) return answer;
+      const end = answerIn(await flushed, "Flush", FLUSH_FIELD);
+      return Buffer.isBuffer(end) ? answer : end;
     },
   };
+}
+
+/** @param field that of the request */
+function answerIn(frame: Buffer | null, method: string, field: number): Buffer | NoAnswer {
+  if (frame === null) return { error: null };
+  const { number, body } = contentOf(frame);
+  if (number === field + 1 && body !== null) return body;
+  const exception = number === EXCEPTION && body !== null ? orNull(() => bytesAt(fieldsOf(body), 1).toString()) : null;
+  return { error: exception ?? `its response has the field ${number}, but that of ${method} is ${field + 1}` };
 }
 
 /** A request or a response has exactly one field, whose number says what it is. */

@@ -89,6 +89,11 @@ export class SimulatedChain {
     return this.#liar?.mayLie() === true;
   }
 
+  /** If not, the next step ends the chain. */
+  get hasQuorum(): boolean {
+    return this.ledger.isQuorum(this.nodes);
+  }
+
   get hasExtensions(): boolean {
     return hasExtensions(this.ledger.params, this.ledger.height);
   }
@@ -114,9 +119,8 @@ export class SimulatedChain {
     const faults: ChainFault[] = [];
     this.faults = faults;
     for (const { node, query } of step.queries ?? [])
-      if (this.nodes[node]) yield* this.nodes[node].call("Query", Buffer.from(query, "base64"));
-    if (!ledger.isQuorum(this.nodes))
-      throw new ChainEnd("the application has given a third of the power to validators that bft doesn't run");
+      if (this.nodes[node]) yield* this.nodes[node].ask("Query", Buffer.from(query, "base64"));
+    if (!this.hasQuorum) throw new ChainEnd("the application has given a third of the power to validators that bft doesn't run");
     const others = this.#inOrder.filter(({ id }) => id !== step.absent);
     const nodes = ledger.isQuorum(others) && others.some((node) => node !== this.#liar?.node) ? others : this.#inOrder;
     if (nodes.length < this.nodes.length) faults.push("outage");
@@ -124,7 +128,7 @@ export class SimulatedChain {
 
     const wiped = nodes.find(({ id }) => id === step.wipe?.node);
     const peer = nodes.find((node) => node !== wiped && !node.isTainted);
-    if (wiped && peer) yield* wipe(wiped, peer, step.wipe?.syncs === true, (way) => faults.push(way));
+    if (step.wipe && wiped && peer) yield* wipe(wiped, peer, step.wipe, (way) => faults.push(way));
 
     const txs = (step.txs ?? []).map(bytesOfOperation);
     yield* together(

@@ -16,7 +16,7 @@ export const APP_CHECKS = {
   "wrong-hash": "requirements 9 to 12: the state and the results depend only on the decided blocks",
   "invalid-response": "CometBFT stops at a response that it cannot use",
   recovery: '"Crash Recovery": an application persists its state in Commit, and Info reports that state',
-  "state-sync": '"State Sync": an application restores the snapshot of a correct peer',
+  "state-sync": '"State Sync": an application serves the snapshots that it lists, and restores those of a correct peer',
   "repeated-transactions": "not in the specification: a transaction that CheckTx refuses doesn't succeed a second time",
   "must-be-refused": "your lie says mustBeRefused",
   invariant: "your --invariant",

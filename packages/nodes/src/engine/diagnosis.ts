@@ -102,8 +102,8 @@ function* played(history: History): EngineTask<History> {
   const again: LoggedEffect[] = [];
   for (const entry of history) {
     const answer = yield* perform(entry.effect);
-    if (!Buffer.isBuffer(answer)) break;
-    again.push({ ...entry, answer });
+    if (!Buffer.isBuffer(answer) && answer.kind !== "refusal") break;
+    again.push({ ...entry, answer: Buffer.isBuffer(answer) ? answer : null });
   }
   return again;
 }

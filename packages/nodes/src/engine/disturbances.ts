@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { encodeMessage, type Field } from "../abci/protobuf.js";
+import { encodeMessage, type Field, fieldsOf, withValues } from "../abci/protobuf.js";
 import { transactionOf } from "../systems/cometbft.js";
 import { INFO, type SimulatedNode } from "./node.js";
 import { restart } from "./recovery.js";
@@ -9,6 +9,11 @@ import type { EngineTask } from "./task.js";
 export const bytesOfOperation = (operation: string) => Buffer.from(transactionOf(operation), "base64");
 
 type VotingCall = Exclude<ConsensusCall, "FinalizeBlock" | "Commit">;
+
+/** A node's mempool is empty after a restart, so its new process is offered no transaction that it hasn't checked. */
+function afterRestart(method: VotingCall, request: Buffer): Buffer {
+  return method === "PrepareProposal" ? withValues(fieldsOf(request), 2, []) : request;
+}
 
 /** Makes the consensus calls of one height, and puts the step's kill and its other calls next to them. */
 export class Disturbances {
@@ -27,8 +32,9 @@ export class Disturbances {
 
   /** A call before the decision. */
   *call(node: SimulatedNode, method: VotingCall, request: Buffer): EngineTask<readonly Field[]> {
-    if (yield* this.#killAt(node, method, request, node.ledger.height)) yield* this.recover(node);
-    const answer = yield* node.call(method, request);
+    const isKilled = yield* this.#killAt(node, method, request, node.ledger.height);
+    if (isKilled) yield* this.recover(node);
+    const answer = yield* node.call(method, isKilled ? afterRestart(method, request) : request);
     getOrCreate(this.#written, node, () => []).push([method, request]);
     yield* this.#noiseAfter(node, method, node.ledger.height);
     return answer;
@@ -40,7 +46,7 @@ export class Disturbances {
    */
   *recover(node: SimulatedNode): EngineTask {
     yield* restart(node);
-    for (const [method, request] of this.#written.get(node) ?? []) yield* node.call(method, request);
+    for (const [method, request] of this.#written.get(node) ?? []) yield* node.call(method, afterRestart(method, request));
   }
 
   /** A call for a block that the node has stored. Null after a kill, because the handshake then executes that block. */
@@ -75,7 +81,7 @@ export class Disturbances {
     if (this.hasMadeNoise || noise?.node !== node.id || noise.method !== method) return;
     this.hasMadeNoise = true;
     yield* node.call("Info", INFO, height);
-    yield* node.call("Query", Buffer.from(noise.query, "base64"), height);
+    yield* node.ask("Query", Buffer.from(noise.query, "base64"), height);
     yield* node.call("CheckTx", encodeMessage({ 1: bytesOfOperation(noise.tx) }), height);
   }
 }

@@ -163,7 +163,11 @@ export class Ledger {
   apply(block: DecidedBlock, answer: readonly Field[]): void {
     const next = withUpdates(this.#next, listAt(answer, 3), this.params.keyTypes);
     const params = withParams(this.params, bytesAt(answer, 4));
-    if (listAt(answer, 4).length > 0) requireValidChange(this.params, params, block.height);
+    if (listAt(answer, 4).length > 0) {
+      if (this.hasSmallBlocks && params.blockBytes === this.params.blockBytes && params.evidenceBytes > params.blockBytes)
+        throw new ChainEnd("the application has allowed more evidence than fits into bft's small blocks");
+      requireValidChange(this.params, params, block.height);
+    }
     this.#update(listAt(answer, 4), params);
     block.appVersion = this.appVersion;
     this.#advance(this.#next, next);

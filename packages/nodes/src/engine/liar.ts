@@ -35,6 +35,7 @@ export class SimulatedLiar {
   /** Its latest commit with its own false extension. The node's commit has that only if the others have accepted it. */
   signed: FalseCommit | null = null;
   readonly #lies: readonly AppLie[];
+  #extendedAt = 0;
 
   constructor(node: SimulatedNode, lies: readonly AppLie[]) {
     this.node = node;
@@ -74,9 +75,12 @@ export class SimulatedLiar {
     return { txs, told };
   }
 
+  /** It lies only once at each height, so that a refusal cannot keep the others from deciding. */
   extend(wish: LieWish, honest: Buffer): Readonly<{ extension: Buffer; told: ToldLie }> | null {
     const { node, memory } = this;
     const { height } = node.ledger;
+    if (this.#extendedAt === height) return null;
+    this.#extendedAt = height;
     const lie = this.#lieOf(wish);
     const scene = { ...memory.sceneOf({ height, address: node.address, mempool: [] }), field: wish.field };
     const falsehood = failingAs(lie, () => falseExtension(lie, honest, { seed: wish.seed, scene }));

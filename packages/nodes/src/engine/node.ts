@@ -16,7 +16,7 @@ import {
 } from "./ledger.js";
 import { Mempool } from "./mempool.js";
 import { roomInBlock } from "./params.js";
-import { type AppEffect, type AppFailure, type EngineTask, perform } from "./task.js";
+import { type AppEffect, type AppFailure, type AppReply, type EngineTask, perform, type REFUSABLE_CALLS } from "./task.js";
 
 /** The request to Info, with the versions that CometBFT 0.38.27 names. */
 export const INFO = encodeMessage({ 1: "0.38.26", 2: 11, 3: 8, 4: "2.0.0" });
@@ -65,8 +65,32 @@ export class SimulatedNode {
   }
 
   *perform(effect: AppEffect, height = this.ledger.height): EngineTask<Buffer> {
+    return this.#answerIn(yield* this.#replyTo(effect, height), effect, height);
+  }
+
+  *call(method: AbciMethod, request: Buffer = NO_BYTES, height = this.ledger.height): EngineTask<readonly Field[]> {
+    return this.#fieldsIn(yield* this.perform({ kind: "call", node: this.id, method, request }, height), method, height);
+  }
+
+  /** Like `call`, but returns the text of a refusal. */
+  *ask(
+    method: (typeof REFUSABLE_CALLS)[number],
+    request: Buffer = NO_BYTES,
+    height = this.ledger.height,
+  ): EngineTask<readonly Field[] | string> {
+    const effect = { kind: "call", node: this.id, method, request } as const;
+    const reply = yield* this.#replyTo(effect, height);
+    if (!Buffer.isBuffer(reply) && reply.kind === "refusal") return reply.text;
+    return this.#fieldsIn(this.#answerIn(reply, effect, height), method, height);
+  }
+
+  *#replyTo(effect: AppEffect, height: number): EngineTask<AppReply> {
     const reply = yield* perform(effect);
     this.log.push({ effect, height, answer: Buffer.isBuffer(reply) ? reply : null });
+    return reply;
+  }
+
+  #answerIn(reply: AppReply, effect: AppEffect, height: number): Buffer {
     if (Buffer.isBuffer(reply)) return reply;
     const more = { details: reply.text, failure: reply, height };
     if (effect.kind === "start") throw this.breach("crash", null, "does not start again", more);
@@ -80,8 +104,7 @@ export class SimulatedNode {
     );
   }
 
-  *call(method: AbciMethod, request: Buffer = NO_BYTES, height = this.ledger.height): EngineTask<readonly Field[]> {
-    const answer = yield* this.perform({ kind: "call", node: this.id, method, request }, height);
+  #fieldsIn(answer: Buffer, method: AbciMethod, height: number): readonly Field[] {
     const fields = orNull(() => fieldsOf(answer));
     if (fields === null)
       throw this.breach("invalid-response", method, `has answered ${method} with bytes that are no message`, { height });

@@ -31,6 +31,8 @@ interface Precommit extends Pick<ExtendedVote, "flag"> {
   readonly lie?: Readonly<{ told: ToldLie; truth: Precommit }>;
 }
 
+/** MaxVoteExtensionSize in types/vote.go. */
+const EXTENSION_BYTES_MAX = 1 << 20;
 const UNEXTENDED = { extension: NO_BYTES, signature: NO_BYTES };
 
 /** Records a node's verdict on a lie, and checks that the lie may pass. */
@@ -86,14 +88,14 @@ export class Precommits {
     const { ledger, liar, step, calls } = this.#at;
     if (!hasExtensions(ledger.params, ledger.height)) return { node, flag: "commit", ...UNEXTENDED };
     const truth = this.#signed(node, bytesAt(yield* calls.call(node, "ExtendVote", this.#block.requestToExtend), 1));
+    if (truth.extension.length > EXTENSION_BYTES_MAX)
+      throw node.breach("invalid-response", "ExtendVote", "has returned a vote extension of more than 1 MiB");
     if (liar === null) return truth;
     if (node !== liar.node) {
       liar.memory.othersExtension = truth.extension;
       return truth;
     }
-    // It lies only once at each height, so that a refusal cannot keep the others from deciding.
-    const wish = liar.attempts.some(({ wish: earlier }) => earlier === step.extension) ? undefined : step.extension;
-    const falsehood = wish && liar.extend(wish, truth.extension);
+    const falsehood = step.extension && liar.extend(step.extension, truth.extension);
     liar.memory.olderExtension = truth.extension;
     return falsehood ? { ...this.#signed(node, falsehood.extension), lie: { told: falsehood.told, truth } } : truth;
   }

@@ -1,10 +1,11 @@
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt } from "../abci/protobuf.js";
+import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
 import { excerptOf } from "../lies/difference.js";
 import { type DecidedBlock, outcomeOfStart } from "./ledger.js";
 import { Mempool } from "./mempool.js";
 import { INFO, type SimulatedNode } from "./node.js";
+import type { HeightStep } from "./steps.js";
 import type { EngineTask } from "./task.js";
 
 // How a node gets to the present height: by the handshake after a start, from its peers' blocks, or from a snapshot.
@@ -14,6 +15,8 @@ const HEADERS_AFTER_SNAPSHOT = 2;
 const SNAPSHOT = { accept: 1n, retry: 3n };
 const ATTEMPTS_PER_CHUNK = 3;
 const CHUNKS_MAX = 10_000;
+/** chunkMsgSize in statesync/messages.go. */
+const CHUNK_BYTES_MAX = 16e6;
 const NODE_ID_DIGITS = 40;
 
 function* start(node: SimulatedNode, wipes: boolean): EngineTask {
@@ -84,16 +87,16 @@ export function* catchUp(node: SimulatedNode): EngineTask {
   for (const block of node.ledger.blocksAfter(node.height)) yield* node.execute(block);
 }
 
-/** Lets a node lose its data and join again, unless its peer allows neither way. */
+/** Lets a node lose its data and join again, unless its peer allows none of the wished ways. */
 export function* wipe(
   node: SimulatedNode,
   peer: SimulatedNode,
-  syncs: boolean,
+  { syncs, only }: NonNullable<HeightStep["wipe"]>,
   onWipe: (way: "wipe" | "state-sync") => void,
 ): EngineTask {
-  const hasAllBlocks = peer.base <= node.ledger.genesis.initialHeight;
-  const snapshot = syncs || !hasAllBlocks ? yield* fetchSnapshot(peer) : null;
-  if (snapshot === null && !hasAllBlocks) return;
+  const mayReplay = peer.base <= node.ledger.genesis.initialHeight && !(syncs && only);
+  const snapshot = syncs || !(mayReplay || only) ? yield* fetchSnapshot(peer) : null;
+  if (snapshot === null && !mayReplay) return;
   onWipe(snapshot === null ? "wipe" : "state-sync");
   if (snapshot === null) {
     yield* startNew(node);
@@ -109,18 +112,20 @@ export function* wipe(
 
 type Snapshot = Readonly<{ message: Buffer; block: DecidedBlock; chunks: readonly Buffer[] }>;
 
-/**
- * The peer's latest snapshot that can be verified. An application may delete a snapshot at any time, and then has no
- * chunks.
- */
-function* fetchSnapshot(peer: SimulatedNode): EngineTask<Snapshot | null> {
-  const { ledger } = peer;
-  const listed = listAt(yield* peer.call("ListSnapshots"), 1).map((message) => {
+function* listSnapshots(peer: SimulatedNode) {
+  const answer = yield* peer.ask("ListSnapshots");
+  return listAt(typeof answer === "string" ? [] : answer, 1).map((message) => {
     const [height = 0, format = 0, count = 0] = [1, 2, 3].map((field) =>
       Number(integerAt(orNull(() => fieldsOf(message)) ?? [], field)),
     );
     return { message, height, format, count };
   });
+}
+
+/** The peer's latest snapshot that can be verified. */
+function* fetchSnapshot(peer: SimulatedNode): EngineTask<Snapshot | null> {
+  const { ledger } = peer;
+  const listed = yield* listSnapshots(peer);
   const usable = listed.filter(
     ({ height, count }) =>
       height + HEADERS_AFTER_SNAPSHOT <= peer.height && height >= peer.base && count > 0 && count <= CHUNKS_MAX,
@@ -129,9 +134,19 @@ function* fetchSnapshot(peer: SimulatedNode): EngineTask<Snapshot | null> {
   const block = best && ledger.blockAt(best.height);
   if (best === undefined || block === undefined) return null;
   const chunks: Buffer[] = [];
-  for (const index of range(best.count))
-    chunks.push(bytesAt(yield* peer.call("LoadSnapshotChunk", encodeMessage({ 1: best.height, 2: best.format, 3: index })), 1));
-  return chunks.some(({ length }) => length === 0) ? null : { message: best.message, block, chunks };
+  for (const index of range(best.count)) {
+    const answer = yield* peer.ask("LoadSnapshotChunk", encodeMessage({ 1: best.height, 2: best.format, 3: index }));
+    const chunk = typeof answer === "string" ? NO_BYTES : bytesAt(answer, 1);
+    const details = `chunk ${index} for the height ${best.height}${typeof answer === "string" ? ` (${answer})` : ""}`;
+    const breach = (deed: string) => peer.breach("state-sync", "LoadSnapshotChunk", deed, { details });
+    if (chunk.length > CHUNK_BYTES_MAX) throw breach("has returned a chunk of more than the 16 MB that CometBFT can send");
+    chunks.push(chunk);
+    if (chunk.length > 0) continue;
+    // An application may delete a snapshot at any time.
+    if (!(yield* listSnapshots(peer)).some(({ message }) => message.equals(best.message))) return null;
+    throw breach("lacks a chunk of a snapshot that it lists");
+  }
+  return { message: best.message, block, chunks };
 }
 
 /** Sync in statesync/syncer.go, with one correct peer. */

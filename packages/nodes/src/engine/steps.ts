@@ -34,8 +34,11 @@ export const heightStepSchema = v.partial(
   v.strictObject({
     /** What the load has asked since the previous block. */
     queries: v.array(v.strictObject({ node, query })),
-    /** This node loses its data, and joins again from the genesis, or from a snapshot. */
-    wipe: v.strictObject({ node, syncs: yes }),
+    /**
+     * This node loses its data, and joins again from the genesis, or from a snapshot. If its peer doesn't allow that,
+     * it takes the other way, unless `only` is set.
+     */
+    wipe: v.strictObject({ node, syncs: yes, only: yes }),
     /** This node hears nothing of the height, and catches up later. */
     absent: node,
     /** Clients' transactions, as text or as `base64:…`. They don't reach the mempool of `unheard`. */

@@ -11,8 +11,14 @@ export type AppEffect = Readonly<
   | { kind: "start"; node: number; wipes: boolean }
 >;
 
-/** The process has hung up or ended, has answered with the error `text`, or has not answered in time. */
-export type AppFailure = Readonly<{ kind: "ended" | "error" | "silent"; text: string }>;
+/** Over gRPC, CometBFT only logs an error from these calls, or passes it to its client. */
+export const REFUSABLE_CALLS = ["Query", "ListSnapshots", "LoadSnapshotChunk"] as const;
+
+/**
+ * The process has hung up or ended, has answered with the error `text`, or has not answered in time. An error is only
+ * a `refusal` if CometBFT goes on after it.
+ */
+export type AppFailure = Readonly<{ kind: "ended" | "error" | "refusal" | "silent"; text: string }>;
 
 /** Only a call's answer has bytes. */
 export type AppReply = Buffer | AppFailure;

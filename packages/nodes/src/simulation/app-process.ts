@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { cpSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { sizeOfFile } from "@bft/basics/files";
 import { timeSpan } from "@bft/basics/format";
 import { LOOPBACK } from "@bft/replica";
@@ -10,7 +10,7 @@ import { callsOverGrpc } from "../abci/grpc.js";
 import { type AbciMethod, METHODS } from "../abci/messages.js";
 import { NO_BYTES } from "../abci/protobuf.js";
 import { callsOverSocket } from "../abci/socket.js";
-import type { AppEffect, AppFailure, AppReply } from "../engine/task.js";
+import { type AppEffect, type AppFailure, type AppReply, REFUSABLE_CALLS } from "../engine/task.js";
 import type { Command, Node } from "../interface.js";
 import { logOf } from "../layout.js";
 import { type ProcessGroup, startGroup } from "../process-groups.js";
@@ -62,10 +62,11 @@ export class AppProcess {
     if (effect.kind === "call") {
       const answered = await unlessSilent(answer, withinMs);
       this.tookMicros.set(effect.method, 1_000 * (performance.now() - beganMs));
-      return this.#replyFor(answered, withinMs);
+      return this.#replyFor(effect.method, answered, withinMs);
     }
+    // Node.js writes to HTTP/2 only at the end of the event loop's turn.
+    await (this.isGrpc ? setImmediate() : null);
     // No timer is exact enough for this.
-    await Promise.resolve();
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, effect.micros / 1_000);
     await this.kill();
     return NO_BYTES;
@@ -83,9 +84,11 @@ export class AppProcess {
     return this.#connections.get(METHODS[method].connection)?.call(method, request) ?? Promise.resolve({ error: null });
   }
 
-  async #replyFor(answer: Buffer | NoAnswer | null, withinMs: number): Promise<AppReply> {
+  async #replyFor(method: AbciMethod, answer: Buffer | NoAnswer | null, withinMs: number): Promise<AppReply> {
     if (Buffer.isBuffer(answer)) return answer;
     if (answer === null) return { kind: "silent", text: `bft has waited for ${timeSpan(withinMs)}` };
+    if (answer.error !== null && this.isGrpc && REFUSABLE_CALLS.some((name) => name === method))
+      return { kind: "refusal", text: answer.error };
     await Promise.race([...this.#groups.map(({ ended }) => ended), setTimeout(LAST_WORDS_MS)]);
     if (answer.error !== null) return { kind: "error", text: answer.error };
     return { kind: "ended", text: this.#ending === null ? "it has closed the connection" : `it has ended with ${this.#ending}` };

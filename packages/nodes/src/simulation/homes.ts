@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { makeFolder } from "@bft/basics/files";
@@ -70,6 +70,8 @@ function keyFileFor(seed: Buffer) {
 export function writeOrigin(nodes: readonly Node[], { genesis, keys }: ChainOrigin): void {
   for (const node of nodes) {
     makeFolder(join(node.dir, "config"));
+    // A user's set-up can have made links to files elsewhere.
+    for (const file of [genesisFileOf(node), keyFileOf(node)]) rmSync(file, { force: true });
     writeFileSync(genesisFileOf(node), genesis);
     writeFileSync(keyFileOf(node), JSON.stringify(keyFileFor(Buffer.from(keys[node.id] ?? "", "base64")), null, 2));
   }

@@ -9,7 +9,7 @@ import { type ChainOptions, SimulatedChain } from "../engine/chain.js";
 import { keyFrom, readGenesis } from "../engine/genesis.js";
 import type { HeightStep } from "../engine/steps.js";
 import type { EngineTask } from "../engine/task.js";
-import type { GenesisChoices } from "../genesis-file.js";
+import { type GenesisChoices, genesisAsPlayed } from "../genesis-file.js";
 import type { Cluster, NodeSystem } from "../interface.js";
 import { layoutOf, logOf } from "../layout.js";
 import { AppProcess } from "./app-process.js";
@@ -32,9 +32,11 @@ export class Testbed {
   readonly origin: ChainOrigin;
   /** How long a call may take. */
   withinMs = 0;
-  /** The queries that have come over RPC, and the methods that it lacks. Their reader empties both. */
+  /** The queries that have come over RPC. Their reader empties the list. */
   readonly queries: NonNullable<HeightStep["queries"]> = [];
+  /** The methods that were called over RPC, but that it lacks, and how often that has happened. */
   readonly unknownMethods = new Set<string>();
+  unknownCalls = 0;
   readonly #home: string;
   readonly #signal: AbortSignal;
   readonly #processes: readonly AppProcess[];
@@ -77,13 +79,14 @@ export class Testbed {
   /** Ends the present chain. The new one has not yet booted. */
   async newChain({ origin, ...plan }: ChainPlan): Promise<SimulatedChain> {
     await this.stop();
-    writeOrigin(
-      this.#processes.map(({ node, template }) => ({ ...node, dir: template })),
-      origin,
-    );
     const keys = origin.keys.map((seed) => keyFrom(Buffer.from(seed, "base64")));
     const answerBytesMax = () => (this.#processes.some(({ isGrpc }) => isGrpc) ? ANSWER_BYTES_MAX : Number.POSITIVE_INFINITY);
-    this.#chain = new SimulatedChain({ ...plan, genesis: readGenesis(origin.genesis), keys, answerBytesMax });
+    const genesis = readGenesis(origin.genesis);
+    this.#chain = new SimulatedChain({ ...plan, genesis, keys, answerBytesMax });
+    writeOrigin(
+      this.#processes.map(({ node, template }) => ({ ...node, dir: template })),
+      { ...origin, genesis: genesisAsPlayed(origin.genesis, genesis, this.#chain.ledger) },
+    );
     return this.#chain;
   }
 
@@ -154,12 +157,17 @@ export class Testbed {
     };
     return {
       node,
-      call: (method, request) => {
-        const task = node().call(method, request);
+      call: async (method, request) => {
+        const task = method === "Query" ? node().ask(method, request) : node().call(method, request);
         if (method === "Query") this.queries.push({ node: id, query: request.toString("base64") });
-        return this.run(task);
+        const answer = await this.run(task);
+        if (typeof answer === "string") throw new Error(answer);
+        return answer;
       },
-      onUnknown: (method) => this.unknownMethods.add(method),
+      onUnknown: (method) => {
+        this.unknownMethods.add(method);
+        this.unknownCalls += 1;
+      },
     };
   }
 }

@@ -42,6 +42,10 @@ const CASES: readonly (readonly [Mistake, readonly HeightStep[], AppCheck, strin
   ["forgets-hash", [{}, { kill: { node: 1, method: "Commit" } }], "recovery", "wrong app hash"],
   ["prunes-unsaved", [{}, {}, { kill: { node: 1, method: "Commit" } }], "recovery", "retain_height"],
   ["refuses-snapshot", sync, "state-sync", "OfferSnapshot"],
+  ["loses-chunks", sync, "state-sync", "lacks a chunk"],
+  ["huge-chunks", sync, "state-sync", "more than the 16 MB"],
+  ["huge-extensions", [{}], "invalid-response", "more than 1 MiB"],
+  ["refuses-queries", [{ noise }], "crash", "an error from Query"],
   ["executes-twice", [{}, { txs: ["a=1"] }, { proposal: lie("tx-repeat", 1) }], "repeated-transactions", "a second time"],
 ];
 
@@ -83,6 +87,20 @@ describe("the checks of an application", () => {
     const conditions = { startMs: 1e12, smallBlocks: { validators: 3, room: 800 } };
     expect(() => new ToyChain({ conditions })).to.throw(ChainEnd, "more validators");
   });
+
+  it("doesn't blame the application if bft's own small blocks have no room for its limit of evidence", () => {
+    expect(() => chainWith("allows-evidence").play(...quiet(3))).to.throw(ChainEnd, "more evidence");
+    expect(breachOf(new ToyChain({ mistake: "allows-evidence" }), quiet(3))).to.equal(null);
+  });
+
+  for (const method of ["PrepareProposal", "ExtendVote"] as const)
+    it(`offers a proposer nothing from its old mempool after a kill at ${method}`, () => {
+      const steps = range(8).map((index) => ({ txs: [`k${index}=1`], kill: { node: 1, method } }));
+      const toy = new ToyChain({ mistake: "needs-checked" });
+      expect(breachOf(toy, steps)).to.equal(null);
+      const proposed = range(8).map((index) => toy.callsOf(1, index + 1).filter((call) => call === "PrepareProposal").length);
+      expect(proposed).to.include(2);
+    });
 
   it("names the transaction and the field in which results differ", () => {
     const results = (gas: number) => encodeMessage({ 1: [encodeMessage({ 2: "ok" }), encodeMessage({ 2: "ok", 6: gas })] });

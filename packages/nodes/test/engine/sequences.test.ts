@@ -3,6 +3,7 @@ import { expect } from "chai";
 import { readPrepareProposal } from "../../src/abci/messages.js";
 import { fieldsOf, listAt } from "../../src/abci/protobuf.js";
 import { readGenesis } from "../../src/engine/genesis.js";
+import type { HeightStep } from "../../src/engine/steps.js";
 import { LIAR, lie, ToyChain } from "./in-process.js";
 
 const VOTING = ["ExtendVote", "VerifyVoteExtension", "VerifyVoteExtension"];
@@ -93,6 +94,22 @@ describe("the calls of the simulated CometBFT (places are in its consensus/state
     const wipe = { node: 1, syncs: true } as const;
     expect(toy.play({ wipe }, { wipe }).map(({ faults }) => faults)).to.deep.equal([["wipe"], ["state-sync"]]);
     expect(toy.callsOf(1, 7).slice(0, 4)).to.deep.equal(["start", "OfferSnapshot", "ApplySnapshotChunk", "Info"]);
+  });
+
+  it("takes no other way to join than the one that a step insists on", () => {
+    const faultsOf = (toy: ToyChain, wipe: HeightStep["wipe"]) => toy.play({ wipe })[0]?.faults;
+    expect(faultsOf(afterFirstBlock().toy, { node: 1, syncs: true, only: true })).to.deep.equal([]);
+    const pruning = new ToyChain();
+    pruning.play(...range(6).map(() => ({})));
+    for (const node of pruning.chain.nodes) node.base = 2;
+    expect([faultsOf(pruning, { node: 1, only: true }), faultsOf(pruning, { node: 1 })]).to.deep.equal([[], ["state-sync"]]);
+  });
+
+  it("tells the same false extension at each height that wishes it, but in one round only", () => {
+    const { toy, proposer, other } = afterFirstBlock();
+    const extension = lie("extension-false");
+    toy.play({ extension, lost: [{ late: [other], locks: LIAR }, { late: [proposer] }] }, { extension });
+    expect(toy.chain.attempts.map(({ told }) => told?.height)).to.deep.equal([2, 3]);
   });
 
   it("checks waiting transactions again, and not those that have succeeded (mempool/clist_mempool.go)", () => {

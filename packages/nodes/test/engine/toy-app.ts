@@ -30,7 +30,16 @@ export type Mistake =
   | "negative-power"
   | "ends-extensions"
   | "unknown-status"
-  | "executes-twice";
+  | "executes-twice"
+  | "loses-chunks"
+  | "huge-chunks"
+  | "huge-extensions"
+  // These are no mistakes.
+  | "refuses-queries"
+  | "needs-checked"
+  | "sets-limits"
+  | "allows-evidence"
+  | "hands-over";
 
 type State = { height: number; hash: string; count: number; executed: string[]; key: string };
 
@@ -43,6 +52,7 @@ export type ToyApp = (method: abci.AbciMethod, request: Buffer) => Buffer | null
 export const UPDATE_HEIGHT = 3;
 const SNAPSHOT_EVERY = 4;
 const MARK = "quotes";
+const LIMITS = encodeMessage({ 1: 20_000_000, 2: -1 });
 
 const isPrice = (text: unknown) => typeof text === "string" && /^[1-9]\d{0,5}$/.test(text);
 const isPair = (tx: Buffer) => /^\w+=\w*$/.test(tx.toString("latin1"));
@@ -89,8 +99,12 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
     pending = { ...saved.state, height, hash, count, executed };
     if (does("persists-early")) disk.write(JSON.stringify({ ...saved, state: pending }));
     const updates = height === UPDATE_HEIGHT && {
-      3: encodeMessage({ 1: Buffer.from(pending.key, "hex"), 2: does("negative-power") ? -1 : 11 }),
-      4: encodeMessage({ 1: encodeMessage({ 1: 20_000_000, 2: -1 }), 5: does("ends-extensions") ? [NO_BYTES] : [] }),
+      3: does("hands-over")
+        ? encodeMessage({ 1: encodeMessage({ 1: Buffer.alloc(32, 9) }), 2: 100 })
+        : encodeMessage({ 1: Buffer.from(pending.key, "hex"), 2: does("negative-power") ? -1 : 11 }),
+      4: does("allows-evidence")
+        ? encodeMessage({ 2: encodeMessage({ 1: 10, 2: encodeMessage({ 1: 10 }), 3: 1 << 20 }) })
+        : encodeMessage({ 1: LIMITS, 5: does("ends-extensions") ? [NO_BYTES] : [] }),
     };
     const results = codes.filter((code) => code === 0 || !does("drops-results")).map((code) => encodeMessage({ 1: code }));
     return encodeMessage({ 2: results, ...updates, 5: Buffer.from(hash, "hex") });
@@ -101,9 +115,10 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
     InitChain(request) {
       const [first = NO_BYTES] = listAt(fieldsOf(request), 4);
       saved.state.key = bytesAt(fieldsOf(first), 1).toString("hex");
-      return encodeMessage({ 1: encodeMessage({ 5: encodeMessage({ 1: 1 }) }) });
+      return encodeMessage({ 1: encodeMessage({ 1: does("sets-limits") ? LIMITS : [], 5: encodeMessage({ 1: 1 }) }) });
     },
     Query() {
+      if (does("refuses-queries")) throw new RangeError("no such path");
       stray("query-writes");
       const { executed } = saved.state;
       return encodeMessage({ 3: executed.length === new Set(executed).size ? "" : "a transaction has counted twice" });
@@ -117,6 +132,7 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
     PrepareProposal(request) {
       const { height, mempool, commit, bytesMax } = abci.readPrepareProposal(request);
       stray("prepare-writes");
+      if (does("needs-checked") && mempool.length > memory.checked) throw new RangeError("a transaction was never checked");
       const prices = commit.votes
         .filter(({ flag }) => flag === "commit")
         .map(({ extension }) => Buffer.from(extension).toString());
@@ -134,7 +150,7 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
     },
     ExtendVote(request) {
       memory.price = `${1_000 + abci.heightOfExtendVote(request) + (does("wants-own-price") ? memory.checked : 0)}`;
-      return encodeMessage({ 1: memory.price });
+      return encodeMessage({ 1: does("huge-extensions") ? Buffer.alloc((1 << 20) + 1) : memory.price });
     },
     VerifyVoteExtension(request) {
       const price = abci.readVerifyVoteExtension(request).extension.toString();
@@ -150,7 +166,8 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
       return encodeMessage({ 3: does("prunes-unsaved") ? pending.height : 0 });
     },
     ListSnapshots: () => encodeMessage({ 1: saved.snapshot ? [encodeMessage({ 1: saved.snapshot.height, 2: 1, 3: 1 })] : [] }),
-    LoadSnapshotChunk: () => encodeMessage({ 1: JSON.stringify(saved.snapshot) }),
+    LoadSnapshotChunk: () =>
+      encodeMessage({ 1: does("loses-chunks") ? "" : JSON.stringify(saved.snapshot).padEnd(does("huge-chunks") ? 16e6 + 1 : 0) }),
     OfferSnapshot: () => encodeMessage({ 1: does("refuses-snapshot") ? 3 : 1 }),
     ApplySnapshotChunk(request) {
       saved.state = JSON.parse(bytesAt(fieldsOf(request), 2).toString());

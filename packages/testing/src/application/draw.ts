@@ -133,6 +133,7 @@ export class ChainDraw {
       step.wipe = {
         node: random.pick(this.#ids.filter((id) => id !== step.absent || this.#ids.length === 1)),
         ...(way === "state-sync" && { syncs: true }),
+        ...(!FAULT_OF.wipe.every((fault) => this.#choices.faults.includes(fault)) && { only: true }),
       };
     }
     if (has("evidence")) step.evidence = range(1 + random.below(2)).map(() => 1 + random.below(RATES.evidence.ageMax));

@@ -81,12 +81,13 @@ export class ChainPlayer {
     const node = fitting.find(({ id }) => id === wanted) ?? fitting[0];
     if (invariant === undefined || node === undefined) return;
     Object.assign(this.steps.at(-1) ?? {}, { check: node.id });
-    testbed.unknownMethods.clear();
+    const { unknownCalls } = testbed;
     const line = judgeInvariant([await runInvariant(invariant, placesOf(testbed), node.id, signal)]);
     await testbed.settled();
-    if (line.verdict === "holds") return;
     const why = line.why ?? "";
-    if (line.verdict !== "violated" || testbed.unknownMethods.size > 0) return void this.doubts.push(whyUnknown(testbed) ?? why);
+    if (testbed.unknownCalls > unknownCalls) return void this.doubts.push(whyUnknown(testbed) ?? why);
+    if (line.verdict === "holds") return;
+    if (line.verdict !== "violated") return void this.doubts.push(why);
     const what = `at height ${node.height}, the invariant is violated ${testbed.withoutFolder(why)}`;
     const symptom = `the invariant fails: ${oneLine(why.replace(/^at replica \d+: |\n.*/gs, ""))}`;
     throw new Breach("invariant", { what, symptom, nodes: [node.id], method: null, height: node.height });

@@ -47,9 +47,8 @@ export function searchChain(search: ChainSearch, seed: number): Promise<ChainOut
   const { rig, tally } = search;
   const { origin, layout } = rig.testbed;
   const random = new Random(seed, "chain");
-  const hasOwnLimits =
-    rig.options.setup.system.genesis !== undefined || readGenesis(origin.genesis).params.blockBytes !== DEFAULT_BLOCK_BYTES;
-  if (hasOwnLimits) tally.whyNot.set("small-limits", "your genesis sets the limits");
+  if (rig.options.setup.system.genesis !== undefined || readGenesis(origin.genesis).params.blockBytes !== DEFAULT_BLOCK_BYTES)
+    tally.whyNot.set("small-limits", "your genesis sets the limits");
   const draw = new ChainDraw(random, {
     faults: rig.options.faults,
     stakes: layout.replicas.map(({ id }) => stakeOfOne(rig.options.setup.size, id)),
@@ -57,17 +56,19 @@ export function searchChain(search: ChainSearch, seed: number): Promise<ChainOut
     isOpening: tally.counts.chains === 0,
     hasTriedLimits: tally.hasTriedLimits,
     nowMs: Date.now(),
-    largest: hasOwnLimits || tally.counts.succeeded === 0 ? null : tally.largest,
+    largest: tally.whyNot.has("small-limits") || tally.counts.succeeded === 0 ? null : tally.largest,
   });
   tally.counts.chains += 1;
   return runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
     if (player.chain.ledger.hasSmallBlocks) tally.noteSmallLimits();
+    else if (draw.conditions.smallBlocks) tally.whyNot.set("small-limits", "InitChain sets the limits");
     using load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
     try {
       await playDrawn(search, { draw, random, load, player });
     } finally {
       tally.doubts.push(...player.doubts);
-      tally.lastRefusal = whyUnknown(rig.testbed) ?? player.chain.lastRefusal ?? load.lastFailure ?? tally.lastRefusal;
+      tally.whyUnknown ??= whyUnknown(rig.testbed);
+      tally.lastRefusal = player.chain.lastRefusal ?? load.lastFailure ?? tally.lastRefusal;
     }
   });
 }
@@ -102,7 +103,7 @@ async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, ra
     const isCostly = isSmall && count >= CHAIN_RATES.openingHeights[1] && !shares.allows("load");
     isLast = count >= draw.heights || isCostly || bytes > STEP_BYTES_MAX || isOver();
     const isDue = shares.isTimed ? shares.allows("invariant") : count % CHAIN_RATES.work.invariantEvery === 0;
-    if (options.setup.invariant === undefined || !(isLast || isDue)) continue;
+    if (options.setup.invariant === undefined || !(isLast || isDue || !chain.hasQuorum)) continue;
     tally.counts.invariants += 1;
     const node = count % chain.nodes.length;
     await shares.spend("invariant", () => player.check(node));

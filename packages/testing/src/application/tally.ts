@@ -7,6 +7,7 @@ import type { Largest } from "./draw.js";
 import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.js";
 import { LieChoice } from "./lie-choice.js";
 import type { ApplicationOptions } from "./options.js";
+import { CHAIN_RATES } from "./rates.js";
 
 const NO_LIAR = "no validator has less than a third of the power";
 const NO_EXTENSIONS = "the chain has no vote extensions; if your application has them, add --vote-extensions";
@@ -18,12 +19,15 @@ export class ChainTally {
   readonly largest: Largest = { validators: 0, transaction: 0, injected: 0 };
   /** The latest reason for which a transaction has not come, or not succeeded. */
   lastRefusal: string | null = null;
+  /** Set once the load or the invariant has called a method of RPC that the simulation lacks. */
+  whyUnknown: string | null = null;
   readonly doubts: string[] = [];
   /** Why chains have ended early. */
   readonly cuts: string[] = [];
   readonly whyNot = new Map<SimulatedFault, string>();
   readonly #options: ApplicationOptions;
   readonly #faults = objectOf(SIMULATED_FAULTS, () => 0) as Record<SimulatedFault, number>;
+  #longestChain = 0;
   #hasExtensions = false;
   #hasLiar = false;
 
@@ -44,10 +48,11 @@ export class ChainTally {
     largest.validators = Math.max(largest.validators, chain.ledger.validators.members.length);
     largest.transaction = txs.reduce((most, tx) => Math.max(most, bytesOfOperation(tx).length), largest.transaction);
     largest.injected = Math.max(largest.injected, result.injectedBytes);
+    this.#longestChain = Math.max(this.#longestChain, chain.ledger.blocks.length);
     this.#hasExtensions ||= chain.hasExtensions;
     this.#hasLiar ||= chain.mayLie;
     if (step.wipe?.syncs && !chain.faults.includes("state-sync"))
-      this.whyNot.set("state-sync", "the application has listed no snapshot of an earlier height");
+      this.whyNot.set("state-sync", "the application has listed no snapshot with chunks for an earlier height");
     if (step.wipe && !step.wipe.syncs && !chain.faults.includes("wipe")) this.whyNot.set("wipe", "no other node had all blocks");
     if (step.absent !== undefined && !chain.faults.includes("outage"))
       this.whyNot.set("outage", "the other validators are no quorum");
@@ -76,9 +81,12 @@ export class ChainTally {
     return truthy([
       blocks > 0 &&
         succeeded === 0 &&
-        `no transaction has succeeded: ${this.lastRefusal ?? "none has got into a block"}; ${advice}`,
+        `no transaction has succeeded: ${this.whyUnknown ?? this.lastRefusal ?? "none has got into a block"}; ${advice}`,
       this.doubts.length > 0 && `${doubtful}: ${this.doubts[0]}`,
-      chains > 0 && blocks <= chains && this.cuts.length > 0 && `the chains have ended at once: ${this.cuts[0]}`,
+      succeeded > 0 && this.doubts.length === 0 && this.whyUnknown,
+      2 * this.cuts.length > chains &&
+        this.#longestChain < Math.min(...CHAIN_RATES.heights) &&
+        `the chains have ended after at most ${counted(this.#longestChain, "block")}: ${this.cuts[0]}`,
     ]);
   }
 

@@ -1,4 +1,5 @@
 import { distinct } from "@bft/core";
+import { ONLY_SIMULATED_FAULTS } from "../application/faults.js";
 import type { ChainFinding } from "../application/finding.js";
 import { ENDINGS } from "../folder/saved.js";
 import type { LiveFinding } from "../live/finding.js";
@@ -21,7 +22,8 @@ const partOf = <Part extends Finding>(context: Context) => context as unknown as
 /**
  * An application for CometBFT, first in the simulation, and then on real nodes. Only the real nodes decide whether the
  * test was long enough. An application, a load or an invariant can need more of CometBFT than the simulation has, so
- * what gets in the way there is reported, and the real nodes get its time.
+ * what gets in the way there is reported, and the real nodes get its time. It keeps the test from passing only if
+ * the flags name a fault that real nodes lack.
  */
 export class ApplicationAndNodesSubject implements TestSubject<Finding> {
   readonly name: string;
@@ -89,14 +91,17 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
   coverage(findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
     const real = this.#real.coverage();
     const { tried, unexamined = 0, obstacles = [], application } = this.#simulated.coverage(findings, isInterrupted);
-    const gaps = distinct(obstacles).map((why) => `a part of the simulation, because ${why}`);
+    // The real nodes answer for the faults that the flags name, as far as they have them.
+    const requested = ONLY_SIMULATED_FAULTS.filter((name) => application?.requested.includes(name));
+    const isNeeded = requested.length > 0;
+    const gaps = distinct(isNeeded ? [] : obstacles).map((why) => `a part of the simulation, because ${why}`);
     return {
       ...real,
       tried: { ...real.tried, ...tried },
       unexamined,
       notTested: [...gaps, ...(real.notTested ?? [])],
-      // The real nodes answer for the faults that the flags name.
-      application: application && { ...application, requested: [] },
+      obstacles: [...(real.obstacles ?? []), ...(isNeeded ? obstacles : [])],
+      application: application && { ...application, requested },
     };
   }
 }

@@ -1,0 +1,58 @@
+import { readFileSync } from "node:fs";
+import { expect } from "chai";
+import { Breach } from "../../../packages/nodes/src/engine/checks.js";
+import { readGenesis } from "../../../packages/nodes/src/engine/genesis.js";
+import { type ChainConditions, KILL_MICROS_MAX } from "../../../packages/nodes/src/engine/steps.js";
+import { genesisFileOf } from "../../../packages/nodes/src/genesis-file.js";
+import { Testbed } from "../../../packages/nodes/src/simulation/testbed.js";
+import { QUERY } from "../../../packages/nodes/test/engine/in-process.js";
+import { toyApplication } from "./support.js";
+
+describe("the processes of a simulated chain", function () {
+  this.timeout(300_000);
+  let testbed: Testbed;
+
+  async function boot(words: readonly string[], conditions: Partial<ChainConditions> = {}) {
+    const app = toyApplication(...words);
+    testbed = await Testbed.open({ node: "cometbft", app, faults: 1, signal: new AbortController().signal });
+    testbed.withinMs = 60_000;
+    const plan = { origin: testbed.origin, lies: [], allowsRepeats: false };
+    const chain = await testbed.newChain({ ...plan, conditions: { startMs: 1e12, ...conditions } });
+    await testbed.run(chain.boot());
+    return chain;
+  }
+
+  afterEach(() => testbed.close());
+
+  for (const transport of [[], ["grpc"]]) {
+    const over = `over ${transport[0] ?? "a socket"}`;
+
+    it(`sends the request before it kills the application during a call ${over}`, async () => {
+      const chain = await boot([...transport, "records"]);
+      const calls = () => readFileSync(`${testbed.layout.replicas[1]?.dir}.calls`, "utf8").match(/^FinalizeBlock/gm)?.length;
+      const kill = { node: 1, method: "FinalizeBlock", micros: KILL_MICROS_MAX } as const;
+      // The handshake executes each block once more. A stalled process can miss some of the interrupted calls.
+      for (let blocks = 0; blocks < 20 && (calls() ?? 0) <= blocks; blocks++) await testbed.run(chain.play({ kill }));
+      expect(calls()).to.be.above(chain.ledger.blocks.length);
+    });
+
+    it(`needs an answer to Flush ${over}, as CometBFT does`, async () => {
+      const error = await boot([...transport, "lacks-flush"]).catch((thrown) => thrown);
+      expect(error).to.be.instanceOf(Breach).and.have.property("message").that.contains("no Flush");
+    });
+  }
+
+  it("goes on after an error from Query over gRPC, and passes it to the client of the RPC", async () => {
+    const chain = await boot(["grpc", "refuses-queries"]);
+    const answer = await fetch(`http://127.0.0.1:${testbed.layout.replicas[0]?.clientPort}/abci_query`);
+    expect(await answer.json()).to.have.nested.property("error.data", "RangeError: no such path");
+    await testbed.run(chain.play({ noise: { node: 1, method: "Commit", query: QUERY, tx: "a=1" } }));
+    expect(chain.faults).to.deep.equal(["queries"]);
+  });
+
+  it("writes the time and the limits that InitChain gets into the genesis file", async () => {
+    const { ledger } = await boot([], { smallBlocks: { validators: 4, room: 800 } });
+    const files = testbed.layout.replicas.map((node) => readGenesis(readFileSync(genesisFileOf(node), "utf8")));
+    expect(files).to.deep.equal(files.map(() => ({ ...ledger.genesis, time: 10n ** 18n })));
+  });
+});
