@@ -31,6 +31,7 @@ const names = Object.keys(METHODS) as AbciMethod[];
 
 const overSocket = createServer({ noDelay: true }, (socket) => {
   let unread = NO_BYTES;
+  let hasChain = false;
   socket.on("error", () => socket.destroy());
   socket.on("data", (chunk: Buffer) => {
     unread = Buffer.concat([unread, chunk]);
@@ -41,7 +42,9 @@ const overSocket = createServer({ noDelay: true }, (socket) => {
           value as Buffer,
         );
         if (answer === null) return void socket.pause();
-        const isRefused = words.includes("lacks-flush") && number === FLUSH;
+        hasChain ||= number === METHODS.InitChain.field;
+        // Without an answer to its first Flush, bft waits long to find out which transport the application speaks.
+        const isRefused = words.includes("lacks-flush") && number === FLUSH && hasChain;
         socket.write(
           withLength(isRefused ? encodeField(1, encodeField(1, Buffer.from("no Flush"))) : encodeField(number + 1, answer)),
         );
