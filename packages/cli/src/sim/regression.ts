@@ -90,7 +90,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   output.lines(programs.flatMap((each) => notTestedLines(each, storyWidth())));
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
-  if (outdated > 0) output.hint(STALE_HINT);
+  if (outdated > 0) output.hint(flags.strict ? `${STALE_HINT}; --no-strict lets such a transcript pass` : STALE_HINT);
   const hasAllPassed = files.length > 0 && passed.length === files.length;
   if (first === undefined) return hasUnconfirmedStall || (flags.strict && !hasAllPassed) ? 2 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;

@@ -177,7 +177,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...rows("holds", [listed(verdict.singleShot?.holds ?? [])], "good"),
     ...simulated.flatMap(([name, texts]) => rows(name, texts)),
     ...rows(
-      "searched",
+      simulated.length > 0 && live ? "real nodes" : "searched",
       hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [!isOnlySimulated && searchedText(verdict)]) : ["nothing"],
     ),
     ...(live && hasSearched

@@ -40,7 +40,7 @@ type ChainFault = "outage" | "kill" | "wipe" | "state-sync" | "lie" | "rounds" |
 
 /** What has come of the transactions of one height. */
 export interface HeightResult {
-  /** Of the clients' transactions, how many have succeeded in the block. */
+  /** Of the clients' transactions, how many have succeeded in the block, and never before. */
   readonly succeeded: number;
   /** The size of the transactions that an honest application has added to the block, from honest votes. */
   readonly injectedBytes: number;
@@ -234,18 +234,15 @@ export class SimulatedChain {
         height: block.height,
       });
     }
-    const succeeded = block.txs
-      .filter(hasWorked)
-      .map(keyOfTx)
-      .filter((tx) => offered.has(tx));
-    for (const tx of succeeded) this.#succeeded.add(tx);
+    const succeededBefore = this.#succeeded.size;
+    for (const tx of block.txs.filter(hasWorked).map(keyOfTx)) if (offered.has(tx)) this.#succeeded.add(tx);
     const failed = block.txs.find((tx, index) => !hasWorked(tx, index) && offered.has(keyOfTx(tx)));
     if (failed) this.lastRefusal = `FinalizeBlock has returned an error for ${excerptOf(failed, 0)}`;
     const hasFalseVote = this.attempts
       .slice(-4)
       .some((each) => each.told?.height === block.height - 1 && each.told.part === "extension" && each.told.block === "has it");
     const injected = told === null && !hasFalseVote ? block.txs.filter((tx) => !offered.has(keyOfTx(tx))) : [];
-    return { succeeded: succeeded.length, injectedBytes: sizeOfProposal(injected) };
+    return { succeeded: this.#succeeded.size - succeededBefore, injectedBytes: sizeOfProposal(injected) };
   }
 
   /** The transactions that have succeeded before, and that the application's own CheckTx now refuses. */

@@ -120,6 +120,12 @@ describe("the checks of an application", () => {
     expect(breachOf(new ToyChain({ mistake: "executes-twice", allowsRepeats: true }), steps)).to.equal(null);
   });
 
+  it("counts a transaction once, even if a liar's block lets it succeed twice", () => {
+    const toy = new ToyChain({ mistake: "executes-twice" });
+    const [, { succeeded } = {}] = toy.play({}, { txs: ["a=1"], proposal: lie("tx-repeat") });
+    expect([toy.chain.ledger.blockAt(2)?.txs.slice(1).map(String), succeeded]).to.deep.equal([["a=1", "a=1"], 1]);
+  });
+
   it("fails if a lie that must be refused is accepted, and only then", () => {
     const lies = APP_LIES.map((each) => ({ ...each, mustBeRefused: true }));
     expect(breachOf(new ToyChain({ lies }), garbage)?.check).to.equal("must-be-refused");
