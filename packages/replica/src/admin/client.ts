@@ -50,7 +50,7 @@ export class AdminClient {
   /** `timeoutMs` also applies to each answer. */
   static async connect(dir: string, id: number, timeoutMs = ANSWER_MS): Promise<AdminClient> {
     if (isRemote(dir, id)) return connectOverNetwork(dir, id, timeoutMs);
-    const socket = await connected({ path: new ClusterPaths(dir).runningSocket(id) }, AbortSignal.timeout(timeoutMs));
+    const socket = await connected({ path: new ClusterPaths(dir).adminSocket(id) }, AbortSignal.timeout(timeoutMs));
     const error = () => noAnswer(dir, id, timeoutMs);
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);

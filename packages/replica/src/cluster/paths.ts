@@ -101,14 +101,6 @@ export class ClusterPaths extends Folder {
   /** Where the replica listens. All names of the folder lead to the same socket. */
   readonly adminSocket = (id: number): string => this.#socketAt(join(this.#realDir, `replica-${id}`, "admin.sock"));
 
-  /** Like `adminSocket`, but also finds a replica of an earlier release, which did not follow links. */
-  runningSocket(id: number): string {
-    const socket = this.adminSocket(id);
-    if (existsSync(socket)) return socket;
-    const earlier = orNull(() => this.#socketAt(join(this.replica(id), "admin.sock")));
-    return earlier !== null && existsSync(earlier) ? earlier : socket;
-  }
-
   get lifeline(): string {
     return this.#socketAt(join(this.#realDir, "up.sock"));
   }

@@ -56,10 +56,6 @@ describe("a cluster whose folder has a long path", () => {
       symlinkSync(real, link);
       expect(socketsOf(link)).to.deep.equal(socketsOf(real));
     }
-    const earlier = join(short, "replica-0", "admin.sock");
-    mkdirSync(dirname(earlier));
-    writeFileSync(earlier, "");
-    expect(new ClusterPaths(short).runningSocket(0), "a replica of an earlier release").to.equal(earlier);
   });
 
   const traps: (readonly [title: string, set: () => void])[] = [

@@ -7,8 +7,8 @@ import type { Command } from "./messages.js";
 // In a shared request, each operation is a separate call of a program (docs/adr/0114). Replicas execute it like any
 // other request, so its mark must never influence the state. The mark only tells observers where a call ends.
 //
-// Earlier releases refuse a request with a new field. So the mark is an odd `oldest`, in a session that their clients
-// never choose. A client can always lower `oldest` by one: the replicas then keep one more reply.
+// The mark is an odd `oldest`, in a session that the clients of earlier releases never chose, so that their stored
+// requests have no mark. A client can always lower `oldest` by one: the replicas then keep one more reply.
 
 /** A client chooses among this many sessions. In earlier releases, those are the numbers from 0 on. */
 export const SESSIONS = 2 ** 48;
