@@ -110,6 +110,15 @@ describe("bft test --app", function () {
     expect(late.obstacles.join()).to.match(/small-limits, but it never happened: InitChain sets the limits$/);
   });
 
+  it("tries small limits only once if the application refuses to start with them", async () => {
+    const { code, application, notTested } = await test(toyApplication("needs-room"), "--work", "4", "--no-fail-if-short");
+    expect([code, application?.whyNot["small-limits"]]).to.deep.equal([
+      0,
+      "the application does not start with bft's small block.max_bytes",
+    ]);
+    expect(notTested[0]).to.contain("the rest of 1 chain,");
+  });
+
   it("checks the invariant before a chain loses its quorum, and doesn't pass if all chains end so early", async () => {
     const { code, obstacles, application } = await test(
       toyApplication("hands-over"),

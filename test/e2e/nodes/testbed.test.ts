@@ -42,6 +42,11 @@ describe("the processes of a simulated chain", function () {
     });
   }
 
+  it("calls Echo over gRPC until the application is ready", async () => {
+    const chain = await boot(["grpc", "starts-slowly"]);
+    expect(chain.ledger.validators.members).to.have.length(4);
+  });
+
   it("goes on after an error from Query over gRPC, and passes it to the client of the RPC", async () => {
     const chain = await boot(["grpc", "refuses-queries"]);
     const answer = await fetch(`http://127.0.0.1:${testbed.layout.replicas[0]?.clientPort}/abci_query`);

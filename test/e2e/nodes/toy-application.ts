@@ -8,7 +8,7 @@ import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../../../
 import { type Mistake, toyApp } from "../../../packages/nodes/test/engine/toy-app.js";
 
 const FLUSH = 2;
-const OWN_WORDS = ["grpc", "records", "lacks-flush"];
+const OWN_WORDS = ["grpc", "records", "lacks-flush", "starts-slowly"];
 const words = process.argv.slice(2);
 const home = process.env["ABCI_HOME"];
 const file = `${home}/toy.json`;
@@ -54,10 +54,12 @@ const overSocket = createServer({ noDelay: true }, (socket) => {
   });
 });
 
+let echoes = 0;
 const overGrpc = createGrpcServer().on("stream", async (stream, headers) => {
   stream.on("error", () => stream.destroy());
   const request = (await buffer(stream.iterator({ destroyOnReturn: false }))).subarray(5);
   try {
+    if (words.includes("starts-slowly") && headers[":path"]?.endsWith("/Echo") && ++echoes < 4) throw new Error("not yet");
     if (words.includes("lacks-flush") && headers[":path"]?.endsWith("/Flush")) throw new Error("no Flush");
     const answer =
       answerTo(

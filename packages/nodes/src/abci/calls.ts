@@ -45,5 +45,7 @@ export type NoAnswer = Readonly<{ error: string | null }>;
 /** A connection to an application, on which bft makes its own calls. */
 export interface AbciConnection {
   call(method: AbciMethod, request: Buffer): Promise<Buffer | NoAnswer>;
+  /** Only over gRPC. CometBFT needs Echo to start, and Flush to commit. */
+  greet?(method: "Echo" | "Flush"): Promise<Buffer | NoAnswer>;
   close(): void;
 }

@@ -5,7 +5,7 @@ import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
 import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.js";
 import { RELAYED } from "./messages.js";
-import { encodeMessage, NO_BYTES } from "./protobuf.js";
+import { encodeMessage } from "./protobuf.js";
 
 // ABCI over gRPC: each call is a stream of HTTP/2 with one message in each direction, and a status in its trailers.
 
@@ -41,23 +41,15 @@ async function relayCall(stream: ServerHttp2Stream, head: IncomingHttpHeaders, a
   respond(stream, await reply);
 }
 
-/**
- * An error comes as a status, with a message in percent-encoding. CometBFT needs Echo to start and Flush to commit, so
- * each call fails unless the application has answered those.
- */
+/** An error comes as a status, with a message in percent-encoding. */
 export function callsOverGrpc(socket: Socket): AbciConnection {
   const app = connect(`http://${LOOPBACK}:${socket.remotePort}`, { ...SESSION, createConnection: () => socket });
   app.on("error", () => app.destroy());
-  const greeting = Promise.all([greet(app, "Echo", encodeMessage({ 1: "hello" })), greet(app, "Flush", NO_BYTES)]);
   return {
     close: () => app.destroy(),
-    call: async (method, request) => (await greeting).find((failure) => failure !== null) ?? callOnce(app, method, request),
+    call: (method, request) => callOnce(app, method, request),
+    greet: (method) => callOnce(app, method, encodeMessage({ 1: method === "Echo" ? "hello" : "" })),
   };
-}
-
-async function greet(app: ClientHttp2Session, method: string, request: Buffer): Promise<NoAnswer | null> {
-  const answer = await callOnce(app, method, request);
-  return Buffer.isBuffer(answer) ? null : { error: answer.error && `${method}, which came first, has failed: ${answer.error}` };
 }
 
 async function callOnce(app: ClientHttp2Session, method: string, request: Buffer): Promise<Buffer | NoAnswer> {
@@ -70,8 +62,9 @@ async function callOnce(app: ClientHttp2Session, method: string, request: Buffer
   const reply = await exchange(app, head, withPrefix(request)).catch(() => null);
   const answer = reply && answerIn(reply);
   if (answer !== null) return answer.length > ANSWER_BYTES_MAX ? { error: TOO_LARGE } : answer;
-  const { "grpc-status": status, "grpc-message": message = `status ${status}` } = { ...reply?.headers, ...reply?.trailers };
-  return { error: status === undefined ? null : (orNull(() => decodeURIComponent(String(message))) ?? String(message)) };
+  const { "grpc-status": status, "grpc-message": words } = { ...reply?.headers, ...reply?.trailers };
+  const message = String(words || `status ${status}`);
+  return { error: status === undefined ? null : (orNull(() => decodeURIComponent(message)) ?? message) };
 }
 
 function answerIn({ body, trailers }: GrpcReply): Buffer | null {

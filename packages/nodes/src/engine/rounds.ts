@@ -129,9 +129,9 @@ export class Rounds {
     const { evidence, answerBytesMax } = this.#facts;
     const head: BlockHead = { time: this.#facts.timeFor(node), proposer: node.address, commit: node.commit, evidence };
     const bytesMax = roomInBlock(params, validators.members.length) - EVIDENCE_BYTES * evidence.length;
-    const mempool = node.mempool.reap(params.blockBytes === -1n ? -1 : bytesMax, params.blockGas);
+    const reap = () => node.mempool.reap(params.blockBytes === -1n ? -1 : bytesMax, params.blockGas);
     const requestFor = (commit: ExtendedCommit) =>
-      encodeMessage({ 1: bytesMax, 2: mempool, 3: [encodeCommit(commit)], ...ledger.fieldsOfHead(head) });
+      encodeMessage({ 1: bytesMax, 2: reap(), 3: [encodeCommit(commit)], ...ledger.fieldsOfHead(head) });
     const honest = listAt(yield* calls.call(node, "PrepareProposal", requestFor(node.commit)), 1);
     if (sizeOfProposal(honest) > bytesMax) {
       const details = `${counted(sizeOfProposal(honest), "byte")}, and max_tx_bytes is ${bytesMax}`;
@@ -139,6 +139,8 @@ export class Rounds {
         details,
       });
     }
+    // A kill during that call has emptied the mempool.
+    const mempool = reap();
     const truth = { block: ledger.blockOf(head, honest), author: node, told: null, mempool };
     const turn = { honest, mempool, bytesMax: Math.min(bytesMax, answerBytesMax), calls, requestFor };
     const falsehood = lie && liar && (yield* liar.propose(lie, turn));

@@ -18,6 +18,7 @@ import { type ProcessGroup, startGroup } from "../process-groups.js";
 /** In the order in which CometBFT opens them (proxy/multi_app_conn.go). */
 const CONNECTIONS = ["query", "snapshot", "mempool", "consensus"] as const;
 const POLL_MS = 5;
+const ECHO_EVERY_MS = 100;
 const START_MS = 60_000;
 const KILLED_WITHIN_MS = 10_000;
 /** An application can close its connection first, and print its error afterwards. */
@@ -86,9 +87,12 @@ export class AppProcess {
 
   async #replyFor(method: AbciMethod, answer: Buffer | NoAnswer | null, withinMs: number): Promise<AppReply> {
     if (Buffer.isBuffer(answer)) return answer;
+    const isRefusable = this.isGrpc && REFUSABLE_CALLS.some((name) => name === method);
+    return isRefusable && answer?.error ? { kind: "refusal", text: answer.error } : this.#failureFor(answer, withinMs);
+  }
+
+  async #failureFor(answer: NoAnswer | null, withinMs: number): Promise<AppFailure> {
     if (answer === null) return { kind: "silent", text: `bft has waited for ${timeSpan(withinMs)}` };
-    if (answer.error !== null && this.isGrpc && REFUSABLE_CALLS.some((name) => name === method))
-      return { kind: "refusal", text: answer.error };
     await Promise.race([...this.#groups.map(({ ended }) => ended), setTimeout(LAST_WORDS_MS)]);
     if (answer.error !== null) return { kind: "error", text: answer.error };
     return { kind: "ended", text: this.#ending === null ? "it has closed the connection" : `it has ended with ${this.#ending}` };
@@ -122,7 +126,24 @@ export class AppProcess {
       if ("kind" in socket) return socket;
       this.#connections.set(name, (this.isGrpc ? callsOverGrpc : callsOverSocket)(socket));
     }
-    return NO_BYTES;
+    return this.#greet(withinMs, signal);
+  }
+
+  /** An application can refuse Echo until it is ready (OnStart in abci/client/grpc_client.go). */
+  async #greet(withinMs: number, signal: AbortSignal): Promise<AppReply> {
+    const { greet } = this.#connections.get("query") ?? {};
+    if (greet === undefined) return NO_BYTES;
+    for (let waitedMs = 0; ; waitedMs += ECHO_EVERY_MS) {
+      const echo = await unlessSilent(greet("Echo"), withinMs);
+      const answer = Buffer.isBuffer(echo) ? await unlessSilent(greet("Flush"), withinMs) : echo;
+      if (Buffer.isBuffer(answer)) return NO_BYTES;
+      const method = answer === echo ? "Echo" : "Flush";
+      if (method === "Flush" || !answer?.error || waitedMs >= withinMs) {
+        const failure = await this.#failureFor(answer, withinMs);
+        return { ...failure, text: `at the call ${method}: ${failure.text}` };
+      }
+      await setTimeout(ECHO_EVERY_MS, null, { signal });
+    }
   }
 
   #noteEnding(how: string): void {

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { makeFolder } from "@bft/basics/files";
@@ -71,6 +71,8 @@ export function writeOrigin(nodes: readonly Node[], { genesis, keys }: ChainOrig
   for (const node of nodes) {
     makeFolder(join(node.dir, "config"));
     // A user's set-up can have made links to files elsewhere.
+    if (lstatSync(join(node.dir, "config")).isSymbolicLink())
+      throw new Error("the simulation writes into each node's folder config, so setUp() must not make that a link");
     for (const file of [genesisFileOf(node), keyFileOf(node)]) rmSync(file, { force: true });
     writeFileSync(genesisFileOf(node), genesis);
     writeFileSync(keyFileOf(node), JSON.stringify(keyFileFor(Buffer.from(keys[node.id] ?? "", "base64")), null, 2));

@@ -38,6 +38,7 @@ export type Mistake =
   | "refuses-queries"
   | "needs-checked"
   | "sets-limits"
+  | "needs-room"
   | "allows-evidence"
   | "hands-over";
 
@@ -114,6 +115,8 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
     Info: () => encodeMessage({ 4: saved.state.height, 5: Buffer.from(saved.state.hash, "hex") }),
     InitChain(request) {
       const [first = NO_BYTES] = listAt(fieldsOf(request), 4);
+      const blockBytes = integerAt(fieldsOf(bytesAt(fieldsOf(bytesAt(fieldsOf(request), 3)), 1)), 1);
+      if (does("needs-room") && blockBytes < 1e6) throw new RangeError("the blocks are too small");
       saved.state.key = bytesAt(fieldsOf(first), 1).toString("hex");
       return encodeMessage({ 1: encodeMessage({ 1: does("sets-limits") ? LIMITS : [], 5: encodeMessage({ 1: 1 }) }) });
     },

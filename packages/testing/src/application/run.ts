@@ -122,7 +122,10 @@ export async function runChain(
     if (error.failure?.text.includes("SIG")) await isAboutToStop(() => signal.aborted);
     signal.throwIfAborted();
     const output = outputOf(error, testbed);
-    if (error.method === null && error.failure !== null && player.steps.length === 0) throw startFailure(error, output);
+    const hasNotStarted = error.failure !== null && player.steps.length === 0;
+    if (hasNotStarted && start.conditions.smallBlocks && error.method !== "Query")
+      return { kind: "cut", why: "the application does not start with bft's small block.max_bytes" };
+    if (hasNotStarted && error.method === null) throw startFailure(error, output);
     // A query over RPC might have been the last thing.
     const queries = error.method === "Query" ? testbed.queries.splice(0) : [];
     const steps = [...player.steps, ...(queries.length > 0 ? [{ queries }] : [])];

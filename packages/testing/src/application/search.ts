@@ -43,7 +43,7 @@ export class TimeShares {
 export type ChainSearch = Readonly<{ rig: ChainRig; tally: ChainTally; shares: TimeShares; isOver(): boolean }>;
 
 /** Draws one chain from a seed, and plays it under load until it ends, breaks, or the search is over. */
-export function searchChain(search: ChainSearch, seed: number): Promise<ChainOutcome> {
+export async function searchChain(search: ChainSearch, seed: number): Promise<ChainOutcome> {
   const { rig, tally } = search;
   const { origin, layout } = rig.testbed;
   const random = new Random(seed, "chain");
@@ -59,7 +59,7 @@ export function searchChain(search: ChainSearch, seed: number): Promise<ChainOut
     largest: tally.whyNot.has("small-limits") || tally.counts.succeeded === 0 ? null : tally.largest,
   });
   tally.counts.chains += 1;
-  return runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
+  const outcome = await runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
     if (player.chain.ledger.hasSmallBlocks) tally.noteSmallLimits();
     else if (draw.conditions.smallBlocks) tally.whyNot.set("small-limits", "InitChain sets the limits");
     using load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
@@ -67,10 +67,14 @@ export function searchChain(search: ChainSearch, seed: number): Promise<ChainOut
       await playDrawn(search, { draw, random, load, player });
     } finally {
       tally.doubts.push(...player.doubts);
-      tally.whyUnknown ??= whyUnknown(rig.testbed);
+      // The application itself may call what the RPC lacks, and do without it.
+      if (rig.options.setup.load.command !== null || load.lastFailure !== null) tally.whyUnknown ??= whyUnknown(rig.testbed);
       tally.lastRefusal = player.chain.lastRefusal ?? load.lastFailure ?? tally.lastRefusal;
     }
   });
+  if (outcome.kind === "cut" && draw.conditions.smallBlocks && !tally.hasTriedLimits && !tally.whyNot.has("small-limits"))
+    tally.whyNot.set("small-limits", outcome.why);
+  return outcome;
 }
 
 type DrawnChain = Readonly<{ draw: ChainDraw; random: Random; load: ChainLoad; player: ChainPlayer }>;
