@@ -1,8 +1,9 @@
+import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { expect } from "chai";
 import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.js";
 
 describe("bft test --mutants, with longer searches", () => {
-  const { textOf, write, run, choosing, verdictOf } = mutantsLab();
+  const { lab, textOf, write, run, choosing, verdictOf } = mutantsLab();
 
   it("searches other runs of the unchanged file in each shard, because the merge adds them up", async () => {
     write("shards.ts", SOURCE);
@@ -42,10 +43,21 @@ describe("bft test --mutants, with longer searches", () => {
     expect(baseline.findings).to.not.have.length(0);
     expect(caught).to.equal(0);
 
-    for (const { id, file } of baseline.findings) write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
-    write("bft-test/flawed.ts/known.txt", baseline.findings.map(({ id }) => `${id} planted\n`).join(""));
-    // The bug has forks with other ids too, which more work would reach.
-    const [copy] = (await verdictOf(0, ...args, "--work", "1", "--no-fail-if-short")).mutants;
+    // The bug has forks with several ids, and the search stops at the first that is not known.
+    const known: string[] = [];
+    let verdict: MutationVerdict | undefined;
+    for (let { findings } = baseline; findings.length > 0; findings = verdict.baseline.findings) {
+      for (const { id, file } of findings) {
+        expect(known).to.not.include(id);
+        known.push(id);
+        write(`bft-test/flawed.ts/findings/${id}.txt`, textOf(file));
+      }
+      write("bft-test/flawed.ts/known.txt", known.map((id) => `${id} planted\n`).join(""));
+      const { stdout } = await lab().run("test", ...args, "--work", "1", "--no-fail-if-short", "--mutants", "--json");
+      verdict = JSON.parse(stdout) as MutationVerdict;
+    }
+    const [copy] = verdict?.mutants ?? [];
+    expect(verdict?.outcome).to.equal("measured");
     expect(copy?.state).to.equal("survived");
     expect(copy?.searched.excused).to.be.above(0);
   });
