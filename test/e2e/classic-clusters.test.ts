@@ -51,6 +51,8 @@ describe("classics on real processes", () => {
     expect(runs.map(({ instance }) => instance)).to.have.members([2, 3, 4]);
     expect(runs.map(({ outputs }) => outputs.join())).to.deep.equal(["0,,0,0", "1,,1,1", "0,,0,0"]);
     expect(await lab.ok("status")).to.contain("READY with 3 of 4");
+    await lab.ok("dashboard", "--svg", "screen.svg");
+    expect(readFileSync(join(lab.dir, "screen.svg"), "utf8")).to.match(/instance.*LIAR.*propose.*termination/s);
     expect((await lab.status(1)).liesTold).to.be.above(0);
     await lab.ok("down");
     expect(await lab.ok("check")).to.contain("4 of 4 instances");

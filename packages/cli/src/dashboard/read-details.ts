@@ -17,7 +17,8 @@ const DATA_FROM = 100;
 export function detailsReader(watch: ClusterWatch, report: (action: DashboardAction) => void) {
   const { cluster } = watch;
   if (isNodes(cluster)) return async () => {};
-  const traces = new TraceReader(cluster, watch);
+  /** A single-shot protocol has no accounts. */
+  let traces: TraceReader | undefined;
   const begin = () => ({
     clusterId: cluster.config.clusterId,
     singleShot: instanceReader(cluster),
@@ -28,6 +29,7 @@ export function detailsReader(watch: ClusterWatch, report: (action: DashboardAct
     if (live.clusterId !== cluster.config.clusterId) live = begin();
     if (live.singleShot !== null) return report({ kind: "instances", instances: live.singleShot.instances() });
     live.askForValues(state);
+    traces ??= new TraceReader(cluster, watch);
     await traces.read();
   };
 }
