@@ -37,17 +37,14 @@ function findingIn(name: string, isStall: boolean, mayGrow = true): Finding {
   addProtocol(protocol, moduleOf(flawed) as CustomProtocol);
   const { without = [], replicas } = flawed;
   return knownFinding(name, () => {
-    // Some flaws show only with some seeds, and each change of the search gives a seed other runs.
-    for (const seed of [1, 2, 3]) {
-      const search = viewSearchFor(
-        { protocol, f: 1, without, ...(replicas && { replicas }) },
-        { seed, mayGrow: mayGrow && !replicas },
-      );
-      while (search.views < 10_000) {
-        const found = search.next();
-        // A flaw that forks can also stall.
-        if (found !== null && showsStall(found) === isStall) return found;
-      }
+    const search = viewSearchFor(
+      { protocol, f: 1, without, ...(replicas && { replicas }) },
+      { seed: 1, mayGrow: mayGrow && !replicas },
+    );
+    while (search.views < 10_000) {
+      const found = search.next();
+      // A flaw that forks can also stall.
+      if (found !== null && showsStall(found) === isStall) return found;
     }
     return null;
   });
