@@ -182,6 +182,23 @@ describe("the reader's own story", () => {
     ]);
   });
 
+  it("is true about a replica that is told to lie while it is down", () => {
+    expectTrueStory("multipaxos", [
+      { order: { kind: "kill", replicas: [0] }, frames: 0 },
+      { order: { kind: "byzantine", replicas: [0], behaviour: "equivocate" }, frames: 0 },
+    ]);
+  });
+
+  it("is true about a cut that moves while Raft decides", () => {
+    const booking: Order = { kind: "submit", client: 0, operations: ["cas seat free Alice"] };
+    expectTrueStory("raft", [
+      { order: { kind: "partition", groups: [[1]] }, frames: 0 },
+      { order: booking, frames: 22 },
+      { order: booking, frames: 1 },
+      { order: { kind: "partition", groups: [[2]] }, frames: 41 },
+    ]);
+  });
+
   it("doesn't say that a former liar of Raft still lies", () => {
     const { player } = new Lesson({ protocol: "raft", faults: 1, seed: 1 }, null);
     const [{ name: behaviour }] = behavioursOf("raft");

@@ -318,6 +318,13 @@ const CLAIMS: readonly Claim[] = [
     /^The \w+ says that it is final, but that does not reach replicas? ([\d, and]+)\.$/,
     (log, t, [, ids]) => numbersIn(ids).every((id) => unreached(log, t).includes(id)),
   ],
+  [
+    /^The \w+ says that it is final, and that reaches replicas? ([\d, and]+)\.$/,
+    (log, t, [, ids]) => {
+      const told = log.flying("sent", t).flatMap(({ statement, to }) => (statement.kind === "chosen" ? to : []));
+      return numbersIn(ids).every((id) => told.includes(id) && !unreached(log, t).includes(id));
+    },
+  ],
   [/^Each replica answers\. The client believes what (\d+) replicas say\.$/, (log, t) => allAnswer(log, t, log.replicas)],
   [
     /^Replicas? ([\d, and]+) answers?\. The client believes what (\d+) replicas say\.$/,

@@ -121,7 +121,9 @@ export class Simulation {
 
   obey(at: number, order: Order): void {
     while (this.cluster.nextDue < at) this.step();
-    this.cluster.at(at, order);
+    // A link can tell a crashed replica to lie. It would count as a liar, although it starts again as an honest one.
+    const isUp = (id: number) => this.cluster.status(id) !== null;
+    this.cluster.at(at, order.kind === "byzantine" ? { ...order, replicas: order.replicas.filter(isUp) } : order);
     const { partitions, replicas } = this.run;
     if (order.kind === "partition") partitions.push({ at, groups: allGroups(order.groups, replicas.length) });
     if (order.kind === "heal") partitions.push({ at, groups: [replicas] });

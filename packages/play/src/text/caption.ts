@@ -145,7 +145,10 @@ function finalText(run: Run, { messages }: Burst): string {
   const says = `The ${run.facts.words.primary} says that it is final`;
   const reached = distinct(messages.filter((each) => run.reaches(each)).map(({ to }) => to));
   const missed = without(distinct(messages.map(({ to }) => to)), ...reached);
-  return missed.length === 0 ? `${says}, and the others carry it out.` : `${says}, but that does not reach ${replicas(missed)}.`;
+  if (missed.length > 0) return `${says}, but that does not reach ${replicas(missed)}.`;
+  // A late message goes to a replica that may still lack the batch.
+  const isToAll = reached.length === run.replicas.length - 1;
+  return isToAll ? `${says}, and the others carry it out.` : `${says}, and that reaches ${replicas(reached)}.`;
 }
 
 /** A message is drawn again only if its earlier copy was lost. */
