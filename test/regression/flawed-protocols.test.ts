@@ -1,3 +1,4 @@
+import { range } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { drawPlan, simulate } from "@bft/sim";
@@ -13,7 +14,6 @@ const CASES = [
   ["gossip-eager-jump", "a liar that completes a certificate for the next round, in every round", true],
   ["twothree-no-second-vote", "votes that are split so that no certificate can form", true],
   ["fast-tendermint-tie", "three camps that a dozen lies in one view bind to three batches", true],
-  ["gossip-no-repeat", "a replica that is alone in the next round", true],
   ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
   ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
   ["jolteon-compares-heights", "a block that extends an old certificate, and names it by a hash", false],
@@ -31,15 +31,16 @@ const CASES = [
 
 const showsStall = ({ violation }: Finding) => violation.checker === "liveness";
 
-function findingIn(name: string, isStall: boolean, mayGrow = true): Finding {
+/** @param seeds of which all but one in ten must find the flaw */
+function findingIn(name: string, isStall: boolean, { mayGrow = true, seeds = 1 } = {}): Finding {
   const protocol = `./found-${name}.js`;
   const flawed = FLAWED.find((each) => each.name === name) ?? expect.fail(name);
   addProtocol(protocol, moduleOf(flawed) as CustomProtocol);
   const { without = [], replicas } = flawed;
-  return knownFinding(name, () => {
+  function foundWith(seed: number): Finding | null {
     const search = viewSearchFor(
       { protocol, f: 1, without, ...(replicas && { replicas }) },
-      { seed: 1, mayGrow: mayGrow && !replicas },
+      { seed, mayGrow: mayGrow && !replicas },
     );
     while (search.views < 10_000) {
       const found = search.next();
@@ -47,14 +48,24 @@ function findingIn(name: string, isStall: boolean, mayGrow = true): Finding {
       if (found !== null && showsStall(found) === isStall) return found;
     }
     return null;
+  }
+  return knownFinding(name, () => {
+    const findings = range(seeds).flatMap((index) => foundWith(index + 1) ?? []);
+    expect(findings.length, `the seeds that find ${name}`).to.be.at.least(0.9 * seeds);
+    return findings[0] ?? null;
   });
 }
 
 describe("in flawed protocols, bft", () => {
   it(`${FINDS} a liar that restarts the timers of the others for ever`, () => {
-    const { violation, plan } = findingIn("tendermint-prevote-restarts-timer", true, false);
+    const { violation, plan } = findingIn("tendermint-prevote-restarts-timer", true, { mayGrow: false });
     expect(violation.witness).to.include({ kind: "loop", views: 0 });
     expect(plan.heal.moves).to.have.length.within(1, 12);
+  });
+
+  // Half of all seeds need fewer than 2,000 views, but about one in forty needs more than the limit.
+  it(`${FINDS} a replica that is alone in the next round`, () => {
+    expect(showsStall(findingIn("gossip-no-repeat", true, { seeds: 10 }))).to.equal(true);
   });
 
   for (const [name, what, isStall] of CASES)
