@@ -61,6 +61,7 @@ export class EngineSubject extends ProtocolSubject {
     const tested = statisticsOf(this.threads).program;
     const unusedLies = tested === undefined ? [] : unusedLiesIn(program, tested);
     const irregularity = this.#unrepeatedCrashes > 0 ? UNREPEATED_CRASH : tested?.different;
+    const listed = program.declared?.notTested ?? [UNLISTED];
     return {
       ...coverage,
       unconfirmed: coverage.unconfirmed + this.#unrepeatedCrashes,
@@ -68,8 +69,8 @@ export class EngineSubject extends ProtocolSubject {
       notTested: [
         ...coverage.notTested,
         ...(tested ? [...fieldGapsIn(tested), ...voteGapsIn(program, tested)] : []),
-        ...limitsOf(program),
-        ...(program.declared?.notTested ?? [UNLISTED]),
+        ...limitsOf(program).filter((limit) => !listed.some((own) => own.startsWith(limit))),
+        ...listed,
       ],
       // After a signal, the program is not to blame for acting differently.
       obstacles: truthy([!isInterrupted && irregularity, ...coverage.obstacles]),
