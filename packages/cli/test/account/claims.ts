@@ -83,14 +83,14 @@ type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[
 const CLAIMS: readonly Claim[] = [
   ["The client asks for NAME", ({ truth }, name) => truth.all("invoked").some(({ operations }) => `"${operations[0]}"` === name)],
   [
-    "The votes for a later block committed this one: heights (\\d+) and (\\d+) each got a quorum, in the consecutive views (\\d+) and (\\d+)",
-    ({ truth, quorum }, first, second, ...views) =>
+    "The votes for a later block committed this one: heights (\\d+)(?:, \\d+)? (?:and|to) (\\d+) each got a quorum, in the consecutive views (\\d+)(?:, \\d+)? (?:and|to) (\\d+)",
+    ({ truth, quorum }, first, last, firstView, lastView) =>
       truth.executed.length > 0 &&
       Number(first) >= truth.seq &&
-      Number(second) === Number(first) + 1 &&
-      Number(views[1]) === Number(views[0]) + 1 &&
-      views.every((view, index) => {
-        const votes = new Truth(truth.run, Number(first) + index, truth.events).messages(1, Number(view));
+      Number(last) > Number(first) &&
+      Number(lastView) - Number(firstView) === Number(last) - Number(first) &&
+      range(Number(last) - Number(first) + 1).every((index) => {
+        const votes = new Truth(truth.run, Number(first) + index, truth.events).messages(1, Number(firstView) + index);
         // A liar can put a vote into a certificate without sending it.
         const hasVoted = (voter: number) => truth.wasSetToLie(voter) || votes.some(({ from }) => from === voter);
         return range(truth.run.replicas).filter(hasVoted).length >= quorum;

@@ -175,7 +175,13 @@ export class Truth {
 
   /** True if the replica has crashed or was cut off. What it hears while it catches up is in no account. */
   wasFaulty(replica: number): boolean {
-    return this.hasCrashed(replica) || this.all("link-fault").some((event) => event.replica === replica && event.fault === null);
+    const incoming = this.all("link-fault").filter(({ towards }) => towards.includes(replica));
+    const wasDeafTo = (sender: number) => incoming.some((event) => event.replica === sender && event.fault === "cut");
+    const healed = this.all("link-fault").filter(({ fault }) => fault === null);
+    return (
+      this.hasCrashed(replica) ||
+      healed.some((event) => event.replica === replica || (incoming.includes(event) && wasDeafTo(event.replica)))
+    );
   }
 
   wasSetToLie(replica: number): boolean {

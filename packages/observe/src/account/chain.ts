@@ -23,8 +23,9 @@ export function chainOf(account: Account): Chain | null {
 /** Says what the proof has. Only the protocol knows how much of that its rule needs. */
 export function chainText({ rules }: Account, { inRow }: Chain): string {
   const { seq, view } = rules.words;
-  const numbers = listed(inRow.map((block) => block.seq));
-  const views = listed(inRow.map((block) => viewName(block.view)));
+  const named = (all: readonly string[]) => (all.length > 3 ? `${all[0]} to ${all.at(-1)}` : listed(all));
+  const numbers = named(inRow.map((block) => String(block.seq)));
+  const views = named(inRow.map((block) => viewName(block.view)));
   const got = inRow.every(({ voters }) => stakeOf(rules, voters) >= rules.quorum) ? "a quorum" : "a certificate";
   const proof =
     inRow.length === 1

@@ -306,7 +306,9 @@ function lackText(account: Account, act: Act, phase: Phase): string {
   if (best.hasQuorum && act.kind === "round") return `Replica ${best.id}, a liar, gets ${needed}, but no correct replica does.`;
   if (best.hasQuorum) return `Replica ${best.id} gets ${needed}, but has not become the ${rules.words.primary} with them.`;
   const whyMissing = (id: number) => {
-    const message = phase.messages.find(({ from, to }) => from === id && to === best.id);
+    const sent = phase.messages.filter(({ from, to }) => from === id && to === best.id);
+    // A liar can send two votes, of which the first gets lost.
+    const message = sent.find(({ fate }) => fate === "counted") ?? sent[0];
     if (best.contrary.includes(id)) return `for ${batchText(account, message?.says ?? null)}`;
     if (message !== undefined)
       return { sent: "not arrived", lost: "lost", refused: "refused", late: "ignored", counted: "" }[message.fate];
