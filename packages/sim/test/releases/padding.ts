@@ -14,7 +14,7 @@ export function paddingOf(certificates: readonly PackedCertificate[]): number {
 /** The padding in a record, and the fields and kinds of messages that the record stores. */
 function paddingIn(record: Uint8Array): { bytes: number; purpose: string } | null {
   const decoded = recordCodec.decode(record);
-  if (!decoded.ok || decoded.message.kind !== "step") return null;
+  if (!decoded.ok || !("certificates" in decoded.message)) return null;
   const { certificates, body } = decoded.message;
   const bytes = paddingOf(certificates);
   if (bytes === 0) return null;

@@ -5,7 +5,8 @@ import { RecoveryError, type SavedState } from "../../replication/replica-base.j
 import type { RuntimeProtocol } from "../expanded.js";
 import type { Message } from "../interface.js";
 import type { Route } from "../links/route.js";
-import type { Entries } from "./memory.js";
+import { type Appended, withoutSavedItems, withSavedItems } from "./growing-lists.js";
+import type { Change, Entries } from "./memory.js";
 import { codec, type RuntimeRecord, recordCodec } from "./messages.js";
 import type { Reader } from "./reader.js";
 import type { Decision, RuntimeState } from "./state.js";
@@ -33,7 +34,7 @@ export function noteTold<T extends Told>(told: Map<string, T>, latest: T, key: s
 
 /** What the protocol's code has done in one event. */
 export interface Changes<T extends Told = Told> {
-  readonly memory: Entries;
+  readonly memory: readonly Change[];
   readonly told: readonly T[];
   readonly decisions: readonly Decision[];
 }
@@ -52,14 +53,17 @@ export type Recovered = Readonly<{ lasting: Lasting; blocks: ReadonlyMap<number,
 
 export const nothingLasting = (): Lasting => ({ memory: {}, told: new Map() });
 
-export function stepRecord(r: RuntimeState, { memory, told, decisions }: Changes): RuntimeRecord {
+export function stepRecord(r: RuntimeState, { memory: changed, told, decisions }: Changes): RuntimeRecord {
+  const { memory, appended } = withoutSavedItems(changed);
   const writer = new Writer("the protocol's memory", null);
   const messages = told.map(({ to, message, seq }) => ({ to, message, seq }));
-  const body = `{"memory":${writer.entries(memory)},"told":${writer.value("", messages)},"decisions":${writer.value("", decisions)}}`;
+  const fields = `"memory":${writer.entries(memory)},"told":${writer.value("", messages)},"decisions":${writer.value("", decisions)}`;
+  const kind = appended.length === 0 ? "step" : "appending-step";
+  const body = kind === "step" ? `{${fields}}` : `{${fields},"appended":${JSON.stringify(appended)}}`;
   const { batches, certificates } = writer;
   const unknown = batches.filter(({ digest }) => !r.written.has(digest));
   for (const { digest } of unknown) r.written.add(digest);
-  return { kind: "step", epoch: r.state.epoch.number, body, batches: unknown.map(({ bytes }) => bytes), certificates };
+  return { kind, epoch: r.state.epoch.number, body, batches: unknown.map(({ bytes }) => bytes), certificates };
 }
 
 /** These records and the state at the stable checkpoint replace the log on disk. */
@@ -88,7 +92,7 @@ export function recover(r: RuntimeState, saved: SavedState, reader: Reader, exec
     // `savedRecords` has already handled these two kinds.
     if (record.kind === "amnesia" || record.kind === "trusted-again") continue;
     const { number } = r.state.epoch;
-    if (record.kind === "step") {
+    if (record.kind === "step" || record.kind === "appending-step") {
       const first = readStep(r, reader, record, batches);
       for (const decision of first.decisions) if (isNext(r, decision)) execute(decision);
       const isNewEpoch = r.state.epoch.number > number;
@@ -98,7 +102,7 @@ export function recover(r: RuntimeState, saved: SavedState, reader: Reader, exec
       const step = isNewEpoch && isCurrent ? readStep(r, reader, record, batches) : first;
       blocksOf(record.epoch).push(...step.told.filter(({ message }) => r.linkedKinds.has(message.kind)));
       if (!isCurrent) continue;
-      Object.assign(lasting.memory, step.memory);
+      Object.assign(lasting.memory, withSavedItems(step.memory, step.appended ?? [], lasting.memory));
       for (const each of step.told) noteTold(lasting.told, each, toldKey(r.protocol, each));
     } else if (record.kind === "block") {
       const { epoch, vote } = readBlock(reader, record, batches);
@@ -113,13 +117,13 @@ export function recover(r: RuntimeState, saved: SavedState, reader: Reader, exec
   return { lasting, blocks };
 }
 
-type Step = Omit<Changes, "memory"> & Pick<Lasting, "memory">;
+type Step = Omit<Changes, "memory"> & Pick<Lasting, "memory"> & Readonly<{ appended?: Appended }>;
 
 /** @throws RecoveryError */
 function readStep(
   r: RuntimeState,
   reader: Reader,
-  record: Extract<RuntimeRecord, { kind: "step" }>,
+  record: Extract<RuntimeRecord, { kind: "step" | "appending-step" }>,
   batches: Map<string, Batch>,
 ): Step {
   const step = reader.record(record, batches) as Step | null;

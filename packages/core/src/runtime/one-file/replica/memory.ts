@@ -5,6 +5,9 @@ import { frozen } from "./values.js";
 /** With `rememberEach`, a field's name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];
 
+/** A changed field. `before` is its value on disk, or `UNSAVED`. */
+export type Change = readonly [name: string, value: unknown, before?: unknown];
+
 /** One remembered field. `saved` is its value on disk, or `UNSAVED`. */
 interface Cell {
   readonly name: string;
@@ -130,11 +133,11 @@ export class Memory {
   }
 
   /** Ends an event, and returns the fields that it has changed. */
-  save(): Entries {
-    const changed: [string, unknown][] = [];
+  save(): readonly Change[] {
+    const changed: Change[] = [];
     if (this.#changes.length === 0) return changed;
     for (const { cell } of this.#changes) {
-      if (cell.saved !== cell.value) changed.push([cell.name, cell.value]);
+      if (cell.saved !== cell.value) changed.push([cell.name, cell.value, cell.saved]);
       cell.saved = cell.value;
     }
     this.#changes = [];

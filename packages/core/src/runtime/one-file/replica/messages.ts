@@ -71,17 +71,19 @@ export const codecWithoutLinks = codecOf<Exclude<RuntimeMessage, LinkMessage>>(
 
 const MAX = Number.MAX_SAFE_INTEGER;
 
+const step = {
+  epoch,
+  body: text(MAX),
+  batches: list(recordBytes, MAX),
+  certificates: list(struct({ ...certificate, payloads: list(recordBytes, replicasMax) }), MAX),
+};
+
 const RECORDS = {
   /**
    * Everything that one event has changed, in one record, so that a crash keeps all of it or nothing.
    * `batches` has only new batches.
    */
-  step: shape(1, {
-    epoch,
-    body: text(MAX),
-    batches: list(recordBytes, MAX),
-    certificates: list(struct({ ...certificate, payloads: list(recordBytes, replicasMax) }), MAX),
-  }),
+  step: shape(1, step),
   leaves: shape(2, { seq, leaves }),
   installed: shape(3, { checkpoints }),
   stable: shape(4, { checkpoints }),
@@ -89,6 +91,11 @@ const RECORDS = {
   amnesia: shape(5, {}),
   "trusted-again": shape(6, {}),
   block: BLOCK_RECORD,
+  /**
+   * A step that has only the new items of some lists (growing-lists.ts). It has its own code, so that a release that
+   * would take these items for the whole list refuses the log.
+   */
+  "appending-step": shape(8, step),
 };
 export type RuntimeRecord = UnionOf<typeof RECORDS>;
 
