@@ -8,18 +8,24 @@ import { certified, OneFileReplica, replicaWith, vote } from "../support/hosted.
 type List = readonly unknown[];
 
 /** A replica whose rules change a remembered list as the test says. */
-function withList() {
+function withList(seq: number | null = null) {
   let change = (list: List) => list;
   let count = 0;
-  const { name, hosted: first } = replicaWith((replica) => {
-    const my = replica.remember({ list: [] as List });
-    return {
-      onMessage(message: Message) {
-        if (message.kind === "change") my.list = change(my.list);
-        if (message.kind === "decided") replica.execute(message["batch"], message);
-      },
-    };
-  });
+  let memory = { list: [] as List };
+  const { name, hosted: first } = replicaWith(
+    (replica) => {
+      const initial = { list: [] as List };
+      const my = seq === null ? replica.remember(initial) : replica.rememberEach(initial)(seq);
+      memory = my;
+      return {
+        onMessage(message: Message) {
+          if (message.kind === "change") my.list = change(my.list);
+          if (message.kind === "decided") replica.execute(message["batch"], message);
+        },
+      };
+    },
+    seq === null ? {} : { window: true, phases: ["propose", "vote"] },
+  );
   let hosted = first;
   const self = {
     change(how: typeof change) {
@@ -38,7 +44,7 @@ function withList() {
       const { state, records } = hosted.machine;
       hosted = new OneFileReplica(name, 3, { state, records, lost: false, ...saved });
     },
-    list: () => hosted.machine.replica.remembered?.()["list"] as List,
+    list: () => memory.list,
     records: () => hosted.machine.records,
   };
   return self;
@@ -90,6 +96,15 @@ describe("a remembered list", () => {
     replica.append(3);
     expectSameAfterRestart(replica, 23);
     expectSameAfterRestart(replica, 23, { records: [...earlier, ...replica.records()] });
+  });
+
+  it("of a number that a checkpoint has passed is written whole, because the log has lost its earlier items", () => {
+    const replica = withList(8);
+    replica.append(20);
+    replica.takeCheckpoint();
+    replica.append(2);
+    expect(replica.records().slice(-2).map(recordCodec.kindOf)).to.deep.equal(["step", "step"]);
+    expect(() => replica.restart()).to.not.throw();
   });
 
   it("is refused if the log lacks one of its items", () => {

@@ -21,7 +21,7 @@ export function withoutSavedItems(changes: readonly Change[]): Readonly<{ memory
   return { memory, appended };
 }
 
-/** Remembered values are frozen, so an identical item is unchanged. */
+/** Rules must not change a remembered value in place, so an identical item is unchanged. */
 function continuesLongList(list: readonly unknown[], before: readonly unknown[]): boolean {
   if (before.length < LONG_LIST || list.length < before.length) return false;
   return before.findIndex((item, index) => item !== list[index]) < 0;

@@ -11,6 +11,7 @@ export type Change = readonly [name: string, value: unknown, before?: unknown];
 /** One remembered field. `saved` is its value on disk, or `UNSAVED`. */
 interface Cell {
   readonly name: string;
+  readonly seq: number | null;
   value: unknown;
   saved: unknown;
 }
@@ -78,17 +79,17 @@ export class Memory {
     for (const field of Object.keys(initial)) {
       const name = seq === null ? field : `${seq} ${field}`;
       Object.defineProperty(remembered, field, this.#accessorOf(cells.length));
-      cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, initial[field as keyof T]));
+      cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, seq, initial[field as keyof T]));
     }
     this.#cells.set(seq, others === undefined ? cells : distinct([...others, ...cells]));
     return Object.seal(remembered);
   }
 
-  #newCell(name: string, first: unknown): Cell {
-    if (this.#earlier.size === 0 || !this.#earlier.has(name)) return { name, value: first, saved: UNSAVED };
+  #newCell(name: string, seq: number | null, first: unknown): Cell {
+    if (this.#earlier.size === 0 || !this.#earlier.has(name)) return { name, seq, value: first, saved: UNSAVED };
     const saved = this.#earlier.get(name);
     this.#earlier.delete(name);
-    return { name, value: saved, saved };
+    return { name, seq, value: saved, saved };
   }
 
   #accessorOf(position: number): PropertyDescriptor {
@@ -137,7 +138,9 @@ export class Memory {
     const changed: Change[] = [];
     if (this.#changes.length === 0) return changed;
     for (const { cell } of this.#changes) {
-      if (cell.saved !== cell.value) changed.push([cell.name, cell.value, cell.saved]);
+      // The rules can still change a forgotten field, whose value a checkpoint has removed from the disk.
+      const before = cell.seq === null || cell.seq > this.#forgotten ? cell.saved : UNSAVED;
+      if (cell.saved !== cell.value) changed.push([cell.name, cell.value, before]);
       cell.saved = cell.value;
     }
     this.#changes = [];

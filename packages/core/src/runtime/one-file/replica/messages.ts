@@ -92,8 +92,8 @@ const RECORDS = {
   "trusted-again": shape(6, {}),
   block: BLOCK_RECORD,
   /**
-   * A step that has only the new items of some lists (growing-lists.ts). It has its own code, so that a release that
-   * would take these items for the whole list refuses the log.
+   * A step that has only the new items of some lists (growing-lists.ts). It has its own code, so that no earlier
+   * release takes these items for the whole list.
    */
   "appending-step": shape(8, step),
 };
