@@ -63,7 +63,8 @@ function sim(cwd, ...args) {
  * @param {string} transcript
  */
 function outcomeIn(folder, transcript) {
-  const verdict = sim(folder, "replay", transcript, "--json").trimEnd().split("\n").at(-1);
+  // A fix often makes the transcript stale, and the table says so.
+  const verdict = sim(folder, "replay", transcript, "--json", "--no-strict").trimEnd().split("\n").at(-1);
   return JSON.parse(verdict ?? "").outcome;
 }
 
@@ -83,7 +84,9 @@ function searchIn(folder, flags, fixed) {
   const earlier = searches.get(key);
   if (earlier !== undefined) return earlier;
   say(`searching ${key} ...`);
-  const { violation, transcript, program, processorMs } = JSON.parse(sim(folder, "explore", "--json", ...flags));
+  // The table gives the time of each search, however short it was.
+  const result = sim(folder, "explore", "--json", "--no-fail-if-short", ...flags);
+  const { violation, transcript, program, processorMs } = JSON.parse(result);
   if (violation !== null) {
     say(`  ${violation.what.split("\n")[0]}`);
     say(`  see it: cd ${path.relative(root, folder)} && bft sim replay ${transcript} --protocol ./replica`);

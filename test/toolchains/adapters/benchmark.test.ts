@@ -1,0 +1,18 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { expect } from "chai";
+import { inProject } from "../../support/project.js";
+import { MAY_INSTALL } from "../nodes/install.js";
+
+describe("the benchmark of engines", function () {
+  this.timeout(3_600_000);
+
+  before(function () {
+    if (!MAY_INSTALL) this.skip();
+  });
+
+  it("finds a public bug of go-ibft, and says that its transcript is stale in the fixed version", async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, [inProject("bench/engines/main.mjs"), "go-ibft-63"]);
+    expect(stdout).to.match(/v0\.4\.0: found in \d+ s \| \S+: the bug's transcript no longer applies/);
+  });
+});
