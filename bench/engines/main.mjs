@@ -86,7 +86,9 @@ function searchIn(folder, flags, fixed) {
   say(`searching ${key} ...`);
   // The table gives the time of each search, however short it was.
   const result = sim(folder, "explore", "--json", "--no-fail-if-short", ...flags);
-  const { violation, transcript, program, processorMs } = JSON.parse(result);
+  const { violation, transcript, program, processorMs, unconfirmedRuns } = JSON.parse(result);
+  if (violation === null && unconfirmedRuns.some((/** @type {{ unjudged?: unknown }} */ run) => run.unjudged !== undefined))
+    throw new UserError(`a run got no verdict in ${folder}, so the search has no result:\n${JSON.stringify(unconfirmedRuns)}`);
   if (violation !== null) {
     say(`  ${violation.what.split("\n")[0]}`);
     say(`  see it: cd ${path.relative(root, folder)} && bft sim replay ${transcript} --protocol ./replica`);
