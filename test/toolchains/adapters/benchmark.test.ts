@@ -8,6 +8,7 @@ describe("the benchmark of engines", function () {
   this.timeout(3_600_000);
 
   before(function () {
+    // The benchmark downloads two versions of the engine.
     if (!MAY_INSTALL) this.skip();
   });
 

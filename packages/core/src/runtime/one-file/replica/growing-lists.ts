@@ -1,6 +1,6 @@
 /**
- * If a long remembered list has only grown, the log gets only its new items. Otherwise, the writes of a replica that
- * appends in each step would grow with the square of the list's length.
+ * If a long remembered list has only grown, the log gets only its new items. If each record had the whole list, the
+ * writes of a replica that appends in each step would grow with the square of the list's length.
  */
 import { RecoveryError } from "../../replication/replica-base.js";
 import type { Change, Entries } from "./memory.js";
