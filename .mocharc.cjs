@@ -5,10 +5,7 @@ const path = require("node:path");
  * Makes V8 optimize functions much later than usual, because most tests call each function only a few times. The simulator's
  * tests then need a third less CPU time. Forked processes inherit these options.
  */
-const lateOptimization =
-  Number.parseInt(process.versions.node, 10) < 22
-    ? ["interrupt-budget=600000"]
-    : ["invocation-count-for-maglev=2000", "invocation-count-for-turbofan=12000"];
+const lateOptimization = ["invocation-count-for-maglev=2000", "invocation-count-for-turbofan=12000"];
 
 const isCi = Boolean(process.env.CI);
 
@@ -16,8 +13,7 @@ module.exports = {
   timeout: 600_000,
   slow: 200,
   extension: ["test.ts", "test.tsx", "test.js"],
-  // Some tests use mock timers, which Node.js 20 calls experimental.
-  "node-option": ["enable-source-maps", "disable-warning=ExperimentalWarning", ...lateOptimization],
+  "node-option": ["enable-source-maps", ...lateOptimization],
   // A failed test can leave a socket or a process open, which would keep Mocha running.
   exit: true,
   "fail-zero": true,

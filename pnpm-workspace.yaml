@@ -6,8 +6,6 @@ packages:
 managePackageManagerVersions: null
 # The same for pnpm 11 and later.
 pmOnFail: ignore
-# Ink asks for Node.js 22, but runs on 20. So the install must not obey engine-strict=true in ~/.npmrc.
-engineStrict: false
 # .npmrc switches this off for npm.
 save: true
 saveExact: true

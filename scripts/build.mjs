@@ -13,7 +13,7 @@ import { writeRules } from "./lib/rules.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
 import { confirmUntouched, isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
 
-const oldestNode = /** @type {const} */ ([20, 19]);
+const oldestNode = 26;
 
 /** These refer to all other packages. */
 const PROJECTS = ["packages/play", "packages/cli"];
@@ -46,11 +46,8 @@ export async function buildTests() {
 }
 
 export function requireNode() {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < oldestNode[0] || (major === oldestNode[0] && minor < oldestNode[1]))
-    throw new UserError(
-      `bft needs Node.js ${oldestNode.join(".")} or newer, but this is ${process.versions.node}; see https://nodejs.org`,
-    );
+  if (Number.parseInt(process.versions.node, 10) < oldestNode)
+    throw new UserError(`bft needs Node.js ${oldestNode} or newer, but this is ${process.versions.node}; see https://nodejs.org`);
 }
 
 export async function buildProgram() {

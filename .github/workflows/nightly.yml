@@ -26,11 +26,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: lts/*
+          node-version: "26"
           package-manager-cache: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       # Some tests need root. Ubuntu's sudo-rs keeps only the variables that are named.
       # Rust is installed in the home folder of the runner's user.

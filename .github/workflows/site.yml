@@ -10,7 +10,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: "lts/*"
+          node-version: "26"
           package-manager-cache: false
       - run: npm run site
   publish:
@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: "lts/*"
+          node-version: "26"
           package-manager-cache: false
       - id: pages
         uses: actions/configure-pages@v5

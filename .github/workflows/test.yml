@@ -8,11 +8,9 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The oldest Node.js that bft supports, and the newest with long-term support.
-          - { os: ubuntu-latest, node: "20.19", user: root }
-          - { os: ubuntu-latest, node: "lts/*", user: root }
-          - { os: ubuntu-latest, node: "lts/*", user: ordinary }
-          - { os: macos-latest, node: "lts/*", user: ordinary }
+          - { os: ubuntu-latest, user: root }
+          - { os: ubuntu-latest, user: ordinary }
+          - { os: macos-latest, user: ordinary }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
@@ -22,11 +20,11 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: "26"
           package-manager-cache: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       # Root can install what some tests need, and mount a small disk. Rust is in the home folder of the runner's user.
-      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup"' || '' }} bash .ci/run --same-node
+      - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup"' || '' }} bash .ci/run

@@ -109,7 +109,7 @@ function conditions(code: string, { always, never }: Words): readonly Edit[] {
     }
     return place;
   };
-  for (let place = 0; place < code.length; ) place = read(place, false) + 1;
+  for (let place = 0; place < code.length;) place = read(place, false) + 1;
   return edits;
 }
 

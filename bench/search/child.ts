@@ -96,8 +96,6 @@ function searchFlawed(): Promise<Result> {
   return searchModule(moduleOf(flawed, contender.checkout), pins, { mayGrow: replicas === undefined });
 }
 
-// V8 gets the flags that the checkout's own command gives it.
-(await load<typeof import("@bft/testing/base/compiler")>("packages/testing/dist/base/compiler.js")).compileLess();
 const searches: Partial<Record<Case["kind"], () => Promise<Result | null>>> = {
   published: searchPublished,
   programs: searchProgram,

@@ -56,13 +56,6 @@ const pngFiles = {
 const requireBanner =
   'import { createRequire as bftCreateRequire } from "node:module"; const require = bftCreateRequire(import.meta.url);';
 
-/**
- * Jest and Vitest can load the client in a new context, to which Node.js 20 and 22 don't add the symbols of `using`.
- * An import would be too late, because a shared chunk can run before it.
- */
-const disposeBanner =
-  'Symbol.dispose ??= Symbol.for("nodejs.dispose"); Symbol.asyncDispose ??= Symbol.for("nodejs.asyncDispose");';
-
 /** @type {import("esbuild").BuildOptions} */
 const common = {
   absWorkingDir: cli,
@@ -75,7 +68,7 @@ const common = {
   sourcemap: "linked",
   sourcesContent: false,
   platform: "node",
-  target: "node20",
+  target: "node26",
   jsx: "automatic",
   legalComments: "none",
   external,
@@ -168,7 +161,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
       splitting: true,
       format: "esm",
       define: production,
-      banner: { js: `${requireBanner}\n${disposeBanner}` },
+      banner: { js: requireBanner },
     }),
     // As a single CommonJS file, a replica needs a quarter less work to start than as ES modules.
     bundleOnce({

@@ -15,7 +15,7 @@ export async function compileTests() {
     outdir: inRoot("build", "test"),
     tsconfig: inRoot("tsconfig.test.json"),
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     charset: "utf8",
     sourcemap: true,
     sourcesContent: false,

@@ -29,8 +29,6 @@ function hasDependencies(project) {
 
 /** People set these in ~/.npmrc for their own projects, and other values would break our build. */
 const SETTINGS = {
-  // Ink asks for Node.js 22, but runs on 20.
-  "engine-strict": false,
   // The binaries of esbuild, TypeScript and Biome are optional dependencies.
   optional: true,
   lockfile: true,

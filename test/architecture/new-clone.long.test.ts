@@ -32,11 +32,11 @@ describe("a new clone", () => {
 
   it("names the version of Node.js that it needs", () => {
     const { engines } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));
-    write("old.cjs", 'Object.defineProperty(process.versions, "node", { value: "18.19.0" });');
+    write("old.cjs", 'Object.defineProperty(process.versions, "node", { value: "25.9.0" });');
     for (const program of ["packages/cli/bin/bft.js", "scripts/test.mjs"])
       expect(node(["--require", "./old.cjs", program])).to.include({
         status: 1,
-        stderr: `error: bft needs Node.js ${engines.node.slice(2)} or newer, but this is 18.19.0; see https://nodejs.org\n`,
+        stderr: `error: bft needs Node.js ${engines.node.slice(2)} or newer, but this is 25.9.0; see https://nodejs.org\n`,
       });
   });
 

@@ -278,7 +278,7 @@ describe("a cluster's processes and its folder", () => {
       try {
         const { ended } = await foregroundUp();
         pids = lab.pids();
-        for (let count = 0; orNull(() => writeFileSync(join(lab.cluster, `filler-${count}`), "")) !== null; ) count += 1;
+        for (let count = 0; orNull(() => writeFileSync(join(lab.cluster, `filler-${count}`), "")) !== null;) count += 1;
         expect((await lab.run("status")).stderr).to.contain("has no room for more files (inodes; see df -i)");
         expect(await lab.ok("down")).to.match(/^stopped replicas |is not running/);
         expect([(await ended).code, pids.filter(isAlive)]).to.deep.equal([0, []]);

@@ -256,7 +256,7 @@ describe("bft play", () => {
       for (const size of sizes) {
         const [width = 0, height = 0] = size.split("x").map(Number);
         await resize(page, width, height);
-        for (let isLast = false; !isLast; ) {
+        for (let isLast = false; !isLast;) {
           found.push(...((await page.evaluate(UNSEEN)) as string[]).map((each) => `${size}: ${each}`));
           isLast = (await page.evaluate("document.querySelector('.next > .primary')?.textContent")) !== "Next";
           if (!isLast) await page.keyboard.press("PageDown");
@@ -293,7 +293,7 @@ describe("bft play", () => {
         await page.evaluate(`location.hash = "#chapter=${chapter}"`);
         await page.waitForSelector(`.chapters button:nth-child(${chapter})[aria-current]`);
         const places = new Map<string, Set<string>>();
-        for (let isOver = false; !isOver; ) {
+        for (let isOver = false; !isOver;) {
           isOver = /^(Next:|Now play)/.test(await textOf(page, ".action button"));
           // The first chapter disturbs nothing, so there is nothing to compare.
           if (isOver && chapter > 1) await page.waitForSelector(".endings");

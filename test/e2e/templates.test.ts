@@ -2,7 +2,6 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CLASSIC_NAMES } from "@bft/core/classics";
 import { expect } from "chai";
-import { buildSync } from "esbuild";
 import { Lab } from "../support/lab.js";
 import { matrix } from "../support/profile.js";
 import { inProject } from "../support/project.js";
@@ -33,12 +32,7 @@ describe("a protocol from bft new", () => {
     it(`passes its own test, and loads without a warning (${file})`, async () => {
       const [like = "", ending] = file.split(".");
       await lab.ok("new", "protocol", file, ...(like === "paxos" ? [] : ["--like", like]));
-      let test = join(lab.dir, `${like}.test.${ending}`);
-      if (ending === "ts") {
-        // Node.js 20 runs no TypeScript.
-        buildSync({ entryPoints: [test], bundle: true, platform: "node", format: "esm", outfile: `${test}.mjs` });
-        test = `${test}.mjs`;
-      }
+      const test = join(lab.dir, `${like}.test.${ending}`);
       const { code, stdout } = await lab.node(test);
       expect(code, stdout).to.equal(0);
       expect(stdout).to.contain("pass 1");

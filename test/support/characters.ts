@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const SURROGATES = 0xd800;
 const SURROGATES_COUNT = 0x800;

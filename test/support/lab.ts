@@ -38,8 +38,6 @@ export class Lab {
   readonly dir: string;
   /** Additional environment variables for all commands that start later, and for the replicas that they start. */
   readonly env: Record<string, string> = {};
-  /** The Node.js program that runs all commands that start later, and their replicas. */
-  runtime = process.execPath;
   /** Set this to false if each command needs a new process, for example because its time is measured. */
   reusesProcesses = true;
   readonly #children = new Set<ChildProcess>();
@@ -71,7 +69,7 @@ export class Lab {
 
   /** Runs `bft` with these arguments and waits until it ends. Short commands share one process, because that is much faster. */
   run(...args: readonly string[]): Promise<CommandResult> {
-    if (!this.reusesProcesses || this.runtime !== process.execPath || !canBeWarm(args)) return finished(this.spawn(...args));
+    if (!this.reusesProcesses || !canBeWarm(args)) return finished(this.spawn(...args));
     return runWarm({ program: join(this.#program, "bundle", "main.js"), args, cwd: this.dir, env: this.#environment() });
   }
 
@@ -104,7 +102,7 @@ export class Lab {
   #spawn(args: readonly string[], stdin: "pipe" | "ignore"): ChildProcess {
     const bin = join(this.#program, "bin", "bft.js");
     const options = args[0] === "sim" ? LATE_OPTIMIZATION : [];
-    const child = spawn(this.runtime, [...options, bin, ...args], {
+    const child = spawn(process.execPath, [...options, bin, ...args], {
       cwd: this.dir,
       env: this.#environment(),
       stdio: [stdin, "pipe", "pipe"],

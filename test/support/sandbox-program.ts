@@ -1,6 +1,6 @@
 import { runInNewContext } from "node:vm";
 
-// Jest and Vitest can run a test in a new context. Before Node.js 24, its `Symbol` has no `dispose` and no `asyncDispose`.
+// Jest and Vitest can run a test in a new context. It has its own `Symbol`, with which `using` must work.
 globalThis.Symbol = runInNewContext("Symbol");
 
 const { connect } = await import("bft-cli/client");

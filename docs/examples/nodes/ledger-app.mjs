@@ -77,7 +77,7 @@ function readNumber(bytes, at) {
 
 function fields(message, number) {
   const found = [];
-  for (let at = 0; at < message.length; ) {
+  for (let at = 0; at < message.length;) {
     const [tag, afterTag] = readNumber(message, at);
     const [size, start] = readNumber(message, afterTag);
     const hasBytes = tag % 8 === 2;

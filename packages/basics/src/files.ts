@@ -167,7 +167,7 @@ export function readUpTo(path: string, bytesMax: number): Buffer | null {
   try {
     const buffer = Buffer.allocUnsafe(READ_PIECE_BYTES);
     const pieces: Buffer[] = [];
-    for (let total = 0; total <= bytesMax; ) {
+    for (let total = 0; total <= bytesMax;) {
       const count = readSync(fd, buffer);
       if (count === 0) return Buffer.concat(pieces);
       pieces.push(Buffer.from(buffer.subarray(0, count)));

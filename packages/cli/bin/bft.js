@@ -9,9 +9,8 @@ const manifest = join(__dirname, "../oclif.manifest.json");
 const quickCheck = join(__dirname, "../../../scripts/lib/untouched.cjs");
 
 async function start() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major < 20 || (major === 20 && minor < 19))
-    return fail(`bft needs Node.js 20.19 or newer, but this is ${process.versions.node}; see https://nodejs.org`);
+  if (Number.parseInt(process.versions.node, 10) < 26)
+    return fail(`bft needs Node.js 26 or newer, but this is ${process.versions.node}; see https://nodejs.org`);
   // The tests set this variable when they have built the program.
   if (process.env.BFT_BUILT !== __filename && existsSync(quickCheck) && !require(quickCheck).isProgramUntouched()) {
     const { buildIfChanged } = await import("../../../scripts/lib/before-start.mjs");

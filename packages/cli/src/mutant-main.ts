@@ -2,7 +2,6 @@ import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { acceptSupervisor } from "@bft/modules/supervised";
 import { findFilesWith } from "@bft/testing/base/bundled";
-import { compileLess } from "@bft/testing/base/compiler";
 import type { MutantFate } from "@bft/testing/mutants/report";
 import { MutantTrial, type TrialMessage, type TrialOrder } from "@bft/testing/mutants/trial";
 import { bundled } from "./command-line/bundled.js";
@@ -11,7 +10,6 @@ import { bundled } from "./command-line/bundled.js";
 findFilesWith(bundled);
 acceptSupervisor();
 process.channel?.ref();
-compileLess();
 for await (const [order] of on(process, "message")) await carryOut(order);
 
 function tell(message: TrialMessage): void {

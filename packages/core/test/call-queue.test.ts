@@ -12,7 +12,7 @@ import {
   succeeded,
 } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Call = Readonly<{ operations: readonly string[] }>;
 
@@ -115,7 +115,7 @@ describe("the queue of a client's calls", () => {
     expect(sizes(queue)).to.deep.equal([1, 10, 10]);
   });
 
-  it("gives each call the result and the effect that it has alone, whatever the other calls use", () => {
+  it("gives each call the result and the effect that it has alone, whatever the other calls use", async () => {
     const cost = fc.tuple(fc.constantFrom(1, 1, 300_000, 999_999, 2_000_000), fc.constantFrom(0, 1, 1, 1, 140_000, 300_000));
     const property = fc.property(fc.array(cost, { minLength: 2, maxLength: 12 }), (costs) => {
       const calls = costs.map(([steps, length], name) => call(`${name} ${steps} ${length}`));
@@ -128,6 +128,6 @@ describe("the queue of a client's calls", () => {
       for (const each of calls) expect(told.get(each)).to.deep.equal(execute(lone, each));
       expect(sharing.scan("", null, 100)).to.deep.equal(lone.scan("", null, 100));
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 });

@@ -3,7 +3,7 @@ import { type DecodeError, type Digest, encodeWire, fromHex, type View, WIRE_LIM
 import { type PbftMessage, pbftCodec } from "@bft/core/pbft";
 import { raftCodec } from "@bft/core/raft";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEEDS } from "../../../test/support/profile.js";
 import {
   batchNamed,
@@ -24,10 +24,10 @@ const refusal = (payload: Uint8Array) => {
 };
 
 describe("the codec", () => {
-  it("encodes and decodes every kind of message", () => {
+  it("encodes and decodes every kind of message", async () => {
     const kinds = new Set<string>();
     for (const seed of SEEDS)
-      fc.assert(
+      await fc.assert(
         fc.property(anyMessage, (message) => {
           kinds.add(message.kind);
           expect(pbftCodec.decode(pbftCodec.encode(message))).to.deep.equal({ ok: true, message });
@@ -155,8 +155,8 @@ describe("the codec", () => {
     expect(JSON.stringify(decoded, bytesAsText)).to.equal(before);
   });
 
-  it("never throws on random bytes", () => {
-    fc.assert(
+  it("never throws on random bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => void pbftCodec.decode(bytes)),
       { numRuns: 3000 },
     );

@@ -3,7 +3,7 @@ import { bindingOf, claimsIn, EvidenceBook, type Proof, verifyProof } from "@bft
 import { PBFT, type PbftMessage } from "@bft/core/pbft";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   batchNamed,
   byReplica,
@@ -206,7 +206,7 @@ describe("evidence: a proof", () => {
     expect(verdict(first, nonsense)).to.equal("not-a-message");
   });
 
-  it("a proof can't be forged from a correct replica's messages", () => {
+  it("a proof can't be forged from a correct replica's messages", async () => {
     const honest: readonly Signed[] = [
       prepareOf(1, 0, 5, a),
       commitOf(1, 0, 5, a),
@@ -222,7 +222,7 @@ describe("evidence: a proof", () => {
       const flip = (bytes: Uint8Array) => bytes.map((byte, index) => (index === at % bytes.length ? byte ^ by : byte));
       return inPayload ? { ...signed, payload: flip(signed.payload) } : { ...signed, signature: flip(signed.signature) };
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(any, changed), fc.oneof(any, changed), fc.nat({ max: 3 }), (x, y, accused) => {
         expect(verifyProof(proofOf(accused, x, y), context).ok).to.equal(false);
       }),

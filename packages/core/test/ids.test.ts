@@ -15,7 +15,7 @@ import {
   withViewNames,
 } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 describe("IDs and bytes", () => {
   it("a view's name contains its epoch if a replica has joined again", () => {
@@ -55,8 +55,8 @@ describe("IDs and bytes", () => {
     expect(principalName(clientPrincipal(clientId(2)))).to.equal("client 2");
   });
 
-  it("bytes survive conversion to hexadecimal and back", () => {
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => void expect(fromHex(toHex(bytes))).to.deep.equal(bytes)));
+  it("bytes survive conversion to hexadecimal and back", async () => {
+    await fc.assert(fc.property(fc.uint8Array(), (bytes) => void expect(fromHex(toHex(bytes))).to.deep.equal(bytes)));
     expect(toHex(Uint8Array.of(0, 15, 255))).to.equal("000fff");
     expect(fromHex("00FFab")).to.deep.equal(Uint8Array.of(0, 255, 171));
   });

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from "node:assert";
 import { bytesEqual, decodeWire, encodeWire, fromHex, utf8Length, type WireValue, wireInteger } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyLengthText } from "../../../test/support/long-texts.js";
 import { SEEDS } from "../../../test/support/profile.js";
 import { quotedLength } from "../src/base/wire/text.js";
@@ -44,8 +44,8 @@ const AWKWARD = ["c080", "e08080", "eda080", "f4908080", "efbbbf", "1800", "1bff
 const patch = fc.tuple(fc.nat(), fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 2 }), fc.constantFrom(...AWKWARD)));
 
 describe("the fast paths for bytes agree with plain loops", () => {
-  it("on the size of a string, with and without quotes", () => {
-    fc.assert(
+  it("on the size of a string, with and without quotes", async () => {
+    await fc.assert(
       fc.property(anyLengthText, (text) => {
         expect(utf8Length(text)).to.equal(plainUtf8Length(text));
         expect(quotedLength(text)).to.equal(plainQuotedLength(text));
@@ -74,11 +74,11 @@ describe("the fast paths for bytes agree with plain loops", () => {
     }
   });
 
-  it("on the value of a payload, or the reason to refuse it", () => {
+  it("on the value of a payload, or the reason to refuse it", async () => {
     const outcomes = new Set<string>();
     const anyLimits = fc.record({ depthMax: fc.nat(5), itemsMax: fc.nat(60) });
     for (const seed of SEEDS)
-      fc.assert(
+      await fc.assert(
         fc.property(wireValue, fc.array(patch, { maxLength: 2 }), anyLimits, (value, patches, limits) => {
           const bytes = encodeWire(value);
           for (const [place, others] of patches) {

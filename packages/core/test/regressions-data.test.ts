@@ -1,6 +1,6 @@
 import { decodeWire, encodeNode, encodeWire, MerkleStore, type OperationResult, type Service, type Snapshot } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../test/support/characters.js";
 import { begun, clientWith, replyOf } from "./support/clients.js";
 import { TestCluster } from "./support/cluster.js";
@@ -8,8 +8,8 @@ import { ports } from "./support/forge.js";
 
 /** Former bugs in the handling of data. Each test failed before its bug was fixed. */
 describe("regressions: data from clients and services", () => {
-  it("well-formed text is rejected only if it begins with U+FEFF", () => {
-    fc.assert(
+  it("well-formed text is rejected only if it begins with U+FEFF", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: anyCharacter, maxLength: 100 }), fc.constantFrom("", "\uFEFF"), (text, mark) => {
         const value = (mark + text + "x".repeat(64)).toWellFormed();
         const decoded = decodeWire(encodeWire([value]), { depthMax: 2, itemsMax: 2 });

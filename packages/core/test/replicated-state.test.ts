@@ -1,6 +1,6 @@
 import type { ClientId, SeqNum, SessionId, Timestamp } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ReplicatedState } from "../src/runtime/replication/replicated-state.js";
 import { ports } from "./support/forge.js";
 
@@ -19,8 +19,8 @@ const step = fc.record({
 });
 
 describe("the replicated state", () => {
-  it("snapshots and restarts don't change the state", () => {
-    fc.assert(
+  it("snapshots and restarts don't change the state", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const plain = new ReplicatedState(WINDOW);
         let busy = new ReplicatedState(WINDOW);

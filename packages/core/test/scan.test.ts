@@ -1,6 +1,6 @@
 import { decodeWire, encodeWire, fromHex, type ScanLimits, type WireValue, wireInteger } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../test/support/characters.js";
 
 const LIMITS: ScanLimits = { depthMax: 6, itemsMax: 1000 };
@@ -86,8 +86,8 @@ describe("the structural scan of a payload (RFC 8949)", () => {
       expect(code(hex)).to.equal(expected);
     });
 
-  it("never throws, whatever bytes it gets", () => {
-    fc.assert(
+  it("never throws, whatever bytes it gets", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => void decodeWire(bytes, LIMITS)),
       { numRuns: 2000 },
     );
@@ -116,7 +116,7 @@ describe("the structural scan of a payload (RFC 8949)", () => {
     expect(scan(fromHex("9a7fffffff00"), { depthMax: 6, itemsMax: 2 ** 40 })?.detail).to.match(/2147483647 items announced/);
   });
 
-  it("accepts everything that the encoder writes", () => {
+  it("accepts everything that the encoder writes", async () => {
     const text = fc.string({ unit: anyCharacter }).filter((each) => each.isWellFormed() && !each.startsWith("\uFEFF"));
     const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
       tree: fc.oneof(
@@ -129,7 +129,7 @@ describe("the structural scan of a payload (RFC 8949)", () => {
         fc.array(tie("tree")),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (value) => {
         const decoded = decodeWire(encodeWire(wire(value)), { depthMax: 10, itemsMax: 100_000 });
         expect(decoded.ok && plain(decoded.message)).to.deep.equal(plain(value));

@@ -12,7 +12,7 @@ import {
   succeeded,
 } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TestCluster } from "./support/cluster.js";
 
 const service = (name: string) => SERVICES.get(name) as Service;
@@ -107,10 +107,10 @@ describe("the bank service", () => {
       expect(store.scan("", null, 9)).to.deep.equal(before);
     });
 
-  it("transfers never change the total or make a balance negative", () => {
+  it("transfers never change the total or make a balance negative", async () => {
     const account = fc.constantFrom("a", "b", "c");
     const transfer = fc.tuple(account, account, fc.nat(30)).map(([from, to, amount]) => `transfer ${from} ${to} ${amount}`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transfer, { maxLength: 60 }), (transfers) => {
         const store = new PrefixStore(new MerkleStore(), "s/");
         run("bank", ["open a 10", "open b 20", "open c 30", ...transfers], store);

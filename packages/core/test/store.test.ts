@@ -15,7 +15,7 @@ import {
   trieAppend,
 } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ports } from "./support/forge.js";
 
 const { hash } = ports;
@@ -49,8 +49,8 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 const sorted = (model: ReadonlyMap<string, string>) => [...model].sort(([a], [b]) => (a < b ? -1 : 1));
 
 describe("the MerkleStore", () => {
-  it("behaves like a Map", () => {
-    fc.assert(
+  it("behaves like a Map", async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 200, size: "max" }), (commands) => {
         const store = new MerkleStore();
         let model = new Map<string, string>();
@@ -93,8 +93,8 @@ describe("the MerkleStore", () => {
     );
   });
 
-  it("has the same digest for the same content, regardless of its history", () => {
-    fc.assert(
+  it("has the same digest for the same content, regardless of its history", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(key, { maxLength: 80, size: "max" }),
         fc.array(key, { maxLength: 60 }),
@@ -115,8 +115,8 @@ describe("the MerkleStore", () => {
     );
   });
 
-  it("has the same shape if its entries are appended in several parts", () => {
-    fc.assert(
+  it("has the same shape if its entries are appended in several parts", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(key, { maxLength: 80, size: "max" }), fc.array(fc.nat(80), { maxLength: 5 }), (keys, cuts) => {
         const ordered = [...keys].sort((a, b) => (a < b ? -1 : 1));
         const ends = [...cuts, keys.length].sort((a, b) => a - b);
@@ -134,8 +134,8 @@ describe("the MerkleStore", () => {
     );
   });
 
-  it("changes its digest exactly when its content changes", () => {
-    fc.assert(
+  it("changes its digest exactly when its content changes", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(key, { minLength: 1, maxLength: 60 }), fc.nat(), (keys, at) => {
         const store = new MerkleStore();
         for (const each of keys) store.put(each, "v");
@@ -230,8 +230,8 @@ describe("the MerkleStore", () => {
 });
 
 describe("the nodes of the state", () => {
-  it("nodes survive encoding and decoding", () => {
-    fc.assert(
+  it("nodes survive encoding and decoding", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(key, { maxLength: 120 }), (keys) => {
         const store = new MerkleStore();
         for (const each of keys) store.put(each, `v${each}`);
@@ -285,9 +285,9 @@ describe("the PrefixStore", () => {
 });
 
 describe("sameEntries", () => {
-  it("is true only if two states have the same keys and values", () => {
+  it("is true only if two states have the same keys and values", async () => {
     const entries = fc.dictionary(key, value, { maxKeys: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(entries, entries, key, value, (before, after, name, text) => {
         const [earlier, later] = [before, after].map((each) => treeOf(Object.entries(each))) as [Snapshot, Snapshot];
         const textOf = (state: object) => JSON.stringify(sorted(new Map(Object.entries(state))));

@@ -5,7 +5,7 @@ import type { NetConnectOpts } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { replies, startRedis, transcript } from "./support.js";
 
 /** Each conversation starts with an empty database. Deadlines are far in the future, so that no answer depends on the time. */
@@ -228,7 +228,7 @@ describe("the gateway, compared with a local Redis server", () => {
   it("gives the same answers to random commands", async () => {
     const version = fc.constantFrom("hello 2", "hello 3");
     await fc.assert(
-      fc.asyncProperty(version, fc.array(randomCommand, { minLength: 1, maxLength: 60, size: "max" }), (hello, commands) =>
+      fc.property(version, fc.array(randomCommand, { minLength: 1, maxLength: 60, size: "max" }), (hello, commands) =>
         compare([hello, ...commands], [true]),
       ),
       { numRuns: 200 },

@@ -5,7 +5,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { matcher } from "../src/redis/glob.js";
 import { CommandParser, ProtocolError } from "../src/redis/parser.js";
 import { type Gateway, Session } from "../src/redis/session.js";
@@ -29,7 +29,7 @@ describe("the gateway's Redis port", () => {
     Reflect.deleteProperty(performance, "now");
   });
 
-  it("reads commands that arrive in pieces", () => {
+  it("reads commands that arrive in pieces", async () => {
     const sent = [`set x "\\u0000\\r\\n*1"`, "get x", `ping "${"a".repeat(5000)}"`];
     const bytes = Buffer.concat([...sent.map(encoded), Buffer.from('\r\nset y "a b"\n')]);
     const found = (pieces: readonly Buffer[]) => {
@@ -45,7 +45,7 @@ describe("the gateway's Redis port", () => {
     const whole = found([bytes]);
     expect(whole).to.have.length(4);
     expect(whole.at(-1)).to.equal("set,y,a b");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(bytes.length), { maxLength: 20 }), (cuts) => {
         const places = [0, ...cuts.sort((a, b) => a - b), bytes.length];
         expect(found(places.slice(1).map((end, i) => bytes.subarray(places[i], end)))).to.deep.equal(whole);
@@ -54,9 +54,9 @@ describe("the gateway's Redis port", () => {
     expect(found([...bytes].map((byte) => Buffer.from([byte])))).to.deep.equal(whole);
   });
 
-  it("parses any plain-text command that contains no quotation marks", () => {
+  it("parses any plain-text command that contains no quotation marks", async () => {
     const line = fc.string({ unit: fc.constantFrom('"', "'", "\\", " ", "\t", "a", "\\x41"), maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(line, (text) => {
         const parser = new CommandParser();
         parser.push(Buffer.from(`${text}\r\n`));
@@ -496,7 +496,7 @@ async function giveUp(port: number, command: string): Promise<void> {
   impatient.write(encoded(command));
   // When this is answered, the gateway has read the command. Only then does the program begin to wait.
   await replies({ port }, ["ping"]);
-  for (const readAt = performance.now(); performance.now() <= readAt + GAVE_UP_MS; ) await setImmediate();
+  for (const readAt = performance.now(); performance.now() <= readAt + GAVE_UP_MS;) await setImmediate();
   impatient.end().resume();
   // When this is answered, the gateway has noticed the end of the other connection.
   await replies({ port }, ["ping"]);

@@ -12,7 +12,7 @@ import {
 } from "@bft/core";
 import { type PbftMessage, pbftCodec, type Request } from "@bft/core/pbft";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Envelope, TestCluster } from "../../core/test/support/cluster.js";
 import { byReplica } from "../../core/test/support/forge.js";
 import { portsOf } from "../../core/test/support/keys.js";
@@ -227,7 +227,7 @@ describe("lying clients", () => {
     });
 
   for (const name of Object.keys(CHECKS))
-    it(`500 hostile inputs cause no exception in the code of \`${name}\``, () => {
+    it(`500 hostile inputs cause no exception in the code of \`${name}\``, async () => {
       const context = contextOf();
       const behaviour = createClientBehaviour(name, context);
       const client = new Client(
@@ -241,7 +241,7 @@ describe("lying clients", () => {
             expect(effect.signed.signer).to.deep.equal(clientPrincipal(SHAPE.self));
       };
       for (let id = 0; id < 4; id++) give({ kind: "link", replica: id as ReplicaId, up: true, hint: null }, []);
-      for (const [i, message] of fc.sample(anyMessage, { numRuns: 500 }).entries()) {
+      for (const [i, message] of (await fc.sample(anyMessage, { numRuns: 500 })).entries()) {
         const signed = byReplica(i % 4, message) as SignedOf<PbftMessage>;
         const payload = pbftCodec.encode(message);
         const own = { ...signed, signer: clientPrincipal(SHAPE.self), payload } as SignedOf<PbftMessage>;

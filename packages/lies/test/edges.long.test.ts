@@ -1,7 +1,7 @@
 import { encodeWire, fromHex, type SeqNum, toHex, type View, wireInteger } from "@bft/core";
 import { type Prepare, pbftCodec } from "@bft/core/pbft";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { digestOf } from "../../core/test/support/forge.js";
 import { EDGE_VALUES, integersIn, withBytesAt } from "../src/common.js";
 import { cutOff, filled, liarIn, meddleAlso, served, survivesAnything } from "./received.js";
@@ -37,8 +37,8 @@ describe("numbers in a payload", () => {
     expect(found).to.deep.equal(["07", "01", "1b0000010000000000", "1818", "1a00010000"]);
   });
 
-  it("`integersIn` never returns a position outside the payload", () => {
-    fc.assert(
+  it("`integersIn` never returns a position outside the payload", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         for (const { from, to } of integersIn(bytes)) expect(from >= 0 && from < to && to <= bytes.length).to.equal(true);
       }),

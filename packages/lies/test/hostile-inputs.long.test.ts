@@ -5,7 +5,7 @@ import { clientPrincipal, type Principal, type ReplicaConfig, replicaPrincipal, 
 import { type PbftMessage, type PbftSigned, pbftCodec, pbftReplica } from "@bft/core/pbft";
 import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TestCluster } from "../../core/test/support/cluster.js";
 import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.js";
 import { batchOf, requestOf } from "../../core/test/support/forge.js";
@@ -28,7 +28,7 @@ function sweep(): void {
   setFlagsFromString("--no-expose-gc");
 }
 
-const ANY: readonly PbftMessage[] = fc.sample(anyMessage, { numRuns: 400 });
+const ANY: readonly PbftMessage[] = await fc.sample(anyMessage, { numRuns: 400 });
 
 class Hostile {
   readonly #random: Random;

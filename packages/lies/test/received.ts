@@ -10,7 +10,7 @@ import {
 } from "@bft/core";
 import { type PbftMessage, type PbftSigned, pbftCodec, pbftReplica } from "@bft/core/pbft";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Envelope, PbftEffect, TestCluster } from "../../core/test/support/cluster.js";
 import { portsOf } from "../../core/test/support/keys.js";
 import { anyMessage } from "../../core/test/support/messages.js";
@@ -75,6 +75,7 @@ export function filled(cluster: TestCluster, keys: number): void {
 }
 
 const INPUTS = 500;
+const ANY = await fc.sample(anyMessage, { numRuns: INPUTS });
 
 /**
  * Gives a behaviour five hundred hostile inputs, and each time pretends that the honest replica sends the same message. The
@@ -100,7 +101,7 @@ export function survivesAnything(name: string): void {
     }
   };
   give({ kind: "start" }, []);
-  for (const [i, message] of fc.sample(anyMessage, { numRuns: INPUTS }).entries()) {
+  for (const [i, message] of ANY.entries()) {
     const payload = pbftCodec.encode(message);
     const of = (id: number) => {
       const signer = message.kind === "request" ? ({ role: "client", id: 0 } as const) : replicaPrincipal(id as ReplicaId);

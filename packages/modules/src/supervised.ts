@@ -38,7 +38,7 @@ export function acceptSupervisor(): void {
 
 /** Like Node's own standard error, this has written everything when it returns. */
 function write(chunk: Buffer, _: unknown, done: (error?: Error) => void): void {
-  for (let written = 0; written < chunk.length; ) {
+  for (let written = 0; written < chunk.length;) {
     try {
       written += writeSync(STDERR_FD, chunk, written);
     } catch (error) {

@@ -38,9 +38,7 @@ export function dial(
 ): Socket {
   const options = { host, port, noDelay: true, keepAlive: true };
   if (encryption === "none") return connect({ ...options, onread: onData && readingDirectly(onData) }, onReady);
-  const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false }, onReady);
-  // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003), so a small message could wait for 40 ms.
-  return socket.once("connect", () => socket.setNoDelay(true));
+  return tls().connect({ ...options, ...TLS, rejectUnauthorized: false }, onReady);
 }
 
 export function accepted(socket: Socket, own: SecureContext | null): Socket {

@@ -57,11 +57,7 @@ const TOLD = [
 type ToldRefusal = (typeof TOLD)[number];
 
 export type HandshakeRefusalCode =
-  | ToldRefusal
-  | "handshake-rules"
-  | "handshake-malformed"
-  | "handshake-signature"
-  | "handshake-timeout";
+  ToldRefusal | "handshake-rules" | "handshake-malformed" | "handshake-signature" | "handshake-timeout";
 
 export interface Self {
   readonly keyring: Keyring;

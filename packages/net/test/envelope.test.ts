@@ -1,7 +1,7 @@
 import { clientId, clientPrincipal, replicaId, replicaPrincipal } from "@bft/core";
 import { decodeEnvelope, ENVELOPE_OVERHEAD_BYTES, type Envelope, encodeEnvelopeFrame, FRAME_HEADER_BYTES } from "@bft/net";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const envelope: Envelope = {
   signer: replicaPrincipal(replicaId(3)),
@@ -42,10 +42,10 @@ describe("the envelope codec", () => {
     }
   });
 
-  it("decodes every envelope that it encodes", () => {
+  it("decodes every envelope that it encodes", async () => {
     const bytes = fc.uint8Array({ maxLength: 300 });
     const signer = fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 0xffffffff }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         signer,
         fc.uint8Array({ minLength: 64, maxLength: 64 }),
@@ -86,9 +86,11 @@ describe("the envelope codec", () => {
     it(code === null ? `accepts ${title}` : `refuses ${title} (${code})`, () => expect(refusal(bytes)).to.equal(code));
   }
 
-  it("never throws an exception while decoding random bytes", () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200, size: "max" }), (bytes) => void decodeEnvelope(bytes)));
-    fc.assert(fc.property(fc.nat(good.length - 1), fc.nat(255), (at, value) => void decodeEnvelope(changed(good, at, value))));
+  it("never throws an exception while decoding random bytes", async () => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 200, size: "max" }), (bytes) => void decodeEnvelope(bytes)));
+    await fc.assert(
+      fc.property(fc.nat(good.length - 1), fc.nat(255), (at, value) => void decodeEnvelope(changed(good, at, value))),
+    );
   });
 
   it("copies everything except the attachment out of the input buffer", () => {

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { encodeFrame, FrameParser } from "@bft/net";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameQueue, LinkQueue } from "../src/frame.js";
 
 /** Feeds `chunks` to a parser one by one. Returns copies of all frames up to the first refusal. */
@@ -32,9 +32,9 @@ function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
 const concat = (parts: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(parts));
 
 describe("FrameParser", () => {
-  it("returns the same frames no matter how the stream is split", () => {
+  it("returns the same frames no matter how the stream is split", async () => {
     const bodies = fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, fc.array(fc.nat(), { maxLength: 30 }), (frames, places) => {
         const stream = concat(frames.map(encodeFrame));
         expect(parse(cut(stream, places), 200)).to.deep.equal({ frames, refused: false });

@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import { systemClock } from "@bft/net";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEEDS } from "../../../test/support/profile.js";
 import { client, closeAll, replica, startOne, ToyKeys } from "./support/cluster.js";
 import { ManualClock } from "./support/manual-clock.js";
@@ -194,7 +194,7 @@ describe("host: resource limits", () => {
       peer.socket.end();
       await peer.untilClosed();
     };
-    for (const seed of SEEDS) await fc.assert(fc.asyncProperty(bytes, fc.boolean(), fc.boolean(), one), { seed, numRuns: 150 });
+    for (const seed of SEEDS) await fc.assert(fc.property(bytes, fc.boolean(), fc.boolean(), one), { seed, numRuns: 150 });
     expect(machine.seen).to.deep.equal(["start"]);
     expect(fatal).to.deep.equal([]);
     expect(Object.keys(host.stats().refused)).to.include.members([

@@ -1,7 +1,7 @@
 import { fromHex, toHex } from "@bft/core";
 import { generateKeyPair, selectScheme } from "@bft/net";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nodeScheme, vetPublicKey } from "../src/crypto/ed25519.js";
 import { MIXED_ORDER_KEY, RFC_8032, SMALL_ORDER_ENCODINGS, VECTORS } from "./support/crypto-vectors.js";
 
@@ -46,10 +46,10 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
     });
   }
 
-  it("each library accepts the signatures of the others", () => {
+  it("each library accepts the signatures of the others", async () => {
     const bytes = fc.uint8Array({ maxLength: 300 });
     const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
-    fc.assert(
+    await fc.assert(
       fc.property(seed, bytes, fc.nat(511), (secret, message, bit) => {
         for (const signer of schemes) {
           const publicKey = signer.publicKey(secret);
@@ -77,10 +77,10 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
     }
   });
 
-  it("each library rejects random bytes as a signature", () => {
+  it("each library rejects random bytes as a signature", async () => {
     const key = fc.uint8Array({ minLength: 30, maxLength: 34 });
     const signature = fc.uint8Array({ minLength: 62, maxLength: 66 });
-    fc.assert(
+    await fc.assert(
       fc.property(key, fc.uint8Array({ maxLength: 8 }), signature, (publicKey, message, bytes) => {
         for (const scheme of schemes) expect(scheme.verify(publicKey, message, bytes)).to.equal(false);
       }),

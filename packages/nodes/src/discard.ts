@@ -131,7 +131,7 @@ function putBack(path: string, content: Buffer): void {
   const file = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
     for (const { at, bytes } of partsToWrite(content, readFileSync(file)))
-      for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, bytes.length - done, at + done);
+      for (let done = 0; done < bytes.length;) done += writeSync(file, bytes, done, bytes.length - done, at + done);
     ftruncateSync(file, content.length);
   } finally {
     closeSync(file);

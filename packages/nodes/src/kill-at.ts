@@ -77,7 +77,7 @@ async function nextLine(reader: LogReader, matches: (line: string) => unknown, s
   let wake: (value?: unknown) => void = () => undefined;
   const watcher = orNull(() => watch(reader.file, () => wake()).on("error", () => wake()));
   try {
-    for (let left = skip; !isOver(); ) {
+    for (let left = skip; !isOver();) {
       const found = reader.read().filter(matches);
       const line = [...found, ...[reader.unfinished].filter(matches)][left];
       if (line !== undefined) return line;

@@ -78,7 +78,7 @@ export function* linesOf(path: string, offset = 0): Generator<string> {
   using file = openFile(path, "r");
   const chunk = Buffer.alloc(CHUNK_BYTES);
   let rest = "";
-  for (let position = offset; ; ) {
+  for (let position = offset; ;) {
     const length = readSync(file.fd, chunk, 0, CHUNK_BYTES, position);
     if (length === 0) break;
     position += length;

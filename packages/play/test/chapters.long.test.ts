@@ -213,12 +213,12 @@ describe("the reader's own story", () => {
   });
 
   for (const protocol of PROTOCOL_NAMES)
-    it(`contains only true sentences, whatever the reader does and when (${protocol})`, () => {
+    it(`contains only true sentences, whatever the reader does and when (${protocol})`, async () => {
       const moves = array(record({ order: orderOf(protocol), frames: integer({ min: 0, max: 400 }) }), {
         minLength: 2,
         maxLength: 6,
       });
-      void assert(
+      await assert(
         property(moves, (story) => expectTrueStory(protocol, story)),
         { numRuns: scaled(3, 16) },
       );

@@ -50,8 +50,8 @@ describe("a shared link", () => {
       expect(readLink(text.replace(from, to), PROTOCOL_NAMES)).to.equal(null);
     });
 
-  it("never causes an exception, even if its text is damaged", () => {
-    void assert(
+  it("never causes an exception, even if its text is damaged", async () => {
+    await assert(
       property(string(), constantFrom("", "do=", "&do=4000.5+", "&seed="), (text, where) => {
         readLink(text, PROTOCOL_NAMES);
         readLink(`${linkText(link)}${where}${text}`, PROTOCOL_NAMES);

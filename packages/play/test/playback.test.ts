@@ -19,9 +19,9 @@ describe("story time", () => {
     expect(clock.storyAt(20_000)).to.be.below(300);
   });
 
-  it("always moves forward and can be converted to simulated time", () => {
+  it("always moves forward and can be converted to simulated time", async () => {
     const gap = double({ min: 0, max: 5_000, noNaN: true });
-    void assert(
+    await assert(
       property(array(gap, { maxLength: 20 }), gap, (gaps, moment) => {
         let sent = 0;
         const messages = gaps.map((each) => {

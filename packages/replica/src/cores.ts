@@ -8,7 +8,7 @@ type Read = (file: string) => string | null;
 
 const CGROUPS = "/sys/fs/cgroup";
 
-/** How many threads can work at once. Node.js 20 counts all cores of the host, whatever quota a container has. */
+/** How many threads can work at once. A container can have a quota below the cores of its host. */
 export function usableCores(): number {
   const quota = quotaOfCores((file) => orNull(() => readFileSync(file, "utf8")));
   return Math.max(1, Math.min(availableParallelism(), Math.floor(quota)));

@@ -119,7 +119,6 @@ export {
   whyStopped,
 } from "./processes/process-file.js";
 export { requireThreads, whyNoThreads } from "./processes/threads.js";
-export { withResolvers } from "./promises.js";
 export * from "./reconfiguration/backup.js";
 export * from "./reconfiguration/change-members.js";
 export { markKind } from "./recording/format.js";

@@ -14,13 +14,7 @@ const FORGOTTEN = [
 ] as const;
 
 type Mistake =
-  | (typeof FORGOTTEN)[number]
-  | "none"
-  | "oldest lock"
-  | "keeps an old lock"
-  | "mixes views"
-  | "f + 2 commits"
-  | "saves no lock";
+  (typeof FORGOTTEN)[number] | "none" | "oldest lock" | "keeps an old lock" | "mixes views" | "f + 2 commits" | "saves no lock";
 type Lock = Readonly<{ view: number; request: { readonly sig: string } }>;
 type Body = Lock & Readonly<{ type: string; lock: Lock | null }>;
 

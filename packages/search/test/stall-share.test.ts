@@ -7,7 +7,7 @@ const MS = { run: 100, suspicion: 300, confirmation: 6_000 };
 function search(lookOf, afterStep = () => {}) {
   const share = new StallShare();
   const confirmed = [];
-  for (let nowMs = 0, runs = 0; nowMs < 600_000; ) {
+  for (let nowMs = 0, runs = 0; nowMs < 600_000;) {
     const look = share.allowsWaiting ? lookOf(runs++) : null;
     const isConfirmed = look !== null && share.suspect(look);
     const ms = isConfirmed ? MS.confirmation : MS[look === null ? "run" : "suspicion"];

@@ -63,7 +63,7 @@ function isChange(name: string, path: string): boolean {
  */
 function letReplicasGoFirst(): void {
   if (known.size === sizeOfChanges() && performance.now() < known.atMs + QUIET_MS) return;
-  for (let last = -1; last !== sizeOfChanges(); ) {
+  for (let last = -1; last !== sizeOfChanges();) {
     last = sizeOfChanges();
     let busy = processesOf(home).filter((each) => each.pid !== pid);
     for (let ms = 0; ms < QUIET_MS || busy.length > 0; ms += LOOK_MS) {

@@ -85,7 +85,7 @@ async function changed(scene: Scene, step: Step, kill: Kill): ReturnType<Step["c
 /** Resolves after a crash, or when no process changes anything any more. */
 export async function settled(scene: Scene): Promise<void> {
   const count = () => changesIn(filesIn(scene.home).changes).length;
-  for (let last = -1; !scene.hasCrashed && last !== count(); ) {
+  for (let last = -1; !scene.hasCrashed && last !== count();) {
     last = count();
     await setTimeout(QUIET_MS);
   }

@@ -2,7 +2,7 @@ import { CLASSICS, isMisuse, replicasFor } from "@bft/core/classics";
 import { addClassic } from "@bft/core/protocols";
 import type { ClassicOptions } from "@bft/search/classics";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { matrix, SEEDS, scaled } from "../../support/profile.js";
 import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.js";
 import { generatedClassic } from "./classics/generated.js";
@@ -18,20 +18,20 @@ function playedFindings(name: string, options: ClassicOptions, steps: number): r
   });
 }
 
-function checkGenerated(numRuns: number): void {
+async function checkGenerated(numRuns: number): Promise<void> {
   let played = 0;
   const law = fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => {
     const { classic, size } = generatedClassic(seed);
     addClassic("./generated.js", classic);
     played += playedFindings("./generated.js", { ...size, seed, liars: [seed % 2, 3].slice(0, size.faults) }, 1_000).length;
   });
-  for (const seed of SEEDS) fc.assert(law, { seed, numRuns });
+  for (const seed of SEEDS) await fc.assert(law, { seed, numRuns });
   expect(played).to.be.above(numRuns);
 }
 
-function checkCopies(name: keyof typeof CLASSICS, count: number, steps: number): void {
+async function checkCopies(name: keyof typeof CLASSICS, count: number, steps: number): Promise<void> {
   const all = weakenedCopiesOf(name);
-  const [drawn = []] = fc.sample(fc.shuffledSubarray(all.slice(2), { minLength: count, maxLength: count }), 1);
+  const [drawn = []] = await fc.sample(fc.shuffledSubarray(all.slice(2), { minLength: count, maxLength: count }), 1);
   const options = { replicas: replicasFor(CLASSICS[name], 1), faults: 1 };
   const transcripts = [...all.slice(0, 2), ...drawn].flatMap((copy) => {
     try {

@@ -1,6 +1,6 @@
 import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { matrix } from "../../support/profile.js";
 import { loaded, verdictOf } from "./classics/bench.js";
 import { HIDING_PLACES, type HidingPlace, hiding, TIMINGS } from "./classics/hiding-places.js";
@@ -16,14 +16,15 @@ function verdictWith(place: HidingPlace, timing: (typeof TIMINGS)[number], matte
   }
 }
 
+const places = Object.entries(HIDING_PLACES);
+const timings = await fc.sample(fc.constantFrom(...TIMINGS), places.length);
+
 describe("the law that no search is complete if a classic relies on state outside its memory", () => {
   it("has a protocol that is wrong if its flag is in the memory", () => {
     for (const timing of TIMINGS)
       expect(verdictWith({ set: "my.on = true", get: "my.on" }, timing, true)).to.equal("agreement,validity");
   });
 
-  const places = Object.entries(HIDING_PLACES);
-  const timings = fc.sample(fc.constantFrom(...TIMINGS), places.length);
   for (const [index, [name, place]] of places.entries()) {
     const timing = timings[index] ?? "none";
     it(`holds for ${name}, with the timing ${timing}`, () => {

@@ -7,7 +7,7 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, traceNow } from "@bft/replica";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { packSegments } from "../../../packages/replica/src/trace/segment-packer.js";
 import { storeThat } from "../../e2e/nodes/support.js";
 import { Lab, until } from "../../support/lab.js";
@@ -81,11 +81,11 @@ describe(`the laws of verdicts on generated records`, () => {
   const newCluster = (): Cluster => ({ dir: mkdtempSync(join(lab.dir, "records-")), config });
 
   /** `harmed` makes a cluster in which one replica shows a harm. */
-  function expectToStay<World extends { check(): CheckReport }>(
+  async function expectToStay<World extends { check(): CheckReport }>(
     name: string,
     harmed: (witness: number) => World,
     actions: Actions<World>,
-  ): void {
+  ): Promise<void> {
     const sequels = fc.array(fc.tuple(fc.constantFrom(...Object.keys(actions)), REPLICA), { maxLength: 8 });
     const law = fc.property(REPLICA, sequels, (witness, sequel) => {
       const world = harmed(witness);
@@ -94,7 +94,7 @@ describe(`the laws of verdicts on generated records`, () => {
       const wanted = name === "assumptions" ? "unknown" : "violated";
       expect([report.verdict, wordOf(report, name)]).to.eql([wanted, wanted]);
     });
-    fc.assert(law, { numRuns });
+    await fc.assert(law, { numRuns });
   }
 
   function forked(witness: number, replies = true): ReplicaTraces {
@@ -109,44 +109,44 @@ describe(`the laws of verdicts on generated records`, () => {
     it("on replicas that have sent nothing since", () =>
       expectToStay("agreement", (witness) => forked(witness, false), AFTER_REPLICAS));
 
-    it("on replicas, for ever once a check has seen it", () => {
+    it("on replicas, for ever once a check has seen it", async () => {
       function checked(witness: number): ReplicaTraces {
         const traces = forked(witness);
         traces.check();
         return traces;
       }
-      expectToStay("agreement", checked, { ...AFTER_REPLICAS, "roll over": (traces) => traces.rollOver() });
+      await expectToStay("agreement", checked, { ...AFTER_REPLICAS, "roll over": (traces) => traces.rollOver() });
     });
 
-    it("or is unknown, if the records of more than f liars are gone before any check", () => {
+    it("or is unknown, if the records of more than f liars are gone before any check", async () => {
       const law = fc.property(fc.subarray([0, 1, 2]), (liars) => {
         const traces = new ReplicaTraces(newCluster());
         for (const id of liars) traces.behave(id, "collude");
         traces.rollOver();
         expect(traces.check().verdict).to.equal(liars.length > 1 ? "unknown" : "holds");
       });
-      fc.assert(law, { numRuns });
+      await fc.assert(law, { numRuns });
     });
 
     for (const [name, harm] of Object.entries(HARMS_OF_CLASSICS))
-      it(`on a classic: ${name}`, () => {
+      it(`on a classic: ${name}`, async () => {
         function harmed(witness: number): Broadcasts {
           const broadcasts = new Broadcasts(newCluster());
           harm(broadcasts, witness);
           broadcasts.check();
           return broadcasts;
         }
-        expectToStay(name, harmed, AFTER_CLASSICS);
+        await expectToStay(name, harmed, AFTER_CLASSICS);
       });
 
     for (const [name, harm] of Object.entries(HARMS_OF_NODES))
-      it(`on nodes: ${name}`, () => {
+      it(`on nodes: ${name}`, async () => {
         function harmed(witness: number): Chain {
           const chain = new Chain();
           harm(chain, witness);
           return chain;
         }
-        expectToStay(name, harmed, AFTER_NODES);
+        await expectToStay(name, harmed, AFTER_NODES);
       });
 
     it("but a request that slow replicas lacked is cleared by a check that finds it", () => {
@@ -167,16 +167,16 @@ describe(`the laws of verdicts on generated records`, () => {
       if (Object.values(promises).includes(false)) expect(report.summary).to.not.contain("all");
     }
 
-    it("on replicas", () => {
+    it("on replicas", async () => {
       const law = fc.property(fc.nat(2), (batches) => {
         const traces = new ReplicaTraces(newCluster());
         for (const _ of range(batches)) traces.execute();
         expectTested(traces.check(), { agreement: batches > 0, validity: false });
       });
-      fc.assert(law, { numRuns });
+      await fc.assert(law, { numRuns });
     });
 
-    it("on a classic", () => {
+    it("on a classic", async () => {
       const law = fc.property(fc.array(fc.constantFrom("correct", "lying", "silent"), { maxLength: 3 }), (senders) => {
         const broadcasts = new Broadcasts(newCluster());
         for (const sender of senders)
@@ -188,16 +188,16 @@ describe(`the laws of verdicts on generated records`, () => {
           validity: senders.includes("correct"),
         });
       });
-      fc.assert(law, { numRuns });
+      await fc.assert(law, { numRuns });
     });
 
-    it("on nodes", () => {
+    it("on nodes", async () => {
       const law = fc.property(fc.nat(2), fc.boolean(), (requests, areListed) => {
         const chain = new Chain();
         chain.grow(requests, () => (areListed ? {} : { operations: undefined }));
         expectTested(chain.check(), { durability: requests > 0 && areListed, evidence: false });
       });
-      fc.assert(law, { numRuns });
+      await fc.assert(law, { numRuns });
     });
   });
 });

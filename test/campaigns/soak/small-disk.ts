@@ -26,7 +26,7 @@ export class SmallDisk {
     const zeros = Buffer.alloc(1 << 20);
     try {
       // Write smaller and smaller pieces until the disk is completely full.
-      for (let size = zeros.length; size > 0; ) size = writeSome(file, zeros.subarray(0, size)) ? size : size >> 1;
+      for (let size = zeros.length; size > 0;) size = writeSome(file, zeros.subarray(0, size)) ? size : size >> 1;
     } finally {
       closeSync(file);
     }

@@ -82,7 +82,7 @@ function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   const phases = bands.map((band) => band.from);
   const slots = bands.flatMap((band, index) => (bands[index - 1]?.seq === band.seq ? [] : band.from));
   const ranges: { readonly from: number; readonly to: number }[] = [];
-  for (let from = 0; from < rowCount; ) {
+  for (let from = 0; from < rowCount;) {
     const end = from + rowsMax;
     const lastIn = (starts: readonly number[]) => starts.findLast((row) => row > from + rowsMax / 2 && row <= end);
     const to = end >= rowCount ? rowCount : (lastIn(slots) ?? lastIn(phases) ?? end);

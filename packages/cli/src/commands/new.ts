@@ -18,7 +18,7 @@ import { FLAW_NAMES } from "../flaws/catalogue.js";
 import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
 import { newNode } from "../new/node.js";
 import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
-import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
+import { typeCheckOf, withTypes } from "../new/typescript.js";
 import { newValidatorLie } from "../new/validator-lie.js";
 import { span } from "../terminal/line.js";
 
@@ -116,7 +116,7 @@ export default command({
     if (isTypeScript) next.push(typeCheckOf(file));
     if (test !== undefined) {
       texts[`${name}.test.${code}`] = `import assert from "node:assert/strict";\nimport test from "node:test";\n${test}`;
-      next.push(`${isTypeScript && !runsTypeScript() ? "npx tsx" : "node"} --test ${name}.test.${code}`);
+      next.push(`node --test ${name}.test.${code}`);
     }
     write({ texts, next }, output);
   },

@@ -19,7 +19,7 @@ const BATCH = 20;
  */
 function fastest(run: () => unknown): number {
   let best = Number.POSITIVE_INFINITY;
-  for (const end = performance.now() + 300; performance.now() < end; ) {
+  for (const end = performance.now() + 300; performance.now() < end;) {
     const began = performance.now();
     for (let i = 0; i < BATCH; i++) run();
     best = Math.min(best, performance.now() - began);

@@ -1,5 +1,4 @@
 import type { SearchOptions } from "@bft/search";
-import { compileLess } from "@bft/testing/base/compiler";
 import { type Exploration, exploreProtocol, leadIn } from "@bft/testing/explore/protocol";
 import { activityTexts, type ThreadActivities } from "@bft/testing/runner/activity-text";
 import type { SearchBudget } from "@bft/testing/runner/clock";
@@ -28,7 +27,6 @@ export interface SearchResult extends Exploration {
 
 /** The search of `bft sim explore`, with its last lines. @throws CliError if the options are invalid */
 export async function searchProtocol(order: SearchOrder): Promise<SearchResult> {
-  compileLess();
   const { budget, seed = 1, jobs = 1, bound = null, without = [], stopped = () => false } = order;
   const { liars, crashes, ...cluster } = order.pins;
   const fixed = await pinsOf({ f: "1", ...cluster, ...(without.length > 0 && { without: without.join() }) });

@@ -28,7 +28,7 @@ const HEALTH = [
 
 export const DOCKERFILE = `# The image for all replicas. First put bft next to this file. In a clone of its repository, run:
 #   npm pack --pack-destination <this folder>
-FROM node:22-slim
+FROM node:26-slim
 COPY bft-cli-*.tgz /tmp/
 RUN npm install --global /tmp/bft-cli-*.tgz && rm /tmp/bft-cli-*.tgz
 `;

@@ -26,8 +26,3 @@ function isInstalledIn(folder: string): boolean {
 export function typeCheckOf(file: string): string {
   return `npx -p typescript@7 tsc --ignoreConfig --strict --noEmit ${file}`;
 }
-
-/** Node.js can do that since version 22.18. */
-export function runsTypeScript(): boolean {
-  return "typescript" in process.features && Boolean(process.features.typescript);
-}

@@ -3,7 +3,6 @@ import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/basics/cli-
 import { bft } from "@bft/basics/commands";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
-import { compileLess } from "@bft/testing/base/compiler";
 import { isAboutToStop } from "@bft/testing/base/signals";
 import { ThreadPool } from "../command-line/worker.js";
 import { flagsToRepeat, type PinTexts } from "./subject.js";
@@ -110,7 +109,6 @@ export async function hunt({ from, seeds, keepGoing, steering, runners, stop, on
 
 /** A thread runs one seed at a time, and ends at the first error. */
 export function startWorkers(file: string, jobs: number, pins: PinTexts) {
-  compileLess();
   const pool = new ThreadPool<SeedTask, SeedOutcome>(file, jobs, { workerData: pins });
   return { runners: pool.threads.map((thread) => runnerOf(thread, pins)), close: () => pool.close() };
 }

@@ -1,6 +1,5 @@
 import { CliError, misuse, reasonOf } from "@bft/basics/cli-error";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
-import { compileLess } from "@bft/testing/base/compiler";
 import { bundled } from "../command-line/bundled.js";
 import { ThreadPool } from "../command-line/worker.js";
 
@@ -20,7 +19,6 @@ export interface Attacks {
 
 /** Runs the attacks in worker threads. They end in any order. @throws CliError at the first error */
 export async function runAttacks({ options, from, seeds, jobs, stop, onMeasured }: Attacks): Promise<void> {
-  compileLess();
   const file = bundled("slowdown-worker.js");
   const pool = new ThreadPool<{ seed: number }, Slowdown>(file, Math.min(jobs, seeds), { workerData: options });
   const measuring = pool.share(seeds, async (index, thread) => {

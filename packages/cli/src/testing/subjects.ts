@@ -1,6 +1,5 @@
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { startTemporary } from "@bft/cluster/lifecycle/temporary";
-import { compileLess } from "@bft/testing/base/compiler";
 import type { ClusterLauncher } from "@bft/testing/live/one-run";
 import type { LiveSystem } from "@bft/testing/live/system";
 import type { TestSubject } from "@bft/testing/pipeline/subject";
@@ -39,7 +38,6 @@ export async function simulatedSubject(
     return new SingleShotSubject(singleShot, describeFinding);
   }
 
-  compileLess();
   const cluster = await testedCluster(flags);
   const program = programNamed(protocol);
   if (program === null) return new ProtocolSubject(protocol, cluster, describeFinding);

@@ -2,7 +2,7 @@ import type { TraceEvent } from "@bft/core";
 import type { Selection } from "@bft/observe/chart/build";
 import { buildChart } from "@bft/observe/chart/build";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEEDS } from "../../../../test/support/profile.js";
 import { chartMermaid } from "../../src/chart/mermaid.js";
 import { chartSvg } from "../../src/chart/svg.js";
@@ -99,10 +99,10 @@ const selection: fc.Arbitrary<Selection> = fc.oneof(
 );
 
 describe("the chart of random events", () => {
-  it("can be drawn without errors", () => {
+  it("can be drawn without errors", async () => {
     let charts = 0;
     for (const seed of SEEDS)
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.array(event, { minLength: 5, maxLength: 80, size: "max" }),
           selection,

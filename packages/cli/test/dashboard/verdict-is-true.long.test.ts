@@ -2,7 +2,7 @@ import type { ClusterFacts } from "@bft/cluster/model/model";
 import { newModel, observe, type WatchAction } from "@bft/cluster/model/observe";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEEDS } from "../../../../test/support/profile.js";
 import {
   facts,
@@ -195,7 +195,7 @@ function sentencesOf(world: World): readonly string[] {
 }
 
 describe("the dashboard's verdict and its notes", () => {
-  it("say only what is true, whichever replicas are faulty", () => {
+  it("say only what is true, whichever replicas are faulty", async () => {
     const unused = new Set(CLAIMS);
     const isTrue = (world: World, sentence: string) =>
       CLAIMS.some((claim) => {
@@ -207,7 +207,7 @@ describe("the dashboard's verdict and its notes", () => {
       const wrong = sentencesOf(world).filter((each) => !isTrue(world, each));
       expect(wrong, wrong.join(". ")).to.deep.equal([]);
     }
-    for (const seed of SEEDS) fc.assert(fc.property(worlds, check), { seed, numRuns: 3000 });
+    for (const seed of SEEDS) await fc.assert(fc.property(worlds, check), { seed, numRuns: 3000 });
     expect([...unused].map(([text]) => text)).to.deep.equal([]);
   });
 

@@ -2,7 +2,7 @@ import type { TraceFacts } from "@bft/cluster/explain/trace-search";
 import type { SlotStatus } from "@bft/core";
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { explained, REQUEST, type Reported, SEQ } from "../../../cluster/test/explain/support.js";
 import { slot } from "../../../cluster/test/support/fixtures.js";
 import { explainLines, shortLines } from "../../src/explain/lines.js";
@@ -66,8 +66,8 @@ const anyReplica: fc.Arbitrary<Reported> = fc.oneof(
 );
 
 describe("bft explain on random replica reports", () => {
-  it("returns complete sentences that fit on the screen", () => {
-    fc.assert(
+  it("returns complete sentences that fit on the screen", async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyReplica, { minLength: 3, maxLength: 4 }),
         fc.constantFrom(...PROTOCOL_NAMES),

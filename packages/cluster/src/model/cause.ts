@@ -52,8 +52,7 @@ type CauseOfLog =
 
 /** Whether the next instance of a single-shot protocol would meet its assumptions. */
 type CauseOfClassic =
-  | { kind: "ready" | "too-many-faults" | "none-up"; voters: Ids }
-  | { kind: "faulty-links" | "too-few-replicas" };
+  { kind: "ready" | "too-many-faults" | "none-up"; voters: Ids } | { kind: "faulty-links" | "too-few-replicas" };
 
 /** The nodes that take part, and those without a fault that are `silent` or `unready`, or go on after they `failed`. */
 export type NodeTurnout = Readonly<Record<"voters" | "silent" | "unready" | "failed", Ids>>;

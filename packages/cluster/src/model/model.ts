@@ -258,16 +258,7 @@ export function absenceFrom(connected: readonly Observation[], replica: Observat
 
 /** The word with which screens describe a replica. */
 export type ShownState =
-  | "down"
-  | "paused"
-  | "unknown"
-  | "busy"
-  | "starting"
-  | "lying"
-  | "abstaining"
-  | "catching-up"
-  | "primary"
-  | "backup";
+  "down" | "paused" | "unknown" | "busy" | "starting" | "lying" | "abstaining" | "catching-up" | "primary" | "backup";
 
 export function stateOf(replica: Observation): ShownState {
   if (isUnheard(replica)) return "unknown";

@@ -1,6 +1,6 @@
 import { isWireText, keyBytes, keyText, valueBytes, valueText } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
 
 const utf8 = (text: string) => new Uint8Array(Buffer.from(text));
@@ -27,8 +27,8 @@ describe("storing arbitrary bytes in a state that holds only text", () => {
     expect([utf8("user:1"), utf8("my key"), utf8("")].map(keyText)).to.deep.equal(["user:1", "base64:bXkga2V5", "base64:"]);
   });
 
-  it("keys and values come back unchanged", () => {
-    fc.assert(
+  it("keys and values come back unchanged", async () => {
+    await fc.assert(
       fc.property(bytes, (each) => {
         expect(keyBytes(keyText(each))).to.deep.equal(each);
         expect(valueBytes(valueText(each))).to.deep.equal(each);
@@ -39,11 +39,11 @@ describe("storing arbitrary bytes in a state that holds only text", () => {
     );
   });
 
-  it("every key in an operation survives conversion to bytes and back", () => {
+  it("every key in an operation survives conversion to bytes and back", async () => {
     const key = fc
       .oneof(fc.string({ unit: anyCharacter }), bytes.map(keyText))
       .filter((text) => /^[^ ]+$/u.test(text) && text.isWellFormed());
-    fc.assert(
+    await fc.assert(
       fc.property(key, (text) => {
         expect(keyText(keyBytes(text))).to.equal(text);
       }),

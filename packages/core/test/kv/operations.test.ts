@@ -141,7 +141,7 @@ describe("the kv service: listing and deleting all keys", () => {
     const names = Array.from({ length: 100 }, (_, i) => `key-${100 + i}`);
     kv.ask(...names.map((name) => `set ${name} 1`));
     const found: string[] = [];
-    for (let next: string | null = ""; next !== null; ) {
+    for (let next: string | null = ""; next !== null;) {
       const page = JSON.parse(kv.last(next === "" ? "keys 30" : `keys 30 ${next}`) ?? "") as {
         keys: string[];
         next: string | null;

@@ -1,7 +1,7 @@
 import type { Digest, SeqNum } from "@bft/core";
 import { type Ballot, MULTIPAXOS, type PaxosMessage, paxosCodec } from "@bft/core/multipaxos";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const ballot = natural.map((n) => n as Ballot);
@@ -40,16 +40,16 @@ const anyMessage: fc.Arbitrary<PaxosMessage> = fc.oneof(
 );
 
 describe("Multi-Paxos messages", () => {
-  it("every message survives encoding and decoding", () => {
-    fc.assert(
+  it("every message survives encoding and decoding", async () => {
+    await fc.assert(
       fc.property(anyMessage, (message) => {
         expect(paxosCodec.decode(paxosCodec.encode(message))).to.deep.equal({ ok: true, message });
       }),
     );
   });
 
-  it("decoding a corrupted payload never throws an exception", () => {
-    fc.assert(
+  it("decoding a corrupted payload never throws an exception", async () => {
+    await fc.assert(
       fc.property(anyMessage, fc.nat(), fc.nat(255), (message, at, byte) => {
         const payload = paxosCodec.encode(message);
         payload[at % payload.length] = byte;

@@ -303,7 +303,7 @@ describe("state transfer (TOCS '02 §5.3.2)", () => {
     const lone = new Lone(1);
     let seq = 0;
     const reachCheckpoint = () => {
-      for (const end = seq + 8; seq < end; ) {
+      for (const end = seq + 8; seq < end;) {
         seq += 1;
         lone.deliver(...slotOf(0, seq, batchNamed(`k${seq}`, seq), 1));
       }

@@ -1,6 +1,6 @@
 import type { ClientId, Digest, ReplicaId, SeqNum, SessionId, Timestamp, View } from "@bft/core";
 import { claimOf, type PbftMessage } from "@bft/core/pbft";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
 import { certificateOf, checkpointOf, commitOf, newViewOf, viewChangeOf } from "./forge.js";
 

@@ -218,7 +218,7 @@ function flush(args: Args, isQueued = false): Step {
   if (args.length > 1 || (args.length === 1 && !["ASYNC", "SYNC"].includes(wordOf(args[0])))) throw syntaxError();
   if (isQueued) return operating("empty", () => OK);
   return paging(async (ask) => {
-    for (let last = await ask("clear"); last !== null; ) last = await ask(`clear ${last}`);
+    for (let last = await ask("clear"); last !== null;) last = await ask(`clear ${last}`);
     return OK;
   });
 }

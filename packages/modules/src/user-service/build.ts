@@ -98,6 +98,7 @@ async function bundle(file: string, keepNames = false): Promise<Bundle> {
       format: "esm",
       platform: "neutral",
       mainFields: ["module", "main"],
+      // Another target could change the built code, by whose digest a cluster knows its service.
       target: "node20",
       define: FORBIDDEN_MARKS,
       plugins: [refuseNode],

@@ -20,13 +20,7 @@ export interface Context {
 }
 
 export type Result =
-  | string
-  | number
-  | boolean
-  | bigint
-  | null
-  | undefined
-  | { readonly ok: boolean; readonly value: string | null };
+  string | number | boolean | bigint | null | undefined | { readonly ok: boolean; readonly value: string | null };
 
 /** Your own service: a function that executes one operation. */
 export type Service = (store: Store, operation: string, context: Context) => Result;

@@ -63,8 +63,6 @@ export class Realm {
 
   /** @param hasStacks lets errors say where they happened. No result may come from such a realm. */
   constructor(meter: Meter, hasStacks = false) {
-    if (constants.DONT_CONTEXTIFY === undefined)
-      throw new RangeError(`your own service needs Node 20.19, 22.8 or later; this is ${process.version}`);
     // If a regular expression backtracks too much, the engine switches to a linear-time algorithm with the same result.
     setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
     // Forbid `eval` and `new Function`, because the steps of such code would not be counted.

@@ -24,7 +24,7 @@ export function relayGrpc(engine: Socket, appPort: number, handlers: CallHandler
   const app = connect(`http://${LOOPBACK}:${appPort}`, SESSION);
   for (const end of ["error", "close"]) app.on(end, () => engine.destroy());
   engine.on("close", () => app.destroy());
-  const server = createServer(SESSION).on("stream", (stream, headers) => {
+  const server = createServer(SESSION).on("stream", (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     stream.on("error", () => stream.destroy());
     relayCall(stream, headers, app, handlers).catch(() => stream.destroy(new Error("the application has not answered")));
   });

@@ -5,7 +5,7 @@ import type { KillPoint, NodePart } from "@bft/basics/faults";
 import { sizeOfFile } from "@bft/basics/files";
 import { until } from "@bft/basics/until";
 import { without } from "@bft/core";
-import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
+import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken } from "@bft/replica";
 import { type Answers, oneLine, withoutEscapes } from "../answers.js";
 import type { Fact, History } from "../history.js";
 import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
@@ -222,7 +222,7 @@ export class NodeProcess {
     await this.#usableSurvivors();
     await this.#ending;
     if (this.#run !== null) return;
-    const waiting = withResolvers<void>();
+    const waiting = Promise.withResolvers<void>();
     const run = this.#newRun(disk ?? this.#survivors.disk, tracksWrites);
     run.relayPort = relayPort;
     await Promise.race([this.#launch(run, waiting.resolve), waiting.promise]);

@@ -1,6 +1,5 @@
 import { reasonOf } from "@bft/basics/errors";
 import { getOrCreate } from "@bft/core";
-import { withResolvers } from "@bft/replica";
 import * as v from "valibot";
 import { type Answers, answerSchemas, problemOf } from "../answers.js";
 import { HEIGHTS_MAX } from "../history.js";
@@ -66,7 +65,7 @@ export class NodeReader {
     more: Partial<Node> = {},
   ): Promise<Answers[Name]> {
     const connections = new AbortController();
-    const late = withResolvers<never>();
+    const late = Promise.withResolvers<never>();
     const timer = setTimeout(() => {
       late.reject(new Error(`no answer within ${withinMs / 1000} s`));
       connections.abort();

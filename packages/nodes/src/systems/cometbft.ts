@@ -181,7 +181,7 @@ function varintOf(bytes: Buffer): [number, Buffer] {
 
 function fieldsOf(message: Buffer): Map<number, number | Buffer> {
   const fields = new Map<number, number | Buffer>();
-  for (let rest = message; rest.length > 0; ) {
+  for (let rest = message; rest.length > 0;) {
     const [tag, afterTag] = varintOf(rest);
     const [value, afterValue] = varintOf(afterTag);
     const hasBytes = tag % 8 === 2;
@@ -221,7 +221,7 @@ async function flagsForApp({ dir, sparePorts: [port] }: Node): Promise<string[]>
 
 /** CometBFT checks a waiting transaction again after each block, but doesn't tell the client if it is refused then. */
 async function refusalAtRecheck(node: Node, signal: AbortSignal): Promise<never> {
-  for (let emptyAt = Number.POSITIVE_INFINITY; ; ) {
+  for (let emptyAt = Number.POSITIVE_INFINITY; ;) {
     await setTimeout(MEMPOOL_EVERY_MS, null, { signal });
     const { total } = await rpc<{ total: string }>(node, "num_unconfirmed_txs");
     const height = await heightOf(node);

@@ -20,7 +20,7 @@ export function smallestOffending(
     // The last answer is often wrong by itself, for example if no client wrote its value.
     const [, ...others] = kept.toSorted((a, b) => (b.returned ?? -Infinity) - (a.returned ?? -Infinity));
     tryWithout(others);
-    for (let before = Number.POSITIVE_INFINITY; kept.length < before; ) {
+    for (let before = Number.POSITIVE_INFINITY; kept.length < before;) {
       before = kept.length;
       thin();
     }
@@ -67,7 +67,7 @@ export function until(history: History, at: number): History {
 function without(history: History, chosen: History, facts: ServiceFacts, budget: Budget): History {
   const removed = new Set(chosen.filter((request) => facts.exchange(request) !== null || isEffectless(facts, request)));
   // If a request has to stay, the requests whose effects it uses must stay too.
-  for (let before = -1; before !== removed.size; ) {
+  for (let before = -1; before !== removed.size;) {
     before = removed.size;
     budget.spend(COSTS.comparedRequest * history.length);
     const used = usesIn(history.flatMap((request) => (removed.has(request) ? [] : [facts.exchange(request)])));

@@ -181,7 +181,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function takeEffectless(state: State): readonly number[] {
     const taken: number[] = [];
-    for (let before = -1; before !== taken.length; ) {
+    for (let before = -1; before !== taken.length;) {
       before = taken.length;
       for (const request of open()) {
         if (!effectless[request] || apply(state, request) === "illegal") continue;

@@ -1,7 +1,7 @@
 import type { OperationResult } from "@bft/core";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SEEDS, scaled } from "../../../../test/support/profile.js";
 import { check, Sequential, serviceNamed } from "./support.js";
 
@@ -114,10 +114,10 @@ describe("the linearizability search", () => {
     ["a bank", "bank", bankRequests, 7],
   ] as const;
   for (const [title, service, pieces, answeredOfTen] of cases)
-    it(`agrees with brute force on random histories of ${title}`, () => {
+    it(`agrees with brute force on random histories of ${title}`, async () => {
       const seen = new Set<boolean>();
       for (const seed of SEEDS)
-        fc.assert(
+        await fc.assert(
           fc.property(histories(pieces, answeredOfTen), (history) => {
             const holds = linearizable(history, service);
             seen.add(holds);

@@ -1,6 +1,6 @@
 import { type HistoryFile, parseHistory } from "@bft/observe";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const good = {
   client: 0,
@@ -20,7 +20,7 @@ function errorOf(text: string): string {
 }
 
 describe("`parseHistory`", () => {
-  it("reads any valid history", () => {
+  it("reads any valid history", async () => {
     const result = fc.record({ ok: fc.boolean(), value: fc.option(fc.string()) });
     const entry = fc.record({
       client: fc.nat(),
@@ -30,7 +30,7 @@ describe("`parseHistory`", () => {
       lasts: fc.option(fc.nat(9)),
       result,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), fc.array(entry), (service, entries) => {
         const history = entries.map(({ lasts, result, ...rest }, id) => ({
           ...rest,
@@ -167,8 +167,8 @@ describe("`parseHistory`", () => {
       else expect(errorOf(text)).to.match(error);
     });
 
-  it("never throws, whatever JSON the file contains", () => {
-    fc.assert(
+  it("never throws, whatever JSON the file contains", async () => {
+    await fc.assert(
       fc.property(fc.json(), fc.jsonValue(), (text, value) => {
         expect(parseHistory(text)).to.have.property("ok");
         expect(parseHistory(file(value))).to.have.property("ok");

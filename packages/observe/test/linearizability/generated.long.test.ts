@@ -2,7 +2,7 @@ import { Random } from "@bft/basics/random";
 import { idempotencyOperation, multiText } from "@bft/core";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scaled } from "../../../../test/support/profile.js";
 import { factsOf, together } from "../../src/linearizability/facts.js";
 import { check, kvLoad, type Load, linearizableHistory, Sequential, serviceNamed } from "./support.js";
@@ -74,8 +74,8 @@ function withInvention(history: History, from: number): History {
 
 describe("the linearizability search on generated histories", () => {
   for (const [title, load] of Object.entries(LOADS))
-    it(`accepts the history of a correct service (${title})`, () => {
-      fc.assert(
+    it(`accepts the history of a correct service (${title})`, async () => {
+      await fc.assert(
         fc.property(fc.nat(), fc.integer({ min: 1, max: 6 }), (seed, clients) => {
           const random = new Random(seed);
           const history = linearizableHistory(random, { ...load, requests: 60, clients });
@@ -86,10 +86,10 @@ describe("the linearizability search on generated histories", () => {
     });
 
   for (const title of ["kv with unique values", "kv with few values", "bank"] as const)
-    it(`rejects a history with an invented answer (${title})`, () => {
+    it(`rejects a history with an invented answer (${title})`, async () => {
       const load = LOADS[title];
       if (load === undefined) throw new Error(`there is no load ${title}`);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(), (seed) => {
           const history = linearizableHistory(new Random(seed), { ...load, lost: 0.02, requests: 60, clients: 4 });
           const verdict = check(withInvention(history, seed), load.service);
@@ -223,8 +223,8 @@ describe("the facts about built-in services", () => {
       return { result: replica.execute([next])[0] ?? null, replica };
     };
 
-    it(`identify operations that change nothing (${name})`, () => {
-      fc.assert(
+    it(`identify operations that change nothing (${name})`, async () => {
+      await fc.assert(
         fc.property(fc.array(operation), operation, operation, (before, next, probe) => {
           const { result, replica } = read(before, next);
           if (!facts.changesNothing(next, result)) return;
@@ -234,8 +234,8 @@ describe("the facts about built-in services", () => {
       );
     });
 
-    it(`name all keys that an operation depends on (${name})`, () => {
-      fc.assert(
+    it(`name all keys that an operation depends on (${name})`, async () => {
+      await fc.assert(
         fc.property(fc.array(operation), operation, operation, (before, other, next) => {
           const [one, two] = [facts.touches(other), facts.touches(next)].map((each) => each && together([each]));
           if (!one || !two) return;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareDecimals, type Decimal, decimalIn, decimalText } from "../../src/linearizability/notation/decimal.js";
 import { Reader, valueText } from "../../src/linearizability/notation/reader.js";
 import { ednText } from "../../src/linearizability/notation/values.js";
@@ -45,9 +45,9 @@ describe("The reader of EDN", () => {
       expect(valueText(text), text).to.equal(null);
   });
 
-  it("ends with a value or a refusal, whatever the text is", () => {
+  it("ends with a value or a refusal, whatever the text is", async () => {
     const piece = fc.constantFrom(...'()[]{}"\\#_^;:<, \n1a.', "#{", "#:a", "##");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => void valueText(pieces.join(""))),
       { numRuns: 5_000 },
     );
@@ -56,23 +56,23 @@ describe("The reader of EDN", () => {
 });
 
 describe("The reader of JSON", () => {
-  it("reads whatever `JSON.stringify` writes, however it is indented", () => {
+  it("reads whatever `JSON.stringify` writes, however it is indented", async () => {
     const textOf = (json: string) => ednText(new Reader(json, "json").value());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => textOf(JSON.stringify(value)) === textOf(JSON.stringify(value, null, 1))),
       { numRuns: 300 },
     );
     expect(textOf('{"a:b":[1.0,1e2,null,"\\/;"]}')).to.equal('{"a:b" [1 100 nil "/;"]}');
   });
 
-  it("orders and writes numbers as JavaScript does, where that is exact", () => {
+  it("orders and writes numbers as JavaScript does, where that is exact", async () => {
     const number = fc.double({ noNaN: true, noDefaultInfinity: true });
     const exact = (value: number) => decimalIn(String(value)) as Decimal;
-    fc.assert(
+    await fc.assert(
       fc.property(number, number, (a, b) => Math.sign(compareDecimals(exact(a), exact(b))) === Math.sign(a - b)),
       { seed: 1 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(number, (a) => Number(decimalText(exact(a))) === a),
       { seed: 1 },
     );

@@ -13,8 +13,7 @@ import type {
 
 /** How a board begins: with a transcript, or with two requests. */
 export type Setup =
-  | Readonly<{ text: string; judgement?: BoardJudgement | undefined }>
-  | (BoardOpening & Readonly<{ guide?: Guide | undefined }>);
+  Readonly<{ text: string; judgement?: BoardJudgement | undefined }> | (BoardOpening & Readonly<{ guide?: Guide | undefined }>);
 
 /** A cell of the board. `message` is null in the row of executions. */
 export type Place = Readonly<{ view: number; message: string | null; label: string; replica: number }>;

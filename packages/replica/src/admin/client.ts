@@ -9,7 +9,6 @@ import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
 import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
 import { addressText, connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
-import { withResolvers } from "../promises.js";
 import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
 
 const ANSWER_MS = 2_000;
@@ -68,7 +67,7 @@ export class AdminClient {
 
   /** @throws ClusterError `refused` with the replica's reason, or `no-answer` */
   async ask<Name extends RequestName>(command: Name, asked: Asked<Name>, timeoutMs = this.#timeoutMs): Promise<Answer<Name>> {
-    const { promise, resolve } = withResolvers<Line | null>();
+    const { promise, resolve } = Promise.withResolvers<Line | null>();
     const timer = setTimeout(resolve, timeoutMs, null).unref();
     const request = this.#send({ command, ...asked }, resolve);
     const line = await promise;

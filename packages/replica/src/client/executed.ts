@@ -9,7 +9,6 @@ import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
 import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
-import { withResolvers } from "../promises.js";
 
 const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */
@@ -59,7 +58,7 @@ export async function followExecuted(
 }
 
 async function sleep(ms: number, ended: AbortSignal): Promise<void> {
-  const { promise, resolve } = withResolvers<void>();
+  const { promise, resolve } = Promise.withResolvers<void>();
   const cancelTimer = setRealTimer(resolve, ms);
   using _ = addAbortListener(ended, () => resolve());
   await promise;

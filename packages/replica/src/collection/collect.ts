@@ -225,7 +225,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     onBytes(0, file.bytes - kept);
     const pieces: Promise<Buffer>[] = [];
     let asked = kept;
-    for (let at = kept; at < file.bytes; ) {
+    for (let at = kept; at < file.bytes;) {
       refuseLate();
       for (; pieces.length < AT_ONCE && asked < file.bytes; asked += PIECE_BYTES_MAX) {
         const piece = pieceOf(admin, file, asked, Math.min(PIECE_BYTES_MAX, file.bytes - asked));

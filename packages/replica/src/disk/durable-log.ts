@@ -127,7 +127,7 @@ export class FileLog {
   }
 
   #write(bytes: Uint8Array, position: number): void {
-    for (let written = 0; written < bytes.length; )
+    for (let written = 0; written < bytes.length;)
       try {
         written += writeSync(this.#file, bytes, written, bytes.length - written, position + written);
       } catch (error) {
@@ -215,7 +215,7 @@ function repairLog(path: string, durableBytes: number, goodBytes: number): void 
   using file = openFile(path, "r+");
   // If an earlier sync failed, Linux still has the records in its cache, but will never write them.
   // So write them again.
-  for (let at = durableBytes; at < goodBytes; ) {
+  for (let at = durableBytes; at < goodBytes;) {
     const piece = log.from(at);
     at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
   }

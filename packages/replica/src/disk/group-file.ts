@@ -64,7 +64,7 @@ export class GroupFile {
     for (let group = this.#groupAt(0); group !== null; group = this.#groupAt(group.end)) {
       const { body, end } = group;
       const records: Buffer[] = [];
-      for (let at = 0; at < body.length; ) {
+      for (let at = 0; at < body.length;) {
         const length = body.readUInt32BE(at);
         records.push(body.subarray(at + 4, at + 4 + length));
         at += 4 + length;
@@ -77,7 +77,7 @@ export class GroupFile {
   wasDurable(bad: number): boolean {
     const mark = Buffer.alloc(4);
     mark.writeUInt32BE(this.mark);
-    for (let at = bad + 1; at + HEADER_BYTES <= this.bytes; ) {
+    for (let at = bad + 1; at + HEADER_BYTES <= this.bytes;) {
       const piece = this.from(at, mark.length);
       const found = piece.indexOf(mark);
       if (found < 0) at += piece.length - mark.length + 1;
@@ -92,7 +92,7 @@ export class GroupFile {
   /** Returns the position after the last byte that is not zero, or `position` if there are only zeros. */
   dataEnd(position: number): number {
     let end = position;
-    for (let at = position; at < this.bytes; ) {
+    for (let at = position; at < this.bytes;) {
       const piece = this.from(at);
       const last = piece.findLastIndex((byte) => byte !== 0);
       if (last >= 0) end = at + last + 1;

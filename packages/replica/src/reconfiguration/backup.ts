@@ -32,7 +32,6 @@ import { accessTo, ClusterPaths } from "../cluster/paths.js";
 import { codeDigest, migrationsSchema, notedCode, sourcesInUse } from "../cluster/service.js";
 import { collectFrom } from "../collection/collect.js";
 import { entryGroups, readState, writeState } from "../disk/state-file.js";
-import { withResolvers } from "../promises.js";
 
 /** What a new cluster needs to continue with the data of another. Contains no keys. */
 export interface Backup {
@@ -123,7 +122,7 @@ async function saveState<T>(dir: string, use: UseState<T>): Promise<T> {
 async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
-  const enough = withResolvers<void>();
+  const enough = Promise.withResolvers<void>();
   const answers = config.replicas.map(async ({ id }) => {
     const { digest } = await AdminClient.use(dir, id, (admin) => admin.ask("state", { seq, save: false }));
     if (digest === null) return;

@@ -99,7 +99,7 @@ export type Item = Readonly<{ kind: number; body: Buffer; end: number }>;
 
 /** Stops at the first item that is incomplete or damaged. */
 export function* itemsIn(segment: Buffer): Generator<Item> {
-  for (let at = 0; at + FRAME_BYTES < segment.length; ) {
+  for (let at = 0; at + FRAME_BYTES < segment.length;) {
     const length = segment.readUInt32BE(at);
     const end = at + FRAME_BYTES + length;
     if (length === 0 || end > segment.length) return;

@@ -1,4 +1,4 @@
-import { constants, PerformanceObserver } from "node:perf_hooks";
+import { constants, type PerformanceNodeEntry, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import { getOrCreate, type Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
@@ -36,7 +36,7 @@ type Memory = ReplicaStatus["memory"];
 export function watchHeap(onAlmostFull: (used: Memory) => void, heapLimitBytes = getHeapStatistics().heap_size_limit) {
   let heapAlmostFull = false;
   const observer = new PerformanceObserver((list) => {
-    const kinds = list.getEntries().map(({ detail }) => (detail as { readonly kind: number }).kind);
+    const kinds = list.getEntries().map((entry) => (entry as PerformanceNodeEntry).detail.kind);
     if (!kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) return;
     const wasAlmostFull = heapAlmostFull;
     heapAlmostFull = getHeapStatistics().used_heap_size > ALMOST_FULL * heapLimitBytes;

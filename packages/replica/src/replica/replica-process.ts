@@ -27,7 +27,6 @@ import { answersOf } from "../earlier-clusters/earlier-clusters.js";
 import type { MetricsServer } from "../metrics/server.js";
 import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.js";
 import { resultsDependOn } from "../processes/process-file.js";
-import { withResolvers } from "../promises.js";
 import { adminHandlers } from "./admin-handlers.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { noteEngine, refuseChangedResults } from "./engine-note.js";
@@ -62,9 +61,9 @@ export class ReplicaProcess {
   /** Why the replica has to fetch its state, or null. */
   readonly recovers: string | null;
   /** Resolves after `close` with the error that stopped the replica, or with null. */
-  readonly ended = withResolvers<string | null>();
+  readonly ended = Promise.withResolvers<string | null>();
   /** Resolves when a change of the members has ended this cluster. The caller must then close this replica. */
-  readonly succeeded = withResolvers<Succeeded>();
+  readonly succeeded = Promise.withResolvers<Succeeded>();
   readonly #parts: ReplicaParts;
   readonly #machine: Machine;
   readonly #waiting: Waiting;

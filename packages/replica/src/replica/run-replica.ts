@@ -24,7 +24,6 @@ import { adoptNext, clusterAfter } from "../earlier-clusters/earlier-clusters.js
 import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { markCluster } from "../earlier-releases/mark.js";
 import { LocalProcessFile } from "../processes/process-file.js";
-import { withResolvers } from "../promises.js";
 import { type Newcomer, openNewcomer } from "../reconfiguration/newcomer.js";
 import { watchHeap } from "./load.js";
 import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.js";
@@ -100,7 +99,7 @@ export async function openReplica(
  * `Identity` decides the replica's role in each cluster (core/src/runtime/start-up/identity.ts).
  */
 class RunningReplica {
-  readonly #end = withResolvers<string | null>();
+  readonly #end = Promise.withResolvers<string | null>();
   /** Resolves with the error that stopped the replica, or with null. */
   readonly ended = this.#end.promise;
   hasLeft = false;

@@ -72,7 +72,7 @@ function* linesOf(path: string): Generator<{ readonly number: number; readonly t
   const piece = Buffer.alloc(PIECE_BYTES);
   const lines = new LineDecoder();
   let number = 0;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const count = lines.restBytes > LINE_BYTES_MAX ? 0 : readSync(file.fd, piece);
     isLast = count === 0;
     for (const text of isLast ? lines.end() : lines.add(piece.subarray(0, count))) {

@@ -68,7 +68,7 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
 /** Overwrites `lines`. */
 function without(omitted: RegExp, lines: Buffer): Buffer {
   let kept = 0;
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const end = lines.indexOf(NEWLINE, at) + 1;
     if (!omitted.test(lines.toString("latin1", at, Math.min(end, at + KIND_LENGTH)))) {
       lines.copyWithin(kept, at, end);

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Entry, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
 import { initialState } from "../../src/cluster/service.js";
 import { writeState } from "../../src/disk/state-file.js";
@@ -64,7 +64,7 @@ describe("a backup file", () => {
   it("is refused in one sentence if any part of it is damaged", async () => {
     await writeBackup(file, backupWith([["s/x", "1"]]));
     const whole = readFileSync(file);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), fc.boolean(), (at, change, isCut) => {
         const damaged = Buffer.from(isCut ? whole.subarray(0, at) : whole);
         if (!isCut) damaged[at] = (damaged[at] as number) ^ change;

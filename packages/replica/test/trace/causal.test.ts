@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mergedCausally } from "../../src/trace/merge.js";
 
 const other = { view: null, seq: null, timestamp: null, message: "prepare" } as const;
@@ -58,8 +58,8 @@ function expectAllInOrder(merged: readonly TraceEvent[], streams: readonly (read
 }
 
 describe("a causal merge of traces", () => {
-  it("shows each send before the matching receive", () => {
-    fc.assert(
+  it("shows each send before the matching receive", async () => {
+    await fc.assert(
       fc.property(runs, ({ streams }) => {
         const merged = [...mergedCausally(streams)];
         expectAllInOrder(merged, streams);
@@ -120,7 +120,7 @@ describe("a causal merge of traces", () => {
     expect(merged.map(({ at }) => at)).to.deep.equal([1, 2, 50, 90, 91]);
   });
 
-  it("contains every event", () => {
+  it("contains every event", async () => {
     const names = fc.constantFrom("a", "b", "c");
     const events = fc.array(
       fc.tuple(fc.constantFrom("sent", "took"), names, fc.integer({ min: 0, max: 50 }), fc.nat(2)).map(([kind, id, at, via]) => {
@@ -128,7 +128,7 @@ describe("a causal merge of traces", () => {
       }),
       { maxLength: 20 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(events, { maxLength: 4 }), fc.integer({ min: 1, max: 8 }), (streams, ahead) => {
         expectAllInOrder([...mergedCausally(streams, ahead)], streams);
       }),

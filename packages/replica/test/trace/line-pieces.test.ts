@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyLengthText } from "../../../../test/support/long-texts.js";
 import { lineOf } from "../../src/trace/format.js";
 import { linePieces, piecesBytesMax, writePieces } from "../../src/trace/line-pieces.js";
@@ -8,9 +8,9 @@ const invoked = (operations: readonly string[]) =>
   ({ at: 1.5, kind: "invoked", client: 0, timestamp: 1, operations, readOnly: false }) as const;
 
 describe("the pieces of an event's line", () => {
-  it("have the same bytes as the event's JSON, even if an operation looks like a gap", () => {
+  it("have the same bytes as the event's JSON, even if an operation looks like a gap", async () => {
     const operation = fc.oneof({ arbitrary: anyLengthText, weight: 9 }, fc.constantFrom("\0gap", '"\0gap"', "\\u0000gap"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 4 }).map(invoked), (event) => {
         const pieces = linePieces(event);
         const buffer = Buffer.alloc(piecesBytesMax(pieces));

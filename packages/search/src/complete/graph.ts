@@ -154,7 +154,7 @@ export function graphOf(replicas: Replicas, correct: readonly number[]): Graph {
  */
 function classesOf(moves: Moves): ReadonlyMap<State, StateClass> {
   let ids = new Map<State, number>();
-  for (let count = -1; ; ) {
+  for (let count = -1; ;) {
     const known = new Map<string, number>();
     const next = new Map<State, number>();
     for (const [state, own] of moves) {

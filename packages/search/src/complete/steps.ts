@@ -10,7 +10,7 @@ import { isVisible, type Outcome, type Replicas, type State } from "./replicas.j
  */
 export function* findSteps(replicas: Replicas): Generator<void> {
   const updates = new Map<State, () => void>();
-  for (let known = -1; known < replicas.messages.changes(); ) {
+  for (let known = -1; known < replicas.messages.changes();) {
     known = replicas.messages.changes();
     // The loop also visits the states that it adds.
     for (const state of replicas.states) {

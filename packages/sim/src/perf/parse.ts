@@ -34,15 +34,7 @@ export interface Experiment {
 }
 
 type CommonSetting =
-  | "jitter"
-  | "loss"
-  | "megabitsPerSecond"
-  | "cores"
-  | "diskMs"
-  | "costs"
-  | "batchOperations"
-  | "pipelineDepth"
-  | "durationMs";
+  "jitter" | "loss" | "megabitsPerSecond" | "cores" | "diskMs" | "costs" | "batchOperations" | "pipelineDepth" | "durationMs";
 
 type ParsedExperiment =
   | { readonly ok: true; readonly experiment: Experiment; readonly notes: readonly string[] }

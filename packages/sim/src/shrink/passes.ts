@@ -167,7 +167,7 @@ function* shorterTime(best: Best): Pass {
     return { heal: { ...heal, at } };
   });
   yield* firstOf(best, earlierHeals);
-  for (let before: Plan | null = null; before !== best.plan; ) {
+  for (let before: Plan | null = null; before !== best.plan;) {
     before = best.plan;
     yield atTimes(before, (at) => Math.floor(at / 2));
   }
@@ -208,7 +208,7 @@ function* fewerClients(best: Best): Pass {
 
 function* fewerReplicas(best: Best): Pass {
   if (!canLoseReplicas(best.plan)) return;
-  for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
+  for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1;) {
     before = best.plan;
     yield* firstOf(best, withoutOneFault(before));
   }

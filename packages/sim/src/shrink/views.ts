@@ -44,7 +44,7 @@ export function viewStartsOf(plan: Plan): readonly ViewStart[] {
 export function* fewerViews(best: { readonly plan: Plan }, startsOf: typeof viewStartsOf): Iterable<Partial<Plan>> {
   // Such a script names its messages by their bytes, which contain the views.
   if (best.plan.actions.some(({ kind }) => kind === "deliver" || kind === "tell")) return;
-  for (let before: Plan | null = null; before !== best.plan; ) {
+  for (let before: Plan | null = null; before !== best.plan;) {
     before = best.plan;
     for (const [from, to, between] of cutsIn(startsOf(before), before.replicas)) {
       yield withoutViews(before, from, to, between);

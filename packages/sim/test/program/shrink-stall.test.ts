@@ -14,7 +14,7 @@ function shrink(recoveryMs, runsMax = 500) {
   const keysOf = ({ actions }) => actions.map(({ operations }) => operations).join("");
   const steps = shrinkSteps(whole, STALL, runsMax, PROBES);
   let fullWaits = 0;
-  for (let step = steps.next(); ; ) {
+  for (let step = steps.next(); ;) {
     const { candidate, plan, best = plan } = step.value;
     expect([best.heal.withinMs, recoveryMs(keysOf(best))], "what would be saved").to.eql([FULL_MS, Infinity]);
     if (step.done) return { keys: keysOf(best), fullWaits };

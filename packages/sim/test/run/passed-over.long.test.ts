@@ -15,7 +15,7 @@ function passingOver(timeoutMs: number): CustomProtocol {
       return {
         advance() {
           isFair ||= postponed.length > 0 && replica.waited("censored", timeoutMs, 0);
-          for (let batch = replica.take({ except: isFair ? [] : postponed }); batch !== null; ) {
+          for (let batch = replica.take({ except: isFair ? [] : postponed }); batch !== null;) {
             if (isFair || Reflect.get(batch, "commands")[0].client !== 0) return replica.execute(batch);
             postponed.push(batch);
             batch = replica.take({ except: postponed });

@@ -1,5 +1,5 @@
 import type { Action, Plan, UntimedAction } from "@bft/sim";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
 
 /** A small plan with every kind of action. */

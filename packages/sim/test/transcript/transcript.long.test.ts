@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { TraceEvent } from "@bft/core";
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
 import { inManual } from "../../../../test/support/project.js";
 import { formatEvent } from "../../src/transcript/event.js";
@@ -90,8 +90,8 @@ describe("a transcript", () => {
     expect(parsed.ok && parsed.transcript.trace).to.deep.equal(former.map(([, line]) => line));
   });
 
-  it("can be written and parsed without loss, whatever plan it contains", () => {
-    fc.assert(
+  it("can be written and parsed without loss, whatever plan it contains", async () => {
+    await fc.assert(
       fc.property(plans, (plan) => {
         const transcript = sample({ plan });
         expect(parseTranscript(writeTranscript(transcript))).to.deep.include({ ok: true, transcript });
@@ -223,14 +223,14 @@ describe("a transcript with a mistake", () => {
     expect(parseTranscript("")).to.deep.include({ ok: false, line: 1 });
   });
 
-  it("is rejected with a one-line error", () => {
+  it("is rejected with a one-line error", async () => {
     const hostile = fc.oneof(
       fc.string({ unit: anyCharacter }),
       fc
         .tuple(fc.nat(TEXT.length), fc.nat(8), fc.string({ unit: anyCharacter }))
         .map(([at, length, other]) => TEXT.slice(0, at) + other + TEXT.slice(at + length)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, (text) => {
         const parsed = parseTranscript(text);
         // biome-ignore lint/suspicious/noControlCharactersInRegex: there must be none

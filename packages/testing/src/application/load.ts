@@ -67,7 +67,7 @@ export class ChainLoad implements Disposable {
   async #fetch(id: number, client: LoadClient, count: number): Promise<void> {
     let mayBegin = true;
     try {
-      for (let left = count; left > 0; ) {
+      for (let left = count; left > 0;) {
         if (client.source === null && !mayBegin && !this.#isInstant) return;
         client.source ??= this.#turn(id, client.turns++);
         const { done, value } = await client.source.next();

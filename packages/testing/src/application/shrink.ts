@@ -25,7 +25,7 @@ function* candidates(present: () => ChainScript, isNoticedLate: boolean): Genera
   }
   yield* ends(isNoticedLate ? SHORT_END : steps().length);
   // An invariant might have been broken for many heights, so a bisection looks for the first of them.
-  for (let holds = 0; isNoticedLate && holds + 1 < steps().length; ) {
+  for (let holds = 0; isNoticedLate && holds + 1 < steps().length;) {
     const middle = (holds + steps().length) >> 1;
     yield withSteps(steps().slice(0, middle));
     if (steps().length > middle) holds = middle;
@@ -65,7 +65,7 @@ function* cuts<Item>(
   scriptWith: (items: readonly Item[]) => ChainScript,
 ): Generator<ChainScript> {
   for (let size = present().length >> 1; size > 0; size >>= 1)
-    for (let at = 0; at < present().length; ) {
+    for (let at = 0; at < present().length;) {
       const { length } = present();
       yield scriptWith(present().toSpliced(at, size));
       if (present().length === length) at += size;

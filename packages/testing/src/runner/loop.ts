@@ -93,7 +93,7 @@ export class SearchLoop<Found> implements SearchThread<Found> {
     this.#hasBegun = true;
     const steps = this.#steps(search);
     const hasResults = () => this.#found.length > 0 || this.#unconfirmed.length > this.#passedOn;
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const pauseMs = performance.now() + SLICE_MS;
       try {
         // The caller's work on a finding counts, too. So it must come after the same step on every machine.

@@ -1,6 +1,5 @@
 import { tellSupervisor } from "@bft/modules/supervised";
 import { bundled } from "../base/bundled.js";
-import { compileLess } from "../base/compiler.js";
 import { isAboutToStop } from "../base/signals.js";
 import type { ThreadActivities } from "./activity-text.js";
 import type { SearchBudget } from "./clock.js";
@@ -26,7 +25,6 @@ export async function runSearch<Order, Found, Progress>(
   orders: readonly Order[],
   options: SearchRunOptions<Found, Progress>,
 ): Promise<RunnerOutcome<Found, Progress>> {
-  compileLess();
   function onProgress(progress: readonly Progress[], usedMs: number, activities: ThreadActivities): void {
     // The supervisor must not take a wait or a suspension for code that blocks.
     tellSupervisor({ kind: "progress" });

@@ -6,15 +6,7 @@ import type { SearchThread, SteppedSearch } from "../../src/runner/loop.js";
 import { serveThread } from "../../src/runner/threads.js";
 
 type ToyEvent =
-  | "findsAt"
-  | "throwsAt"
-  | "blocksAt"
-  | "exitsAt"
-  | "endsAt"
-  | "floodsAt"
-  | "leaksAt"
-  | "stallsFrom"
-  | "stallsUntil";
+  "findsAt" | "throwsAt" | "blocksAt" | "exitsAt" | "endsAt" | "floodsAt" | "leaksAt" | "stallsFrom" | "stallsUntil";
 
 /** Each step of this search is one second of work. The fields say at which step something happens. */
 export type ToyOrder = Partial<Record<ToyEvent, number>>;

@@ -31,7 +31,7 @@ const scratch = new Uint8Array(64 << 10);
 
 function encodedLength(text: string): number {
   let bytes = 0;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const { read, written } = encoder.encodeInto(text.slice(at), scratch);
     at += read;
     bytes += written;

@@ -96,7 +96,7 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
       /** The blocks that are certified but not executed, oldest first. Empty if one of them has not arrived. */
       function chain() {
         const blocks: Block[] = [];
-        for (let { qc } = my; qc !== null && qc.height > replica.executed; ) {
+        for (let { qc } = my; qc !== null && qc.height > replica.executed;) {
           const block = find(qc);
           if (!block) return [];
           blocks.unshift(block);

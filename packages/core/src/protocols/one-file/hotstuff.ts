@@ -124,7 +124,7 @@ export default {
     /** The blocks that are certified but not executed, oldest first. Null if one of them has not arrived. */
     function chain() {
       const blocks: Block[] = [];
-      for (let { qc } = my; qc !== null && qc.height > replica.executed; ) {
+      for (let { qc } = my; qc !== null && qc.height > replica.executed;) {
         const block = find(qc);
         if (block === undefined) return null;
         blocks.unshift(block);

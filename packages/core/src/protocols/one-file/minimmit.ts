@@ -173,7 +173,7 @@ export default {
      */
     function chain(certificate: Notarization | Finalization | null) {
       const blocks: Block[] = [];
-      for (let last = certificate; last !== null && last.height > replica.executed; ) {
+      for (let last = certificate; last !== null && last.height > replica.executed;) {
         const block = find(last);
         if (block === undefined) return null;
         blocks.unshift(block);

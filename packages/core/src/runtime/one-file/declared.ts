@@ -80,9 +80,7 @@ export type HeaderOf<T extends Table> = T["chain"] extends ChainRule
 
 /** One way to decide: a certificate, or several that agree in their common fields. */
 export type DecisionOf<T extends Table> =
-  | Name<T>
-  | readonly Name<T>[]
-  | { readonly [N in Name<T>]: ChainDecision<T, N> }[Name<T>];
+  Name<T> | readonly Name<T>[] | { readonly [N in Name<T>]: ChainDecision<T, N> }[Name<T>];
 
 interface ChainDecision<T extends Table, N extends Name<T>> {
   readonly by: N;

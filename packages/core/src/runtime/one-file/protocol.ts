@@ -29,8 +29,7 @@ type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknow
 
 /** The default export of a module, whether its types are those of `Protocol` or of `Declared`. */
 export type ProtocolModule =
-  | CustomProtocol
-  | (Omit<CustomProtocol, "start" | "invariants" | "decides"> & { start(replica: never): unknown });
+  CustomProtocol | (Omit<CustomProtocol, "start" | "invariants" | "decides"> & { start(replica: never): unknown });
 
 const LIE_TOLERANT: Tolerance = {
   ...CRASH_TOLERANT,

@@ -97,7 +97,7 @@ export class Reader {
 
   #items(): readonly Edn[] {
     const items: Edn[] = [];
-    for (const opening = this.open(); this.hasMore(opening); ) items.push(this.value());
+    for (const opening = this.open(); this.hasMore(opening);) items.push(this.value());
     return items;
   }
 

@@ -41,8 +41,7 @@ export interface Scenario extends Staked {
 }
 
 type ParsedScenario =
-  | { readonly ok: true; readonly scenario: Scenario }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly scenario: Scenario } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 type Nodes = Readonly<{ title: string; tolerates: "lies" | "crashes" }>;
 

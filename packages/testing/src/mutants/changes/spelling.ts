@@ -11,7 +11,8 @@ export function spellingOf(typed: Node, syntax: Syntax): string {
   const spell = (part: Node) => (needsParentheses(bare(part), node) ? `(${spellingOf(part, syntax)})` : spellingOf(part, syntax));
   const list = (parts: readonly Node[]) => `(${parts.map(spell).join()})`;
   if (isType(node)) return "";
-  if (isCall(node)) return spell(node.callee) + (node.optional ? "?." : "") + list(node.arguments);
+  if (isCall(node))
+    return spell(node.callee) + (node.type === "OptionalCallExpression" && node.optional ? "?." : "") + list(node.arguments);
   switch (node.type) {
     case "Identifier":
       return node.name;
@@ -55,7 +56,8 @@ function joined(node: Node, syntax: Syntax, spell: (part: Node) => string): stri
 /** As formatters usually set them. Release 0.8.0 hashed the text itself, so most of its ids stay. */
 function needsParentheses(node: Node, parent: Node): boolean {
   if (!/^(Binary|Logical|Conditional)Expression$/.test(node.type)) return false;
-  if (parent.type === "UnaryExpression" || ("object" in parent && bare(parent.object) === node)) return true;
+  if (parent.type === "UnaryExpression" || ("object" in parent && parent.object !== null && bare(parent.object) === node))
+    return true;
   if (parent.type === "BinaryExpression")
     return node.type !== "BinaryExpression" || (/[*/%]/.test(parent.operator) && /[-+]/.test(node.operator));
   if (parent.type !== "LogicalExpression" || node.type === "BinaryExpression") return false;

@@ -29,11 +29,13 @@ export class Syntax {
 
   /** @throws SyntaxError */
   constructor(source: string, isTypeScript: boolean) {
-    const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors", "deprecatedImportAssert"];
+    const plugins: ParserPlugin[] = ["decorators", "decoratorAutoAccessors"];
     const { program, comments } = parse(source, {
       sourceType: "unambiguous",
       plugins: isTypeScript ? [...plugins, "typescript"] : plugins,
       attachComment: false,
+      // The id of a mutant spells `import()` as a call.
+      createImportExpressions: false,
       // The bundler decides what is valid.
       errorRecovery: true,
     });
