@@ -35,8 +35,6 @@ const SETTINGS = {
   "package-lock": true,
   "node-linker": "isolated",
   "auto-install-peers": true,
-  // Without a terminal, pnpm would stop and ask before it replaces node_modules. pnpm 12 has no such setting.
-  "confirm-modules-purge": false,
 };
 
 /**
@@ -66,7 +64,7 @@ async function fetchPnpm() {
     const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline", "--package-lock", "--no-engine-strict"];
     await runInstaller(packageManager, "npm", ["install", "--prefix", folder, ...flags, packageManager], root);
   }
-  return path.join(folder, "node_modules", "pnpm", "bin", "pnpm.cjs");
+  return path.join(folder, "node_modules", "pnpm", "bin", "pnpm.mjs");
 }
 
 /** The settings of npm that say where packages come from, and where they are cached. */
@@ -79,14 +77,24 @@ function installerEnvironment() {
     const setting = /^npm_config_(.*)/i.exec(name)?.[1];
     return setting === undefined || ABOUT_DOWNLOADS.test(setting);
   });
-  return { npm_config_fetch_retry_mintimeout: "1000", npm_config_fetch_retry_maxtimeout: "5000", ...Object.fromEntries(kept) };
+  const ofNpm = {
+    npm_config_fetch_retry_mintimeout: "1000",
+    npm_config_fetch_retry_maxtimeout: "5000",
+    ...Object.fromEntries(kept),
+  };
+  // pnpm reads the same settings under its own prefix.
+  const ofPnpm = Object.entries(ofNpm).map(([name, value]) => [
+    name.replace(/^npm_config_/, "pnpm_config_").replace(/^NPM_CONFIG_/, "PNPM_CONFIG_"),
+    value,
+  ]);
+  return { ...Object.fromEntries(ofPnpm), ...ofNpm };
 }
 
 /** @type {readonly (readonly [RegExp, string])[]} The first one that matches counts. */
 const CAUSES = [
   [/ENOSPC|EDQUOT/, "the disk is full"],
   [/EACCES|EPERM|EROFS/, "you cannot write to the folder that is named above"],
-  [/ERR_PNPM_OUTDATED_LOCKFILE/, "a package.json does not match pnpm-lock.yaml; undo that change, or run: npx pnpm@10 install"],
+  [/ERR_PNPM_OUTDATED_LOCKFILE/, "a package.json does not match pnpm-lock.yaml; undo that change, or run: npx pnpm@12 install"],
   [/ERR_PNPM_(?:BROKEN|NO)_LOCKFILE/, "pnpm-lock.yaml is missing or damaged"],
   [/_CERT|CERT_|certificate/, "Node.js does not trust the registry's certificate; name its issuer in NODE_EXTRA_CA_CERTS"],
   [/(?:\bE|FETCH_)40[13]\b/, "the registry refuses you; check your .npmrc"],

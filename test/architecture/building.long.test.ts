@@ -3,7 +3,6 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, uti
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { parse } from "yaml";
 import { plainEnvironment } from "../support/environment.js";
 import { inProject } from "../support/project.js";
 
@@ -15,11 +14,6 @@ describe("the build", () => {
     const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", code], options);
     rmSync(TMPDIR, { recursive: true });
     expect(stdout, stderr).to.equal(readFileSync(inProject("packages", "cli", "bundle", "protocols", "pbft.js"), "utf8"));
-  });
-
-  it("gives no value to a setting of pnpm that later versions warn about", () => {
-    const settings = parse(readFileSync(inProject("pnpm-workspace.yaml"), "utf8"));
-    expect(settings).to.include({ managePackageManagerVersions: null }).and.not.have.property("confirmModulesPurge");
   });
 });
 
