@@ -47,7 +47,7 @@ export class EtcdClient {
 
   constructor(port: number) {
     this.#socket = connect({ host: "127.0.0.1", port, noDelay: true });
-    this.#socket.on("data", (chunk) => this.#read(chunk));
+    this.#socket.on("data", (chunk: Buffer) => this.#read(chunk));
     this.#socket.on("error", () => undefined);
     this.#socket.on("close", () => {
       for (const { reject } of this.#calls.values()) reject(new Error("the connection to etcd has ended"));

@@ -97,10 +97,13 @@ const CAUSES = [
   [/ERR_PNPM_OUTDATED_LOCKFILE/, "a package.json does not match pnpm-lock.yaml; undo that change, or run: npx pnpm@12 install"],
   [/ERR_PNPM_(?:BROKEN|NO)_LOCKFILE/, "pnpm-lock.yaml is missing or damaged"],
   [/_CERT|CERT_|certificate/, "Node.js does not trust the registry's certificate; name its issuer in NODE_EXTRA_CA_CERTS"],
-  [/(?:\bE|FETCH_)40[13]\b/, "the registry refuses you; check your .npmrc"],
-  [/(?:\bE|FETCH_)404\b|ETARGET/, "the registry lacks a package; check your .npmrc"],
+  [/(?:\bE|FETCH_|client error \()40[13]\b/, "the registry refuses you; check your .npmrc"],
+  [/(?:\bE|FETCH_|client error \()404\b|ETARGET/, "the registry lacks a package; check your .npmrc"],
   [/ENOTCACHED|NO_OFFLINE/, "npm is set to stay offline"],
-  [/ENOTFOUND|EAI_AGAIN|ECONN|ETIMEDOUT|UNREACH|SOCKET_TIMEOUT/, "the registry cannot be reached; check the network"],
+  [
+    /ENOTFOUND|EAI_AGAIN|ECONN|ETIMEDOUT|UNREACH|SOCKET_TIMEOUT|error sending request/,
+    "the registry cannot be reached; check the network",
+  ],
 ];
 
 /**

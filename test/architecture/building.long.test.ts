@@ -102,6 +102,17 @@ describe("a clone", () => {
       expect(install("npm warn ECONNRESET, trying again\\nnpm error odd")).to.match(/ended with code 7, after the lines above$/);
     });
 
+    it("also understands the words of pnpm", () => {
+      expect(install("HTTP status client error (401 Unauthorized)")).to.match(/refuses you; check your .npmrc$/);
+      expect(install("HTTP status client error (404 Not Found)")).to.match(/lacks a package; check your .npmrc$/);
+      expect(install("error sending request: client error (Connect)")).to.match(/cannot be reached; check the network$/);
+    });
+
+    it("has passed on the registry under the name that pnpm reads", () => {
+      install("", { npm_config_registry: "r" });
+      expect(readFileSync(path.join(clone, "variables"), "utf8")).to.match(/^pnpm_config_registry=r$/m);
+    });
+
     it("has passed on npm's cache, but not --global or --dry-run", () => {
       install("", {
         npm_config_global: "true",
