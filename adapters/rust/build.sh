@@ -3,7 +3,7 @@
 set -eu
 cd "$(dirname "$0")"
 if ! command -v cargo >/dev/null; then
-  echo "cargo is not on the PATH; install Rust 1.88 or later." >&2
+  echo "cargo is not on the PATH; install Rust 1.100 or later." >&2
   exit 1
 fi
 report=$(cargo build --release --message-format json-render-diagnostics "$@")
