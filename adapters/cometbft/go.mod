@@ -1,10 +1,10 @@
 module replica
 
-go 1.26
+go 1.27
 
 require (
 	github.com/cometbft/cometbft v0.38.27
-	github.com/golang/snappy v0.0.4
+	github.com/golang/snappy v1.0.0
 )
 
 require (

@@ -1,10 +1,10 @@
 module replica
 
-go 1.26
+go 1.27
 
 require (
 	github.com/0xPolygon/go-ibft v0.4.1-0.20240621090555-e81a63ff50d7
-	google.golang.org/protobuf v1.28.1
+	google.golang.org/protobuf v1.36.12
 )
 
 require (

@@ -8,15 +8,14 @@
 set -eu
 cd "$(dirname "$0")"
 refuse() {
-  echo "This adapter needs Go 1.26 or 1.27, $1." >&2
+  echo "This adapter needs Go 1.27, $1." >&2
   exit 1
 }
-remedy="install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh"
+remedy="install it, or run GOTOOLCHAIN=go1.27.1 ./build.sh"
 command -v go >/dev/null || refuse "and there is no go on the PATH"
 version=$(go env GOVERSION) || refuse "and go can't get the version that it wants; $remedy"
 case $version in
-  go1.26 | go1.26[!0-9]*) maphash=maphash_runtime.go hashes=runtime/alg.go ;;
-  go1.27 | go1.27[!0-9]*) maphash=maphash.go hashes=internal/runtime/maps/runtime_alg.go ;;
+  go1.27 | go1.27[!0-9]*) ;;
   *) refuse "not ${version:-an older one}; $remedy" ;;
 esac
 
@@ -52,7 +51,7 @@ change() {
   file=$1
   copy="$copies/$(echo "$file" | tr / -)"
   shift
-  unknown="as Go publishes them, but $file is different in your $version; $remedy"
+  unknown="as Go publishes it, but $file is different in your $version; $remedy"
   cp -f "$library/$file" "$copy" 2>/dev/null || refuse "$unknown"
   for script in "$@"; do
     sed "$script" "$copy" >"$copies/changed"
@@ -73,11 +72,11 @@ change internal/runtime/maps/table.go '/it.entryOffset = rand()/d' \
 //go:linkname walkOffsets\
 func walkOffsets(uint32, uint64) (uint64, uint64)'
 # Each kind of processor has its own fast hash, which would give a map another order.
-change "$hashes" 's/cpu\.X86\.HasAES/false \&\& &/' 's/cpu\.ARM64\.HasAES/false \&\& &/'
+change internal/runtime/maps/runtime_alg.go 's/cpu\.X86\.HasAES/false \&\& &/' 's/cpu\.ARM64\.HasAES/false \&\& &/'
 change sync/once.go 's/^import ($/& "runtime"/' \
   's/^func (o \*Once) doSlow(.*{$/& runtime.CountOnce(1); defer runtime.CountOnce(-1)/'
 change runtime/select.go 's/cheaprandn(/randn(/' 's/^func selectgo(.*{$/& if !block { onPoll() }/'
-for each in math/rand/rand.go math/rand/v2/rand.go "hash/maphash/$maphash"; do
+for each in math/rand/rand.go math/rand/v2/rand.go hash/maphash/maphash.go; do
   change "$each" 's/ runtime\.rand$/ runtime.SeededRand/'
 done
 change crypto/internal/sysrand/rand.go 's/^import ($/& "runtime"/' \

@@ -13,13 +13,13 @@ describe("the build of an adapter in Go", () => {
   });
   after(() => lab.close());
 
-  for (const version of ["go1.25.3", "go1.28rc1"])
+  for (const version of ["go1.26.8", "go1.28rc1"])
     it(`refuses ${version} in one sentence`, () => {
       writeFileSync(join(lab.dir, "other/go"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
       const env = { PATH: `${join(lab.dir, "other")}:${process.env["PATH"]}` };
       expect(spawnSync(inProject("adapters/go/build.sh"), { env, encoding: "utf8" })).to.include({
         status: 1,
-        stderr: `This adapter needs Go 1.26 or 1.27, not ${version}; install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh.\n`,
+        stderr: `This adapter needs Go 1.27, not ${version}; install it, or run GOTOOLCHAIN=go1.27.1 ./build.sh.\n`,
       });
     });
 });

@@ -36,8 +36,8 @@ describe("the tutorials, with the installed package", function () {
     expect(readFileSync(join(dir, "screen.svg"), "utf8")).to.match(/LIAR.*propose.*termination/s);
   });
 
-  it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
-    if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
+  it("a bug in an engine is found, and becomes a test; this needs Go 1.27", function () {
+    if (!/ go1\.27\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
     const page = readFileSync(inManual("tutorial-engine"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
     expect(followTutorial(page, installation).at(-1)).to.match(/^bft test .* --work 15 --seed 1$/);

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { inManual, inProject } from "../../support/project.js";
 import { followTutorial } from "../../support/tutorial.js";
-import { installedRelease } from "./go-releases.js";
+import { hasGo } from "./has-go.js";
 
 const PATH = [inProject(), process.env["PATH"]].join(delimiter);
 const env = { CARGO_TARGET_DIR: inProject("build", "cargo"), ...process.env, PATH };
@@ -71,9 +71,9 @@ describe("debugging an engine", function () {
 
   const REPLAY = "bft sim replay calm.txt --protocol ./replica";
 
-  describe("in Go, which needs Go 1.26 or 1.27", () => {
+  describe("in Go, which needs Go 1.27", () => {
     before(async function () {
-      if (installedRelease() === null) this.skip();
+      if (!hasGo()) this.skip();
       await createSkeleton("go");
       mkdirSync(join(folder, "marks"));
       writeFileSync(join(folder, "marks/go.mod"), "module example.com/marks\n");

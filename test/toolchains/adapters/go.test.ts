@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { inProject } from "../../support/project.js";
-import { installedRelease, VERSIONS } from "./go-releases.js";
+import { MAY_INSTALL } from "../nodes/install.js";
 import { placeOf, searchWith } from "./habits.js";
+import { hasGo } from "./has-go.js";
 
 /** Writes a skeleton whose `start` comes from the file with this name. */
 async function skeletonWith(lab: Lab, name: string): Promise<void> {
@@ -28,7 +29,7 @@ function runsOf(program: string, type: string, seeds: readonly number[], env = p
   return { stdout, stderr, sent: messages.map(([, data = ""]) => JSON.parse(atob(data))) };
 }
 
-describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
+describe("the skeleton in Go, which needs Go 1.27", function () {
   this.timeout(600_000);
   let lab: Lab;
   const inFolder = (folder: string, command: string, ...args: string[]) =>
@@ -36,7 +37,7 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
 
   before(async function () {
     lab = await Lab.open();
-    if (installedRelease() === null) this.skip();
+    if (!hasGo()) this.skip();
     await lab.ok("new", "adapter", "mine");
     await skeletonWith(lab, "probe");
     await skeletonWith(lab, "fields");
@@ -91,7 +92,7 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
   describe("with many kinds of types", () => {
     before(async () => {
       await skeletonWith(lab, "kinds");
-      inFolder("kinds", "go", "get", "google.golang.org/protobuf@v1.36.11");
+      inFolder("kinds", "go", "get", "google.golang.org/protobuf@v1.36.12");
       inFolder("kinds", "./build.sh");
     });
 
@@ -186,6 +187,17 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
     expect(probe(5, 6, 5).stdout).to.equal([5, 6, 5].map((seed) => probe(seed).stdout).join(""));
   });
 
+  it("repeats a run if it is built with the toolchain that build.sh suggests, which Go downloads", async function () {
+    if (!MAY_INSTALL) this.skip();
+    const [, toolchain] = /GOTOOLCHAIN=(go\S+)/.exec(readFileSync(inProject("adapters/go/build.sh"), "utf8")) ?? [];
+    await lab.ok("new", "adapter", "downloaded");
+    for (const file of ["adapter.go", "probe.go"]) copyFileSync(join(lab.dir, "probe", file), join(lab.dir, "downloaded", file));
+    execFileSync(join(lab.dir, "downloaded/build.sh"), { env: { ...process.env, GOTOOLCHAIN: toolchain } });
+    expect(inFolder("downloaded", "go", "version", "replica")).to.equal(`replica: ${toolchain}\n`);
+    const run = () => runsOf(join(lab.dir, "downloaded/replica"), "probe", [5]).stdout;
+    expect(run()).to.include('"type":"probe"').and.equal(run());
+  });
+
   it("waits for a goroutine that was started before main", () => {
     expect(probe(5).sent.worker).to.equal(42);
   });
@@ -197,60 +209,57 @@ describe("the skeleton in Go, which needs Go 1.26 or 1.27", function () {
   });
 });
 
-for (const [release, version] of Object.entries(VERSIONS))
-  describe(`ordinary code in Go ${release}, which an installed Go can download`, function () {
-    this.timeout(600_000);
-    let lab: Lab;
+describe("ordinary code in Go 1.27", function () {
+  this.timeout(600_000);
+  let lab: Lab;
 
-    before(async function () {
-      lab = await Lab.open();
-      const installed = installedRelease();
-      if (installed === null || (installed !== release && process.env["BFT_NO_INSTALL"] === "1")) this.skip();
-      await skeletonWith(lab, "habits");
-      const env = installed === release ? process.env : { ...process.env, GOTOOLCHAIN: version };
-      execFileSync(join(lab.dir, "habits/build.sh"), { env });
-    });
-    after(() => lab.close());
-
-    const runs = (habit: string, ...seeds: number[]) =>
-      runsOf(join(lab.dir, "habits/replica"), "habit", seeds, { ...process.env, HABIT: habit });
-
-    it("draws the order of each walk through a map from the seed, whatever the process has done before", () => {
-      const { sent } = runs("walks", ...Array(200).keys());
-      // In plain Go, two walks through four entries differ with a probability of 9/16.
-      expect(sent.filter(([first, second]) => first !== second).length).to.be.within(90, 135);
-      for (let seed = 0; seed < 20; seed++) expect(runs("walks", seed).sent).to.eql([sent[seed]]);
-    });
-
-    it("walks through a large map in the same order on a processor without AES", () => {
-      const env = { ...process.env, HABIT: "large-map", GODEBUG: "cpu.aes=off" };
-      const { sent } = runsOf(join(lab.dir, "habits/replica"), "habit", [5], env);
-      expect(sent[0]).to.have.length(40);
-      expect(sent).to.eql(runs("large-map", 5).sent);
-    });
-
-    for (const habit of [
-      ...["pooled-timer", "global-wait-group", "global-condition", "global-context", "global-ticker"],
-      ...["ticker-in-init", "sleep-in-init", "worker-in-init", "busy-clock", "busy-yield", "busy-select"],
-      ...["signals", "finalizer", "listener"],
-    ])
-      it(`runs ${habit} on the false clock, in a used process as in a new one`, () => {
-        const { stdout, sent } = runs(habit, 5, 6, 5);
-        expect(sent).to.eql([30, 30, 30]);
-        expect(stdout).to.equal([5, 6, 5].map((seed) => runs(habit, seed).stdout).join(""));
-      });
-
-    for (const [habit, words] of [
-      ["lazy-ticker", "set Resets to false"],
-      ["global-inbox", "set Resets to false"],
-      ["start-waits", "does not return"],
-      ["pipe", "waits for a socket"],
-      ["system-call", "waits for a socket"],
-      ["spin", "never waits"],
-    ] as const)
-      it(`names the limit of bft and the line for ${habit}`, async () => {
-        const { code, output, place } = await searchWith(lab, habit, "habits/replica");
-        expect(output).to.include("a limit of bft").and.include(words).and.not.include("because of a bug");
-        expect({ code, place }, output).to.eql({ code: 2, place: placeOf(habit, "habits.go") });
-      });
+  before(async function () {
+    lab = await Lab.open();
+    if (!hasGo()) this.skip();
+    await skeletonWith(lab, "habits");
+    execFileSync(join(lab.dir, "habits/build.sh"));
   });
+  after(() => lab.close());
+
+  const runs = (habit: string, ...seeds: number[]) =>
+    runsOf(join(lab.dir, "habits/replica"), "habit", seeds, { ...process.env, HABIT: habit });
+
+  it("draws the order of each walk through a map from the seed, whatever the process has done before", () => {
+    const { sent } = runs("walks", ...Array(200).keys());
+    // In plain Go, two walks through four entries differ with a probability of 9/16.
+    expect(sent.filter(([first, second]) => first !== second).length).to.be.within(90, 135);
+    for (let seed = 0; seed < 20; seed++) expect(runs("walks", seed).sent).to.eql([sent[seed]]);
+  });
+
+  it("walks through a large map in the same order on a processor without AES", () => {
+    const env = { ...process.env, HABIT: "large-map", GODEBUG: "cpu.aes=off" };
+    const { sent } = runsOf(join(lab.dir, "habits/replica"), "habit", [5], env);
+    expect(sent[0]).to.have.length(40);
+    expect(sent).to.eql(runs("large-map", 5).sent);
+  });
+
+  for (const habit of [
+    ...["pooled-timer", "global-wait-group", "global-condition", "global-context", "global-ticker"],
+    ...["ticker-in-init", "sleep-in-init", "worker-in-init", "busy-clock", "busy-yield", "busy-select"],
+    ...["signals", "finalizer", "listener"],
+  ])
+    it(`runs ${habit} on the false clock, in a used process as in a new one`, () => {
+      const { stdout, sent } = runs(habit, 5, 6, 5);
+      expect(sent).to.eql([30, 30, 30]);
+      expect(stdout).to.equal([5, 6, 5].map((seed) => runs(habit, seed).stdout).join(""));
+    });
+
+  for (const [habit, words] of [
+    ["lazy-ticker", "set Resets to false"],
+    ["global-inbox", "set Resets to false"],
+    ["start-waits", "does not return"],
+    ["pipe", "waits for a socket"],
+    ["system-call", "waits for a socket"],
+    ["spin", "never waits"],
+  ] as const)
+    it(`names the limit of bft and the line for ${habit}`, async () => {
+      const { code, output, place } = await searchWith(lab, habit, "habits/replica");
+      expect(output).to.include("a limit of bft").and.include(words).and.not.include("because of a bug");
+      expect({ code, place }, output).to.eql({ code: 2, place: placeOf(habit, "habits.go") });
+    });
+});

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { buildTickingEngine } from "../../../bench/stalls/subject.js";
 import { Lab } from "../../support/lab.js";
 import { SEED } from "../../support/profile.js";
-import { installedRelease } from "./go-releases.js";
+import { hasGo } from "./has-go.js";
 
 describe("an engine in Go with ticks and heartbeats", function () {
   this.timeout(3_600_000);
@@ -11,7 +11,7 @@ describe("an engine in Go with ticks and heartbeats", function () {
 
   before(async function () {
     lab = await Lab.open();
-    if (installedRelease() === null) this.skip();
+    if (!hasGo()) this.skip();
   });
   after(() => lab.close());
 

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
 import { SEED } from "../../support/profile.js";
 import { inProject } from "../../support/project.js";
-import { installedRelease } from "./go-releases.js";
+import { hasGo } from "./has-go.js";
 
 const within = (outer: string, fields: readonly string[]) => fields.map((field) => `${outer}.${field}`);
 
@@ -37,7 +37,7 @@ for (const [name, { flags, fields }] of Object.entries(SKELETONS))
 
     before(async function () {
       lab = await Lab.open();
-      if (installedRelease() === null) this.skip();
+      if (!hasGo()) this.skip();
       await lab.ok("new", "adapter", "mine", ...flags);
       const adapter = join(lab.dir, "mine/adapter.go");
       writeFileSync(adapter, readFileSync(adapter, "utf8").replace(/(?<=\*adapter\) )(Fields|Pack|Receive)\(/g, "own$1("));

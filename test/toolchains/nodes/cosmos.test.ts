@@ -22,7 +22,7 @@ const REPLACEMENTS = [
 async function buildChain(sdk: string): Promise<string> {
   const cwd = inProject("build", "tools", `cosmos-sdk-${sdk}`);
   cpSync(SOURCES, cwd, { recursive: true });
-  const lines = ["module chain", "go 1.25.0", `require github.com/cosmos/cosmos-sdk ${sdk}`];
+  const lines = ["module chain", "go 1.27", `require github.com/cosmos/cosmos-sdk ${sdk}`];
   writeFileSync(join(cwd, "go.mod"), [...lines, ...REPLACEMENTS.map((each) => `replace ${each}`)].join("\n"));
   const words = ["build", "-mod=mod", ...GO_FLAGS, "-o", "bin/", ".", "github.com/cometbft/cometbft/cmd/cometbft"];
   await promisify(execFile)("go", words, { cwd, env: { ...process.env, CGO_ENABLED: "0" } });

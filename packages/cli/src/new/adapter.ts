@@ -8,7 +8,7 @@ import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 
 const LANGUAGES = {
-  go: { name: "Go 1.26 or 1.27", mainFiles: ["adapter.go"], buildFolder: ".runtime" },
+  go: { name: "Go 1.27", mainFiles: ["adapter.go"], buildFolder: ".runtime" },
   rust: { name: "Rust", mainFiles: ["src/adapter.rs", "src/main.rs"], buildFolder: "target" },
 } as const;
 
