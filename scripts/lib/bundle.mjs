@@ -3,6 +3,7 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
+import { gzipSync } from "node:zlib";
 import { bundledAdapters } from "./adapters.mjs";
 import {
   leanOclif,
@@ -99,9 +100,18 @@ const singleFile = {
   banner: { js: '"use strict"; const bftFileUrl = require("node:url").pathToFileURL(__filename).href;' },
 };
 
+/**
+ * The program reads a large file through `unpacked`. The package has only its compressed copy (`files` in package.json).
+ * @param {string} file
+ */
+function compress(file) {
+  writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
+}
+
 export async function bundle() {
   await bundleCli();
   await bundlePage();
+  compress(path.join(cli, "bundle", "play.html"));
   // The manifest lists every command's flags and help, so `bft --help` does not have to load the commands.
   const { Plugin } = await import("@oclif/core");
   const plugin = new Plugin({
@@ -218,4 +228,5 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     ...written.map(([name]) => path.join(outdir, name)),
   ]);
   for (const file of filesIn(outdir)) if (!kept.has(path.join(outdir, file))) rmSync(path.join(outdir, file));
+  for (const name of ["adapters.json", "mutation-viewer.txt", "png/resvg.wasm"]) compress(path.join(outdir, name));
 }

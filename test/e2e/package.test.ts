@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { gunzipSync } from "node:zlib";
 import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { installPackage } from "../support/package.js";
@@ -82,12 +83,11 @@ describe("the npm package", () => {
   });
 
   it("contains the licenses of all bundled libraries and of the page's font", () => {
-    const bundled = (name: string) =>
-      readFileSync(join(dir, "node_modules", "bft-cli", "packages", "cli", "bundle", name), "utf8");
-    const licenses = bundled("licenses.txt");
+    const bundled = (name: string) => readFileSync(join(dir, "node_modules", "bft-cli", "packages", "cli", "bundle", name));
+    const licenses = bundled("licenses.txt").toString();
     for (const name of ["@noble/ed25519", "cbor-x", "ink", "pino", "react", "yoga-layout"])
       expect(licenses).to.match(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+ \\(MIT\\)$`, "m"));
-    expect(bundled("play.html"))
+    expect(gunzipSync(bundled("play.html.gz")).toString())
       .to.match(/^preact \d+\.\d+\.\d+ \(MIT\)$/m)
       .and.match(/SIL OPEN FONT LICENSE Version 1\.1/);
   });

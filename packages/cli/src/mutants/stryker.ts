@@ -1,10 +1,9 @@
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { writeWhole } from "@bft/testing/folder/files";
 import { prepareResults, resultsIn } from "@bft/testing/mutants/files";
 import { isTypeScript } from "@bft/testing/mutants/original";
 import type { MutantState, MutationReport } from "@bft/testing/mutants/report";
-import { bundled } from "../command-line/bundled.js";
+import { unpacked } from "../command-line/unpacked.js";
 import { fateText } from "./lines.js";
 
 /** Stryker counts its status `Timeout` as caught. With these statuses, its viewer shows the same score as bft. */
@@ -72,6 +71,6 @@ export function saveReportFiles(folder: string, report: MutationReport): ReportF
   const json = JSON.stringify(strykerReportOf(report));
   prepareResults(folder);
   writeWhole(files.json, `${json}\n`);
-  writeWhole(files.html, pageOf(json, readFileSync(bundled("mutation-viewer.txt"), "utf8")));
+  writeWhole(files.html, pageOf(json, unpacked("mutation-viewer.txt").toString()));
   return files;
 }

@@ -1,10 +1,10 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { isPresent } from "@bft/basics/own-files";
-import { bundled } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
+import { unpacked } from "../command-line/unpacked.js";
 import { span } from "../terminal/line.js";
 
 const LANGUAGES = {
@@ -15,7 +15,7 @@ const LANGUAGES = {
 type Language = keyof typeof LANGUAGES;
 
 /** The texts of the files in each folder of `adapters`. A skeleton has the name of its language. */
-const ADAPTERS: Record<string, Record<string, string>> = JSON.parse(readFileSync(bundled("adapters.json"), "utf8"));
+const ADAPTERS: Record<string, Record<string, string>> = JSON.parse(unpacked("adapters.json").toString());
 
 export const ADAPTER_LANGUAGES = Object.keys(LANGUAGES) as Language[];
 export const ENGINE_NAMES = Object.keys(ADAPTERS).filter((name) => !(name in LANGUAGES));

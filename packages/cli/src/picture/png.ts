@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { bundled } from "../command-line/bundled.js";
+import { unpacked } from "../command-line/unpacked.js";
 import { MM_PER_INCH } from "./size.js";
 
 /** Enough for a printed line drawing. */
@@ -12,7 +13,7 @@ let isReady = false;
 export async function pngOf(svg: string, widthMm: number): Promise<Uint8Array> {
   const read = (name: string) => readFileSync(bundled(`png/${name}`));
   const { initWasm, Resvg } = await import("@resvg/resvg-wasm");
-  if (!isReady) await initWasm(read("resvg.wasm"));
+  if (!isReady) await initWasm(unpacked("png/resvg.wasm"));
   isReady = true;
   const image = new Resvg(svg, {
     fitTo: { mode: "width", value: Math.round((widthMm / MM_PER_INCH) * PIXELS_PER_INCH) },

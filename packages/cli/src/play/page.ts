@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { CliError, misuse, reasonOf, writingTo } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { verdictText } from "@bft/cluster/classic/words";
@@ -16,9 +16,9 @@ import type { ChartFacts, Replay } from "@bft/observe/chart/build";
 import { buildChart } from "@bft/observe/chart/build";
 import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
 import { addressOfLevel, factsOf, LEVELS, type OwnBoard, type Recording } from "@bft/play";
-import { bundled } from "../command-line/bundled.js";
+import { unpacked } from "../command-line/unpacked.js";
 
-const PAGE_FILE = bundled("play.html");
+const plainPage = () => unpacked("play.html").toString();
 const APP = '<div id="app">';
 
 /** @throws CliError if a damaged trace describes an impossible cluster */
@@ -99,7 +99,7 @@ export function pageAt(start: string): string {
 }
 
 export function labPage(protocol: string | undefined, lie: string | undefined): string {
-  if (protocol === undefined && lie === undefined) return readFileSync(PAGE_FILE, "utf8");
+  if (protocol === undefined && lie === undefined) return plainPage();
   try {
     // Load the modules now. Otherwise, their mistakes would appear only in the browser.
     const classic = protocol === undefined ? null : classicNamed(protocol);
@@ -149,5 +149,5 @@ export function livePage(): string {
 }
 
 function pageWith(data: string): string {
-  return readFileSync(PAGE_FILE, "utf8").replace(APP, () => `${data}\n${APP}`);
+  return plainPage().replace(APP, () => `${data}\n${APP}`);
 }
