@@ -52,6 +52,20 @@ export const quickWidths = {
 };
 
 /**
+ * Ink limits its frames with a throttle that reads the wall clock. If that clock were set back by an hour, the dashboard
+ * would freeze for an hour.
+ * @type {import("esbuild").Plugin}
+ */
+export const steadyThrottle = {
+  name: "steady-throttle",
+  setup(build) {
+    build.onLoad({ filter: /es-toolkit.dist.compat.function.debounce\.mjs$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replaceAll("Date.now()", "performance.now()"),
+    }));
+  },
+};
+
+/**
  * Spares each command the work that oclif does at its start, and that bft doesn't need.
  * @type {import("esbuild").Plugin}
  */

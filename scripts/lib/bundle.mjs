@@ -10,6 +10,7 @@ import {
   quickWidths,
   rarelyNeeded,
   rarelyNeededApart,
+  steadyThrottle,
   withoutCheckers,
   withoutDebugSwitches,
 } from "./bundle-plugins.mjs";
@@ -165,7 +166,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   const made = await Promise.all([
     bundleOnce({
       outdir,
-      plugins: [...plugins, withoutDebugSwitches, leanOclif, quickWidths],
+      plugins: [...plugins, withoutDebugSwitches, leanOclif, quickWidths, steadyThrottle],
       entryPoints: [...[...programs, ...commandFiles()].map(asEntry), watchdog],
       chunkNames: "chunks/[name]-[hash]",
       splitting: true,
