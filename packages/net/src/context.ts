@@ -85,7 +85,7 @@ export interface ConnectionOptions extends Pick<Self, "keyring">, Partial<Pick<N
 }
 
 export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
-  // On Node.js 20, an object that begins with a spread and then grows gets a hidden class of its own.
+  // In V8, an object that begins with a spread and then grows can get a hidden class of its own.
   // That would slow down a process with many clients.
   const limits = Object.assign({}, DEFAULT_LIMITS, options.limits);
   const traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
