@@ -32,6 +32,7 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
+      - run: rustup toolchain install 1.100 --profile minimal --component clippy,rustfmt && rustup default 1.100
       # Some tests need root. Ubuntu's sudo-rs keeps only the variables that are named.
       # Rust is installed in the home folder of the runner's user.
       - run: sudo --preserve-env=CI,BFT_TEST_SEED env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" bash .ci/setup --nightly

@@ -26,5 +26,6 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
+      - run: rustup toolchain install 1.100 --profile minimal --component clippy,rustfmt && rustup default 1.100
       # Root can install what some tests need, and mount a small disk. Rust is in the home folder of the runner's user.
       - run: ${{ matrix.user == 'root' && 'sudo --preserve-env=CI env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup"' || '' }} bash .ci/run
