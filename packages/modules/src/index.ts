@@ -1,9 +1,11 @@
 export { type Bundle, builtModule, bundleOf, bundleWith, comparableCode, portableCode } from "./user-module/build.js";
 export type { Inspector } from "./user-module/differences/inspect.js";
+export type { Flaw } from "./user-module/differences/inspection.js";
 export type { NamedFunction } from "./user-module/functions.js";
+export { unlistedAmong, unlistedText } from "./user-module/globals.js";
 export { placeOfField, refuseIgnoredFields, whyIgnoredRules } from "./user-module/ignored.js";
 export type { Instrumented } from "./user-module/instrument.js";
-export { defaultExportOf, runnable, UserModule } from "./user-module/load.js";
+export { defaultExportOf, exportsInNode, runnable, UserModule } from "./user-module/load.js";
 export { type Position, splitOrigin } from "./user-module/origin.js";
 export { noFileText, packageTypeIn } from "./user-module/package-type.js";
 export { BuiltIns } from "./user-module/state/built-ins.js";

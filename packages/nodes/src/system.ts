@@ -1,13 +1,11 @@
 import { execFile } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
-import { createRequire } from "node:module";
 import { delimiter, resolve } from "node:path";
-import { compileFunction } from "node:vm";
 import { bft } from "@bft/basics/commands";
 import { ClusterError, type ClusterErrorCode, orNull, reasonOf, systemCode } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
-import { builtModule, placeOfField } from "@bft/modules";
+import { builtModule, exportsInNode, placeOfField } from "@bft/modules";
 import * as v from "valibot";
 import { oneLine, problemOf } from "./answers.js";
 import type { NodeSystem } from "./interface.js";
@@ -75,13 +73,11 @@ export function placeOfIssue(file: string, [issue]: readonly [v.BaseIssue<unknow
 
 /** Unlike a protocol, the file needs Node.js itself, for its files, programs and connections. */
 export function defaultExportIn(file: string, code: ClusterErrorCode, title: string): unknown {
-  const module = { exports: {} as { default?: unknown } };
   try {
-    compileFunction(builtModule(file), ["module", "exports", "require"])(module, module.exports, createRequire(resolve(file)));
+    return exportsInNode(builtModule(file), file).default;
   } catch (error) {
     throw new ClusterError(code, `${title} cannot be loaded: ${oneLine(reasonOf(error))}`);
   }
-  return module.exports.default;
 }
 
 /** Throws unless this host can run the system. */

@@ -4,7 +4,7 @@ import { counted } from "@bft/basics/format";
 import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";
-import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
+import { inspectProtocol, serviceToReplicate } from "@bft/testing/user-code/differences";
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import {
@@ -76,13 +76,13 @@ export default command({
       faults: flags.f,
       hosts,
       service,
-      finish: (unfinished, { clusterId }) => {
+      finish: (unfinished, { clusterId, protocol }) => {
+        if (kept === null && isCustomModule(protocol)) inspectProtocol(protocol);
         const deployment = { dir: unfinished, hosts, clusterId, suffix: suffixOf(clusterId) };
         for (const tool of tools) writeDeployment(tool, deployment);
       },
     });
     const { clusterId, protocol, faults, service: name } = config;
-    if (kept === null && isCustomModule(protocol)) warnOfDifferences(protocol);
     const replicas = hosts.map((host, id) => ({ id, address: addressText(host), folder: path.join(dir, host.folder) }));
     output.object({ clusterId, protocol, service: name, faults, replicas, operator });
     const settings = `${titleOf(protocol)}, f = ${faults}, service ${name}`;

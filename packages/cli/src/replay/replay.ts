@@ -3,7 +3,7 @@ import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import { clockTime, counted, printable, timeSpan } from "@bft/basics/format";
 import { isHere } from "@bft/cluster/folder/cluster";
-import { type Effect, type Input, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
+import { type Effect, type Input, isCustomModule, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { wallNow } from "@bft/net";
 import { type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
@@ -128,12 +128,15 @@ function divergenceLines({ life, lastDone }: ReplayedLife, report: ReplayReport,
     texts.push(`now:      ${kindsText(effects.map(({ kind }) => kind))}`);
     texts.push(`${difference}${details}${recorded === now ? ", with different content" : ""}`);
   } else texts.push(`now:      it throws: ${thrown}`);
+  const cause = isCustomModule(report.protocol)
+    ? `The likely cause is that ${report.protocol}, or a package that it imports, reads a clock, a file or random numbers such as Math.random(). If it doesn't, and neither bft nor Node.js has changed since the recording, this is a bug in bft.`
+    : "Unless bft or Node.js has changed since the recording, this is a bug in bft.";
   return [
     [],
     ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, report)}`, width, "bad"),
     ...texts.flatMap((text) => paragraph(text, width, "plain", span("  "))),
     ...paragraph(
-      `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: ${bft`replay ${replica} --run ${life} --to ${number} --json`}${dirFlag}. Keep the cluster's folder, but do not publish it: it contains secret keys.`,
+      `The same inputs must always have the same effects. ${cause} Please report it with the output of bft --version and of: ${bft`replay ${replica} --run ${life} --to ${number} --json`}${dirFlag}. Keep the cluster's folder, but do not publish it: it contains secret keys.`,
       width,
     ),
     [],

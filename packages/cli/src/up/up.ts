@@ -17,7 +17,7 @@ import { mostFaulty, stakesField } from "@bft/core";
 import { classicNamed, protocolNamed, titleOf } from "@bft/core/protocols";
 import { type ClusterChanges, clusterExists, DEFAULT_TIMEOUTS, type Lifeline, openLifeline, quorumsOf } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
-import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
+import { inspectProtocol, serviceToReplicate } from "@bft/testing/user-code/differences";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
@@ -51,7 +51,7 @@ type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
 
 export function runCluster(request: RunRequest, { output, signals }: Context): Promise<number> {
   const { dir, detach, dashboard } = request;
-  const helpers = { serviceToReplicate, warnOfDifferences, onNote: (text: string) => output.note(text) };
+  const helpers = { serviceToReplicate, inspectProtocol, onNote: (text: string) => output.note(text) };
   return withPreparedCluster(request, helpers, async ({ cluster, created }, unlock) => {
     const stopping = new AbortController();
     using end = watchForEnd(dir, () => stopping.abort());

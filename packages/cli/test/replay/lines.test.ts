@@ -1,4 +1,5 @@
 import type { Effect, MachineStatus, MessageBase } from "@bft/core";
+import { addProtocol } from "@bft/core/protocols";
 import type { NotDone, ReplayedInput, ReplayedLife } from "@bft/replica";
 import { expect } from "chai";
 import { kindsText, type ReplayReport, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.js";
@@ -66,6 +67,14 @@ describe("the output of `bft replay`", () => {
     );
     expect(text(same)).to.match(/\nthe same: 80 inputs, 180 equal effects, 0 differences$/);
     expect([replayVerdict(same), replayExitCode(same)]).to.deep.equal(["same", 0]);
+  });
+
+  it("names a user's protocol as the likely cause of a difference", () => {
+    const protocol = "./draws.js";
+    addProtocol(protocol, { start: () => ({ advance() {} }) } as never);
+    expect(text({ ...report(diverged), protocol }).replace(/\s+/g, " ")).to.contain(
+      "The likely cause is that ./draws.js, or a package",
+    );
   });
 
   it("asks the user to report a bug if the replay differs from the recording", () => {

@@ -1,9 +1,14 @@
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { builtModule } from "@bft/modules";
+import { createCluster, loadCluster } from "@bft/replica";
 import { expect } from "chai";
+import Init from "../../src/commands/init.js";
+import Up from "../../src/commands/up.js";
 import { protocolChanged } from "../../src/up/custom-service.js";
+import { prepareCluster } from "../support/prepare.js";
+import { refusal } from "../support/refusal.js";
 
 describe("A cluster with a user's own protocol", () => {
   const dir = mkdtempSync(join(tmpdir(), "bft-changed-"));
@@ -23,6 +28,18 @@ describe("A cluster with a user's own protocol", () => {
         /mine\.js has changed, but this cluster still uses the old version; .* --fresh/,
       );
     }
+  });
+
+  it("is not created if the protocol draws random numbers, but a stored one still starts", async () => {
+    const [protocol, cluster, hosts] = [join(dir, "random.js"), join(dir, "stored"), join(dir, "hosts")];
+    writeFileSync(protocol, "export default { start: () => ({ advance() { return Math.random(); } }) };\n");
+    const stored = await createCluster({ dir: cluster, faults: 1, protocol, service: "kv", basePort: null });
+    const says = /random\.js:1:53: Math\.random gives other values/;
+    expect((await refusal(Up, "--detach", "--fresh", "--dir", cluster, "--protocol", protocol)).message).to.match(says);
+    expect(await loadCluster(cluster)).to.deep.equal(stored);
+    expect((await prepareCluster({ dir: cluster, fresh: false, protocol })).created).to.equal(false);
+    expect((await refusal(Init, "--hosts", "a,b,c", "--dir", hosts, "--protocol", protocol)).message).to.match(says);
+    expect(existsSync(hosts)).to.equal(false);
   });
 
   it("says so too if only a file that the protocol imports has changed", () => {

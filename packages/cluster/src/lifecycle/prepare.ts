@@ -39,7 +39,8 @@ import { asksForChange, refuseFlagsOfClassics, refuseUnfitFlags, type UpRequest 
 export interface UpHelpers {
   onNote(text: string): void;
   serviceToReplicate(service: string): Promise<string | BuiltService>;
-  warnOfDifferences(protocol: string): void;
+  /** @throws ClusterError if a new cluster must not run this module */
+  inspectProtocol(protocol: string): void;
 }
 
 /** A cluster whose folder is ready, and whose processes have not started. */
@@ -68,7 +69,7 @@ export async function withPreparedCluster<T>(
 }
 
 /** For our own replicas. With `fresh`, `createCluster` deletes the old data, so each refusal must come before that. */
-export async function prepareCluster(request: UpRequest, { onNote, serviceToReplicate, warnOfDifferences }: UpHelpers) {
+export async function prepareCluster(request: UpRequest, { onNote, serviceToReplicate, inspectProtocol }: UpHelpers) {
   const { dir, fresh, backup, faults = 1, protocol = DEFAULT_PROTOCOL, basePort = null } = request;
   if (backup !== undefined) {
     if (clusterExists(dir))
@@ -98,12 +99,15 @@ export async function prepareCluster(request: UpRequest, { onNote, serviceToRepl
   refuseReads(protocol, request.reads);
   const service = await serviceToReplicate(request.service ?? "kv");
   const classic = { replicas: request.replicas, roundMs: request.roundMs };
-  const checks = { check: () => refuseUnfitFlags(protocol, request), checkSize: requireThreads };
+  const check = () => {
+    refuseUnfitFlags(protocol, request);
+    if (isCustomModule(protocol)) inspectProtocol(protocol);
+  };
+  const checks = { check, checkSize: requireThreads };
   const config = await createCluster({ ...request, ...checks, faults, protocol, service, basePort, classic });
   const own = isCustomModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as CustomProtocol) : null;
   const advice = own && adviceAbout(protocol, own);
   if (advice !== null) onNote(advice);
-  if (own !== null) warnOfDifferences(protocol);
   return { cluster: { dir, config }, created: true };
 }
 

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { inspect, types } from "node:util";
-import { Script } from "node:vm";
+import { compileFunction, Script } from "node:vm";
 import { orNull } from "@bft/basics/errors";
 import { distinct, isObject, mapFields, RULE_NAMES } from "@bft/core";
 import { type Classic, isClassic } from "@bft/core/classics";
@@ -224,6 +224,15 @@ export function defaultExportOf(built: string, name: string): unknown {
   if (!isProtocol(first)) return module.asLie(first);
   const unused = [first];
   return module.asProtocol(first, () => unused.pop() ?? module.copy());
+}
+
+/** Runs a module once, with all of Node.js, and leaves its exports as they are. Throws what the module throws. */
+export function exportsInNode(built: string, name: string): Exports {
+  const module = { exports: {} };
+  const root = splitOrigin(built).origin?.root ?? "";
+  const run = compileFunction(runnable(built), ["module", "exports", "require", "bftMeta"]);
+  run(module, module.exports, createRequire(resolve(name)), (file: string) => metaOf(resolve(root, file)));
+  return module.exports;
 }
 
 /** Commands load a cluster's protocol too, and must not end without a word. */

@@ -22,9 +22,10 @@ import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/buil
 import { mightUse, refusalOf } from "../user-module/ignored.js";
 import { isInLibrary, type Mappings, Places, splitOrigin, withOrigin } from "../user-module/origin.js";
 import { noFileText } from "../user-module/package-type.js";
-import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
+import { loopCounters, wrappersFor } from "./built-in-loops.js";
+import { type Finding, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
 import { CALL_DEPTH_MAX } from "./meter.js";
-import { ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
+import { LISTED_ONLY, ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
 
 export { type Migration, migrationOf } from "./migration.js";
 
@@ -100,7 +101,6 @@ async function bundle(file: string, keepNames = false): Promise<Bundle> {
       mainFields: ["module", "main"],
       // Another target could change the built code, by whose digest a cluster knows its service.
       target: "node20",
-      define: FORBIDDEN_MARKS,
       plugins: [refuseNode],
       sourcemap: "external",
       sourcesContent: false,
@@ -136,12 +136,13 @@ const refuseNode: Plugin = {
 };
 
 function scriptOf(made: Bundle, shown: string): string {
-  const program = parse(made.code, { ecmaVersion: "latest", sourceType: "module", preserveParens: true });
+  const program = parse(made.code, { ecmaVersion: "latest", sourceType: "module", locations: true, preserveParens: true });
   const text = new MagicString(made.code);
-  for (const finding of findForbidden(program, text)) {
-    const { place, library } = placeOf(made, finding);
+  const places = new Places("", { maps: [made.map] });
+  for (const finding of findForbidden(program)) {
+    const { place, isOwn } = placeOf(places, made, finding);
     // Library code can mention forbidden globals, because it might never run. If it does run, the realm throws.
-    if (finding.always || !library) throw bad(`${place}: ${finding.sentence}`);
+    if (finding.always || isOwn) throw bad(`${place}: ${finding.sentence}`);
   }
   const meter = unusedName("$meter", made.code);
   instrument(text, program, meter);
@@ -150,7 +151,9 @@ function scriptOf(made: Bundle, shown: string): string {
 ${WHOLE_SCANS}
 (function (${meter}) { "use strict";
 `);
-  const metered = withOrigin(`${text}\n})\n`, { maps: [text.generateMap({ source: "built" }), made.map] });
+  const metered = withOrigin(`${text}\n});\n${LISTED_ONLY}\n${wrappersFor(meter)}\n`, {
+    maps: [text.generateMap({ source: "built" }), made.map],
+  });
   try {
     new Script(metered);
   } catch (error) {
@@ -175,13 +178,13 @@ function identifierOf(node: Identifier | Literal): string {
   return node.type === "Identifier" ? node.name : String(node.value);
 }
 
-function placeOf({ map, code, files }: Bundle, { start }: Finding): { readonly place: string; readonly library: boolean } {
-  const before = code.slice(0, start).split("\n");
-  const inFolder = new Places("", { maps: [map] }).at(before.length, (before.at(-1)?.length ?? 0) + 1);
+function placeOf(places: Places, { files }: Bundle, { at }: Finding): { readonly place: string; readonly isOwn: boolean } {
+  const inFolder = at === undefined ? null : places.at(at.line, at.column + 1);
   const module = files[0] ?? "";
-  if (inFolder === null) return { place: shownPath(module), library: false };
+  // The bundler's own helpers have no place.
+  if (inFolder === null) return { place: shownPath(module), isOwn: false };
   const place = resolve(dirname(module), inFolder);
-  return { place: shownPath(place), library: isInLibrary(place) };
+  return { place: shownPath(place), isOwn: !isInLibrary(place) };
 }
 
 function shownPath(file: string): string {
@@ -237,5 +240,6 @@ export function instrument(text: MagicString, program: Program, meter: string): 
     Function: call,
     CatchClause: handler,
     SpreadElement: ({ argument }) => around(argument, `${meter}.spread(`, ")"),
+    ...loopCounters(around, meter),
   });
 }

@@ -1,6 +1,7 @@
-import type { AnyNode, Program } from "acorn";
+import type { AnyNode, Position, Program } from "acorn";
 import { fullAncestor } from "acorn-walk";
-import type MagicString from "magic-string";
+import { fieldOf, type Located, useOf } from "../user-module/differences/script.js";
+import { LANGUAGE_GLOBALS } from "../user-module/language.js";
 
 const DISAGREE = "replicas would disagree";
 const AT_ONCE = "a service must return its result immediately";
@@ -14,28 +15,16 @@ export const FORBIDDEN_IN_REALM: ReadonlyMap<string, string> = new Map([
   ...because(AT_ONCE, "Promise"),
 ]);
 
-/** These are all the other globals of Node 20. Those that later versions add are not allowed. */
-export const ALLOWED_IN_REALM: ReadonlySet<string> = new Set(
-  `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol RegExp Error AggregateError EvalError
-  RangeError ReferenceError SyntaxError TypeError URIError globalThis JSON Math ArrayBuffer DataView Uint8Array Int8Array Uint16Array
-  Int16Array Uint32Array Int32Array Float32Array Float64Array Uint8ClampedArray BigUint64Array BigInt64Array BigInt Map Set WeakMap
-  WeakSet Proxy Reflect decodeURI decodeURIComponent encodeURI encodeURIComponent escape unescape eval isFinite isNaN console`.split(
-    /\s+/,
-  ),
-);
-
-/**
- * The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not
- * defined".
- * The bundler handles `require` itself.
- */
-const FORBIDDEN_IN_SOURCE = [
+/** The build refuses every global that is not on the list. For these, it can give a better reason. */
+const REASONS: ReadonlyMap<string, string> = new Map([
   ...FORBIDDEN_IN_REALM,
-  ...because(DISAGREE, "Math.random crypto performance"),
+  ...because(DISAGREE, "Math.random crypto performance Temporal"),
   ...because(AT_ONCE, "setTimeout setInterval setImmediate queueMicrotask"),
   ...because(HOST, "process fetch Buffer TextEncoder TextDecoder URL URLSearchParams structuredClone atob btoa global"),
   ...because(HOST, "window navigator document localStorage sessionStorage XMLHttpRequest WebSocket Worker AbortController"),
-];
+]);
+
+const NOT_LISTED = "it is not declared, and is none of the globals that bft lists for services";
 
 function because(why: string, names: string): [name: string, why: string][] {
   return names.split(" ").map((name) => [name, why]);
@@ -45,39 +34,49 @@ export function forbiddenSentence(name: string, why = DISAGREE): string {
   return `${name} is not available in a service: ${why}`;
 }
 
-/**
- * The bundler renames the forbidden globals to these marks. Only the bundler can tell a global from a local variable.
- */
-const MARKED = new Map(FORBIDDEN_IN_SOURCE.map(([name, why]) => [`bft_forbidden_${name.replace(".", "_")}`, { name, why }]));
-
-export const FORBIDDEN_MARKS: Readonly<Record<string, string>> = Object.fromEntries(
-  [...MARKED].map(([mark, { name }]) => [name, mark]),
-);
-
 export interface Finding {
   readonly start: number;
+  readonly at: Position | undefined;
   readonly sentence: string;
   /** True if even libraries must not contain this. */
   readonly always: boolean;
 }
 
-/** Also turns the marks in `text` back into the names of the globals. `typeof x` is allowed. */
-export function findForbidden(program: Program, text: MagicString): readonly Finding[] {
+/**
+ * `typeof x` is allowed. The bundler renames each variable that has the name of a global in use, so a name that the
+ * program declares nowhere is a global.
+ */
+export function findForbidden(program: Program): readonly Finding[] {
   const findings: Finding[] = [];
+  const names: (Pick<Located, "node" | "parents"> & { readonly name: string })[] = [];
   fullAncestor(program, (each, _state, ancestors) => {
     const node = each as AnyNode;
-    const { start, end } = node;
     const sentence = syntaxProblem(node);
-    if (sentence !== null) findings.push({ start, sentence, always: true });
-    const marked = node.type === "Identifier" ? MARKED.get(node.name) : undefined;
-    if (marked === undefined) return;
-    const { name, why } = marked;
-    text.overwrite(start, end, name);
-    const parent = ancestors.at(-2) as AnyNode | undefined;
-    if (parent?.type === "UnaryExpression" && parent.operator === "typeof") return;
-    findings.push({ start, sentence: forbiddenSentence(name, why), always: false });
+    if (sentence !== null) findings.push({ start: node.start, at: node.loc?.start, sentence, always: true });
+    const name = nameOf(node);
+    if (name !== null) names.push({ name, node, parents: ancestors.slice(0, -1).reverse() as AnyNode[] });
   });
+  const isTest = ({ parents: [parent] }: (typeof names)[number]) =>
+    parent?.type === "UnaryExpression" && parent.operator === "typeof";
+  const declared = names.filter((each) => useOf(each) === "declares");
+  // After `typeof define`, a file can use `define` in a branch that never runs.
+  const tested = names.filter((each) => isTest(each) && !REASONS.has(each.name));
+  const known = new Set([...LANGUAGE_GLOBALS, "arguments", ...[...declared, ...tested].map(({ name }) => name)]);
+  if (declared.some(({ name }) => name === "Math")) known.add("Math.random");
+  for (const { name, node } of names.filter((each) => !known.has(each.name) && !isTest(each)))
+    findings.push({
+      start: node.start,
+      at: node.loc?.start,
+      sentence: forbiddenSentence(name, REASONS.get(name) ?? NOT_LISTED),
+      always: false,
+    });
   return findings.sort((a, b) => a.start - b.start);
+}
+
+function nameOf(node: AnyNode): string | null {
+  if (node.type === "Identifier") return node.name;
+  const isOfMath = node.type === "MemberExpression" && node.object.type === "Identifier" && node.object.name === "Math";
+  return isOfMath && fieldOf(node) === "random" ? "Math.random" : null;
 }
 
 function syntaxProblem(node: AnyNode): string | null {

@@ -3,7 +3,7 @@ import { grouped, OperationError, OutOfStepsError, StepBudget } from "@bft/core"
 /** This is far below the engine's own stack limit, which can differ between replicas. */
 export const CALL_DEPTH_MAX = 1_000;
 /** A built-in function processes this many elements per step. */
-const ELEMENTS_PER_STEP = 10;
+export const ELEMENTS_PER_STEP = 10;
 
 /** A service that catches this error is stopped again immediately. */
 class Stop extends Error {}

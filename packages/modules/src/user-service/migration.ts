@@ -1,6 +1,7 @@
 import { sha256 } from "@bft/net";
 import { type AnyNode, type Identifier, parse } from "acorn";
 import { findNodeAround, full, simple } from "acorn-walk";
+import { withoutLoopCounters } from "./built-in-loops.js";
 import { UserService } from "./user-service.js";
 
 /** Identifies a module's `migrate`, by digests of its built code. So comments and layout make no difference. */
@@ -11,7 +12,8 @@ export interface Migration {
 }
 
 /** Null if the built service has no `migrate`. */
-export function migrationOf(code: string): Migration | null {
+export function migrationOf(built: string): Migration | null {
+  const code = withoutLoopCounters(built);
   const text = new UserService({ code, defaultName: "service" }).migrationText();
   if (text === null) return null;
   const declarations = declarationsIn(code);

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { constants, createContext, runInContext } from "node:vm";
-import { ALLOWED_IN_REALM, FORBIDDEN_IN_REALM, forbiddenSentence } from "./forbidden.js";
+import { BASIC_MEMBERS, GENERATOR, LANGUAGE_GLOBALS, LANGUAGE_MEMBERS } from "../user-module/language.js";
+import { FORBIDDEN_IN_REALM, forbiddenSentence } from "./forbidden.js";
 import type { Meter } from "./meter.js";
 
 /** The name of a service's script in stack traces. */
@@ -52,17 +53,24 @@ const HIDDEN = `[
   "".matchAll(/x/g), [].values().map?.((x) => x), globalThis.Iterator, globalThis.Iterator?.from({ next() {} }),
 ]`;
 
+interface RealmOptions {
+  /** Lets errors say where they happened. No result may come from such a realm. */
+  readonly hasStacks: boolean;
+  /** Removes the members of built-in objects that language.ts doesn't list. */
+  readonly isListedOnly: boolean;
+}
+
 /**
  * A separate set of JavaScript globals, without anything that could differ between replicas.
  * It stops mistakes, but not attacks.
  */
 export class Realm {
   readonly #global: typeof globalThis;
+  readonly #throwers = new Set<unknown>();
   /** Call this before each operation, or `RegExp.$1` shows an earlier match. */
   readonly forgetMatch: () => void;
 
-  /** @param hasStacks lets errors say where they happened. No result may come from such a realm. */
-  constructor(meter: Meter, hasStacks = false) {
+  constructor(meter: Meter, { hasStacks, isListedOnly }: RealmOptions) {
     // If a regular expression backtracks too much, the engine switches to a linear-time algorithm with the same result.
     setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
     // Forbid `eval` and `new Function`, because the steps of such code would not be counted.
@@ -71,6 +79,7 @@ export class Realm {
     this.forgetMatch = this.run(`() => /^/.exec("")`);
     const hidden = this.run<unknown[]>(HIDDEN);
     this.#forbid(hasStacks);
+    if (isListedOnly) this.#removeUnlisted(hidden);
     this.#meter(meter);
     this.#close(hidden);
   }
@@ -102,7 +111,7 @@ export class Realm {
     const global = this.#global;
     // Some Node.js options, such as --expose-gc, add functions that can't be deleted.
     for (const name of Object.getOwnPropertyNames(global))
-      if (!ALLOWED_IN_REALM.has(name) && !Reflect.deleteProperty(global, name)) Object.assign(global, { [name]: undefined });
+      if (!LANGUAGE_GLOBALS.has(name) && !Reflect.deleteProperty(global, name)) Object.assign(global, { [name]: undefined });
     for (const [name, why] of FORBIDDEN_IN_REALM) define(global, name, this.#thrower(forbiddenSentence(name, why)));
     define(global.Math, "random", this.#thrower(forbiddenSentence("Math.random")));
     for (const [owner, names] of Object.entries(WITHHELD))
@@ -115,6 +124,19 @@ export class Realm {
     });
   }
 
+  /** A member that can't be deleted is a constant, such as a new well-known symbol. */
+  #removeUnlisted(hidden: readonly unknown[]): void {
+    const owners = this.run<object[]>(`[${[...LANGUAGE_MEMBERS.keys()]}]`);
+    const listed = new Map([...LANGUAGE_MEMBERS.values()].map((names, index) => [owners[index], names]));
+    const symbols = new Set([...(LANGUAGE_MEMBERS.get("Symbol") ?? [])].map((name): unknown => Reflect.get(Symbol, name)));
+    for (const object of reachableFrom([this.#global, ...hidden]))
+      for (const key of object === this.#global ? [] : Reflect.ownKeys(object)) {
+        const isListed = typeof key === "symbol" ? symbols.has(key) : BASIC_MEMBERS.has(key) || listed.get(object)?.has(key);
+        const isWithheld = this.#throwers.has(Object.getOwnPropertyDescriptor(object, key)?.value);
+        if (!isListed && !isWithheld) Reflect.deleteProperty(object, key);
+      }
+  }
+
   #thrower(sentence: string): object {
     const refuse = (): never => {
       throw this.error(sentence);
@@ -122,7 +144,9 @@ export class Realm {
     function forbidden(): void {}
     // The default prototype would give the service access to our own realm.
     forbidden.prototype = null;
-    return new Proxy(this.adopt(forbidden), { apply: refuse, construct: refuse, get: refuse, set: refuse, has: refuse });
+    const thrower = new Proxy(this.adopt(forbidden), { apply: refuse, construct: refuse, get: refuse, set: refuse, has: refuse });
+    this.#throwers.add(thrower);
+    return thrower;
   }
 
   #meter(meter: Meter): void {
@@ -133,7 +157,7 @@ export class Realm {
         if (native !== undefined) define(functions, name, this.adopt(charged(name, native, basis, meter)));
       }
     }
-    const generator = this.run<Record<string, Method>>("Object.getPrototypeOf(function* () {}).prototype");
+    const generator = this.run<Record<string, Method>>(GENERATOR);
     for (const name of ["next", "return", "throw"]) {
       const native = generator[name] as Method;
       const { metered } = {

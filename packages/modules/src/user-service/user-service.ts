@@ -22,6 +22,8 @@ import { Realm, SCRIPT_NAME } from "./realm.js";
 /** A line of the built code. Without it, a scan ends after `EARLIER_SCAN_LIMIT` entries, as the stored logs expect. */
 export const WHOLE_SCANS = "// store.scan() returns all entries of its range.";
 const EARLIER_SCAN_LIMIT = 10_000;
+/** A line of the built code. Without it, built-in objects keep all their members, as the stored logs expect. */
+export const LISTED_ONLY = "// Built-in objects have only the members that bft lists.";
 
 /** The message completes a sentence that begins with the module's file name. */
 export class ModuleError extends Error {
@@ -61,7 +63,7 @@ export class UserService implements Service {
   /** The names of its exports, and of the fields of its default export. */
   readonly fields: Readonly<Record<"exports" | "own", readonly string[]>>;
   readonly #meter = new Meter();
-  readonly #realm = new Realm(this.#meter);
+  readonly #realm: Realm;
   readonly #evaluate: (meter: Meter) => unknown;
   readonly #onEngineError: UserServiceOptions["onEngineError"];
   readonly #code: string;
@@ -75,6 +77,7 @@ export class UserService implements Service {
     this.#onEngineError = onEngineError;
     this.#code = code;
     this.#scanLimit = code.includes(`\n${WHOLE_SCANS}\n(function (`) ? Number.POSITIVE_INFINITY : EARLIER_SCAN_LIMIT;
+    this.#realm = realmFor(code, this.#meter, false);
     this.#evaluate = this.#realm.run(code);
     const { name = defaultName, usage = "", fields, examples } = this.#describe();
     this.name = name;
@@ -166,14 +169,19 @@ export class UserService implements Service {
   }
 }
 
+function realmFor(code: string, meter: Meter, hasStacks: boolean): Realm {
+  return new Realm(meter, { hasStacks, isListedOnly: code.includes(`\n${LISTED_ONLY}\n`) });
+}
+
 /** A service's errors have no stack. So this repeats a failed operation, without the store, in a realm with stacks. */
 class Locator {
   readonly #meter = new Meter();
-  readonly #realm = new Realm(this.#meter, true);
+  readonly #realm: Realm;
   readonly #evaluate: (meter: Meter) => unknown;
   readonly #places: Places;
 
   constructor(code: string) {
+    this.#realm = realmFor(code, this.#meter, true);
     this.#evaluate = this.#realm.run(code);
     this.#places = new Places(SCRIPT_NAME, splitOrigin(code).origin);
   }

@@ -1,15 +1,12 @@
 import { isMainThread } from "node:worker_threads";
 import { CliError, reasonOf } from "@bft/basics/cli-error";
-import { orNull } from "@bft/basics/errors";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { type BuiltService, type Bundle, bundleOf, UserModule } from "@bft/modules";
 import { buildUserService } from "@bft/replica";
-import { SimulatedGlobals } from "./globals.js";
+import { BUILT_INS, SimulatedGlobals } from "./globals.js";
 import { parser } from "./parser.js";
 import { type OnWarning, warn } from "./warnings.js";
-
-/** Taken before a module can add its misspelt variables. */
-const BUILT_INS = Object.getOwnPropertyNames(globalThis);
 
 type Options = Readonly<{ isService?: boolean; report?: OnWarning; bundle?: Bundle }>;
 
@@ -20,8 +17,8 @@ type Options = Readonly<{ isService?: boolean; report?: OnWarning; bundle?: Bund
 export function warnOfDifferences(name: string, { isService = false, report = warn, bundle }: Options = {}): void {
   if (!isMainThread) return;
   try {
-    const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what, isWrong) =>
-      report(`${place}: ${what}`, isWrong),
+    const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what, flaw) =>
+      report(`${place}: ${what}`, flaw),
     );
     const ignore = () => undefined;
     const globals = new SimulatedGlobals(() => name, ignore, ignore);
@@ -33,6 +30,18 @@ export function warnOfDifferences(name: string, { isService = false, report = wa
   } catch (error) {
     report(`${name} was not compared with what Node.js would do: ${reasonOf(error)}`);
   }
+}
+
+/**
+ * Checks the protocol of a new cluster, before anything is written or deleted. The module must load.
+ * @throws ClusterError if its recordings would not replay
+ */
+export function inspectProtocol(name: string): void {
+  const found: Parameters<OnWarning>[] = [];
+  warnOfDifferences(name, { report: (...each) => found.push(each) });
+  const [refusal] = found.find(([, flaw]) => flaw === "unrepeatable") ?? [];
+  if (refusal !== undefined) throw new ClusterError("bad-protocol", refusal);
+  for (const [warning] of found) warn(warning);
 }
 
 /** Builds a service, and warns of its differences. @throws ClusterError */

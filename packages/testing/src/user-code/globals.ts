@@ -1,11 +1,18 @@
 import { isBuiltin } from "node:module";
 import { objectOf } from "@bft/core";
+import { unlistedAmong, unlistedText } from "@bft/modules";
 import { abandon, type OnWarning } from "./warnings.js";
 
 const TIMERS = ["setTimeout", "setInterval", "setImmediate"];
 
+/** Taken before a module can add its misspelt variables. */
+export const BUILT_INS = Object.getOwnPropertyNames(globalThis);
+const UNLISTED = unlistedAmong(BUILT_INS);
+
 /** A module that mentions none of these needs no globals of its own. */
-export const REPLACED = ["globalThis", "global", "process", "require", "console", "queueMicrotask", ...TIMERS];
+export const REPLACED = UNLISTED.union(
+  new Set(["globalThis", "global", "process", "require", "console", "queueMicrotask", ...TIMERS]),
+);
 
 type Require = (id: string) => unknown;
 type Globals = Record<string, unknown>;
@@ -36,6 +43,7 @@ export class SimulatedGlobals {
     // Some getters, such as that of `crypto`, work only on the real global object.
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(globalThis)))
       if (get !== undefined) defineLazily(this.#common, name, () => Reflect.get(globalThis, name));
+    for (const name of UNLISTED) defineLazily(this.#common, name, () => this.#refusing(name, Reflect.get(globalThis, name)));
     const replaced = { ...this.#timers, queueMicrotask: this.#neverCalling("queueMicrotask"), console: this.#console() };
     Object.assign(this.#common, replaced);
     defineLazily(this.#common, "process", (own) => this.#process(own));
@@ -44,6 +52,24 @@ export class SimulatedGlobals {
   create(require: Require): object {
     const own: Globals = Object.create(this.#common);
     return Object.assign(own, { globalThis: own, global: own, require: this.#requiring(own, require) });
+  }
+
+  /**
+   * The source text doesn't show whether a package will use a global, or which one `globalThis[name]` means. Packages
+   * test for many globals, so only a call or a write is refused.
+   */
+  #refusing(name: string, real: unknown): unknown {
+    if (Object(real) !== real) return real;
+    const refuse = (): never => {
+      const refusal = `${this.#here()}: ${unlistedText(name)}`;
+      this.#report(refusal, "unrepeatable");
+      throw new RangeError(refusal);
+    };
+    const get = (target: object, key: PropertyKey): unknown => {
+      const value: unknown = Reflect.get(target, key);
+      return typeof value === "function" && !(key in Function.prototype) ? refuse : value;
+    };
+    return new Proxy(real as object, { apply: refuse, construct: refuse, set: refuse, get });
   }
 
   #console(): object {
@@ -85,7 +111,7 @@ export class SimulatedGlobals {
       if (!isBuiltin(id) && !id.endsWith(".json"))
         this.#report(
           `${this.#here()}: require("${id}") loads a file at run time, so all simulated replicas share its variables; use import`,
-          true,
+          "untestable",
         );
       return real;
     };

@@ -76,20 +76,20 @@ export class SimulatedModule {
     if (change !== null)
       report(
         `${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`,
-        true,
+        "untestable",
       );
     const placesOf = (error: Error) => {
       const places = this.#module.places.of(error);
       return places.length === 0 ? [name] : places;
     };
     const here = () => placesOf(new Error())[0] ?? name;
-    const globals = REPLACED.some((each) => used.has(each)) ? new SimulatedGlobals(here, report) : null;
+    const globals = REPLACED.isDisjointFrom(used) ? null : new SimulatedGlobals(here, report);
     this.#globals = globals;
     this.#stretches = stretches;
     const warned = new Set<string>();
-    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what, isWrong) => {
+    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what, flaw) => {
       // A probe can fire in each step, and `here` is slow.
-      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`, isWrong);
+      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`, flaw);
       warned.add(`${place} ${what}`);
     });
     this.#watch = Object.assign(new CallWatch(placesOf, stretches.length), { probes });

@@ -1,10 +1,11 @@
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
 import { CliError } from "@bft/basics/cli-error";
+import type { Flaw } from "@bft/modules";
 
 type Report = Readonly<{ warning: string } | { failure: string }>;
 
-/** Where the warnings about a module go. `isWrong` means that a simulation would not test what the file says. */
-export type OnWarning = (warning: string, isWrong?: boolean) => void;
+/** Where the warnings about a module go. */
+export type OnWarning = (warning: string, flaw?: Flaw) => void;
 
 const NAME = "bft: reports about users' code";
 
@@ -62,4 +63,4 @@ export function abandon(failure: string): never {
   throw new RangeError(failure);
 }
 
-export const warnOrAbandon: OnWarning = (text, isWrong) => (isWrong ? abandon(text) : warn(text));
+export const warnOrAbandon: OnWarning = (text, flaw) => (flaw === undefined ? warn(text) : abandon(text));

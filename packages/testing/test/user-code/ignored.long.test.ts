@@ -58,7 +58,7 @@ describe("what bft would ignore in a module", () => {
     for (const code of ["lockd = 1", "Math.random()", "Math.seen = 1"]) {
       const refused: string[] = [];
       const file = fileWith(protocolWith(TABLE, `replicas(f) { if (f < 0) ${code}; return 3 * f + 1; }`));
-      new SimulatedModule(file, (text, isWrong) => isWrong && refused.push(text));
+      new SimulatedModule(file, (text, flaw) => flaw && refused.push(text));
       expect(refused.join(), code).to.match(/mine\.js:3:\d+: /);
     }
   });

@@ -50,7 +50,8 @@ export function inspected(bundle: Bundle, isService: boolean, builtIns: readonly
   const vars = new Map(files.map(({ path, script }) => [path, topLevelVars(script)]));
   const earlyUses = (code: Inspection) => probeEarlyUses(code, (file, name) => vars.get(file)?.includes(name) === true);
   const leniency = (code: Inspection) => findLeniency(code, builtIns);
-  const first = isService ? [] : [leniency, findUnrepeatable, probeLeniency];
+  const unrepeatable = (code: Inspection) => findUnrepeatable(code, builtIns);
+  const first = isService ? [] : [leniency, unrepeatable, probeLeniency];
   return withSteps(bundle, warn, [first, [earlyUses]]);
 }
 

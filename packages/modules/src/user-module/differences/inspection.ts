@@ -8,10 +8,13 @@ import { type Located, Script } from "./script.js";
 export type Probe = (...args: never[]) => unknown;
 
 /**
- * Shows a warning about a place. Null stands for the line of the user's files that is running.
- * The simulator refuses a module that `isWrong`.
+ * A flaw for which a module is refused. The simulator refuses both kinds, because it would not test what the file says.
+ * A new cluster refuses an "unrepeatable" module, whose recordings would not replay.
  */
-export type Warn = (place: string | null, what: string, isWrong?: boolean) => void;
+export type Flaw = "untestable" | "unrepeatable";
+
+/** Shows a warning about a place. Null stands for the line of the user's files that is running. */
+export type Warn = (place: string | null, what: string, flaw?: Flaw) => void;
 
 /** A built module under inspection. What only a run can show needs a probe, which must not change that run. */
 export class Inspection extends Script {

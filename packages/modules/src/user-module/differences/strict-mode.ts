@@ -39,8 +39,8 @@ function findUndeclared(code: Inspection, builtIns: readonly string[]): void {
   ]);
   for (const { node, parents, place } of names.filter((each) => code.sourceOf(each)?.isModule && useOf(each) === "writes")) {
     const isOwnName = parents.some((each) => each.type === "FunctionExpression" && each.id?.name === node.name);
-    if (!declared.has(node.name)) code.warn(place, `${node.name} is not declared; ${THROWS}`, true);
-    else if (CONSTANTS.includes(node.name) || isOwnName) code.warn(place, `${node.name} is a constant; ${THROWS}`, true);
+    if (!declared.has(node.name)) code.warn(place, `${node.name} is not declared; ${THROWS}`, "untestable");
+    else if (CONSTANTS.includes(node.name) || isOwnName) code.warn(place, `${node.name} is a constant; ${THROWS}`, "untestable");
   }
 }
 
@@ -56,7 +56,8 @@ function findFrozen(code: Inspection): void {
     .map(({ node }) => rootOf(node.id))
     .filter((name) => !isChanged(name));
   for (const each of lenient(code, code.all("MemberExpression")))
-    if (useOf(each) === "writes" && frozen.includes(code.textOf(each.node.object))) code.warn(each.place, NO_EFFECT, true);
+    if (useOf(each) === "writes" && frozen.includes(code.textOf(each.node.object)))
+      code.warn(each.place, NO_EFFECT, "untestable");
 }
 
 function findArguments(code: Inspection): void {
@@ -96,7 +97,7 @@ function probeWrite(code: Inspection, located: Located<MemberExpression>): void 
   const [parent] = parents;
   const deletion = parent?.type === "UnaryExpression" && parent.operator === "delete" ? parent : null;
   if ((deletion === null && useOf(located) !== "writes") || object.type === "Super" || OURS.includes(rootOf(node))) return;
-  const onIgnored = () => code.warn(place, NO_EFFECT, true);
+  const onIgnored = () => code.warn(place, NO_EFFECT, "untestable");
   const probe = code.add((owner: Fields, key: PropertyKey) => new Field(owner, key, onIgnored));
   const use = deletion === null ? ").value" : ").delete()";
   if (deletion !== null) code.text.update(deletion.start, node.start, " ");

@@ -1,4 +1,5 @@
 import type { AnyNode } from "acorn";
+import { isUnlistedMember, unlistedAmong, unlistedText } from "../globals.js";
 import { isInLibrary } from "../origin.js";
 import type { Inspection, Probe } from "./inspection.js";
 import { fieldOf, type Located, useOf } from "./script.js";
@@ -6,7 +7,7 @@ import { fieldOf, type Located, useOf } from "./script.js";
 // A replay gives a protocol or a lie the same inputs again. Random numbers and the time are not among these inputs.
 
 const RANDOM = /^(Math\.random|crypto\.(random\w+|getRandomValues|generate\w+))$/;
-const CLOCK = /^(Date(\.now)?|performance\.now|(process|os)\.uptime|process\.hrtime|Temporal\.Now)$/;
+const CLOCK = /^(Date(\.now)?|performance\.now|(process|os)\.uptime|process\.hrtime|Temporal\.Now|Intl\.DateTimeFormat)$/;
 /** Code that uses one of them has one of these words. */
 export const MENTIONS = /random|crypto|Date|perf_hooks|performance|uptime|hrtime|Temporal/;
 /** These lead to the same objects as the global variables do. */
@@ -21,10 +22,21 @@ function warningOf(name: string): string {
   return `${name} gives other values in each run, so seeds and replays might not repeat; ${instead}`;
 }
 
-/** Warns of the first use of each such function in the user's own files. */
-export function findUnrepeatable(code: Inspection): void {
-  const uses = unrepeatableUsesIn(code).filter((each) => code.sourceOf(each) !== undefined);
-  for (const use of uses) if (use === uses.find(({ name }) => name === use.name)) code.warn(use.place, warningOf(use.name), true);
+/**
+ * Reports the first use in the user's own files of each such function, and of each global that is not on the list.
+ * @param builtIns the names of the global variables that Node.js has by itself
+ */
+export function findUnrepeatable(code: Inspection, builtIns: readonly string[]): void {
+  const unlisted = unlistedAmong(builtIns);
+  const isTest = ({ parents: [parent] }: Use) => parent?.type === "UnaryExpression" && parent.operator === "typeof";
+  const reported = new Set<string>();
+  for (const use of builtInUsesIn(code).filter((each) => code.sourceOf(each) !== undefined)) {
+    const { name, place } = use;
+    const isUnlisted = !isTest(use) && (unlisted.has(name) || isUnlistedMember(name));
+    if (reported.has(name) || !(isUnlisted || isUnrepeatable(use))) continue;
+    reported.add(name);
+    code.warn(place, isUnrepeatable(use) ? warningOf(name) : unlistedText(name), "unrepeatable");
+  }
 }
 
 /** Most of a package never runs. So it warns only when it calls such a function, and names the user's line. */
@@ -47,6 +59,18 @@ function callOf(node: AnyNode, parent: AnyNode | undefined) {
 }
 
 export function unrepeatableUsesIn(code: Inspection): readonly Use[] {
+  return builtInUsesIn(code).filter(isUnrepeatable);
+}
+
+function isUnrepeatable({ name, node, parents }: Use): boolean {
+  if (name !== "Date") return RANDOM.test(name) || CLOCK.test(name);
+  // `new Date(0)` and `Date.UTC` don't read the clock, but `Date(0)` does.
+  const call = callOf(node, parents[0]);
+  return call !== null && (call.type === "CallExpression" || call.arguments.length === 0);
+}
+
+/** Each place that reads a global or one of its members. */
+function builtInUsesIn(code: Inspection): readonly Use[] {
   const declared = new Set(code.all("Identifier").flatMap((each) => (useOf(each) === "declares" ? each.node.name : [])));
   /** By file and variable: the built-in object that it holds, as after `const { random } = Math`. */
   const aliases = new Map<string, string>();
@@ -68,8 +92,6 @@ export function unrepeatableUsesIn(code: Inspection): readonly Use[] {
   }
   return code.all("Identifier", "MemberExpression").flatMap((each) => {
     const name = builtInName(each.node, each.file);
-    // `new Date(0)` and `Date.UTC` don't read the clock.
-    if (name === "Date" && callOf(each.node, each.parents[0])?.arguments.length !== 0) return [];
-    return (RANDOM.test(name) || CLOCK.test(name)) && useOf(each) === "reads" ? { ...each, name } : [];
+    return name !== "" && useOf(each) === "reads" ? { ...each, name } : [];
   });
 }

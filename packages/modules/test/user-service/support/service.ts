@@ -2,7 +2,8 @@ import { clientId, MerkleStore, OperationError, type OperationResult, StepBudget
 import { parse } from "acorn";
 import MagicString from "magic-string";
 import { instrument } from "../../../src/user-service/build.js";
-import { UserService } from "../../../src/user-service/user-service.js";
+import { wrappersFor } from "../../../src/user-service/built-in-loops.js";
+import { LISTED_ONLY, UserService } from "../../../src/user-service/user-service.js";
 
 /**
  * Creates a service from the statements of its module. The last statement returns the default export. The code is instrumented,
@@ -12,7 +13,7 @@ export function serviceOf(statements: string, onEngineError?: (message: string) 
   const source = `var $exports = (() => { "use strict"; return { default: (() => {\n${statements}\n})() }; })();`;
   const text = new MagicString(source);
   instrument(text, parse(source, { ecmaVersion: "latest", sourceType: "script", preserveParens: true }), "$m");
-  const code = `(function ($m) { "use strict"; ${text}\nreturn $exports; })`;
+  const code = `(function ($m) { "use strict"; ${text}\nreturn $exports; });\n${LISTED_ONLY}\n${wrappersFor("$m")}`;
   return new UserService({ code, defaultName: "test", ...(onEngineError && { onEngineError }) });
 }
 
