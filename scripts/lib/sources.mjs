@@ -29,7 +29,6 @@ export const program = {
     ...inPackages("src", "package.json", "tsconfig.json"),
   ],
   needs: ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.cjs", "node_modules/esbuild"],
-  // The build of an earlier release deletes all files in this folder that it doesn't know.
   stamp: "packages/cli/bundle/sources.json",
 };
 

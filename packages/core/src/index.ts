@@ -131,7 +131,7 @@ export * from "./runtime/trace/view-reasons.js";
 export * from "./state/service.js";
 export * from "./state/service-calls.js";
 export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from "./state/service-code.js";
-export { EXECUTION_VERSION, OPERATIONS_REVISION, SERVICES } from "./state/services/index.js";
+export { EXECUTION_VERSION, SERVICES } from "./state/services/index.js";
 export { keyBytes, keyText, valueBytes, valueText } from "./state/services/kv/bytes.js";
 export { EXPIRING_KEY_LENGTH_MAX } from "./state/services/kv/deadlines.js";
 export { type KeysPage, type Multi, type MultiResults, multiText, readMulti, SCANNED_MAX } from "./state/services/kv/kv.js";

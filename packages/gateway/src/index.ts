@@ -4,5 +4,5 @@ export { openapi } from "./http/openapi.js";
 export { httpServer } from "./http/server.js";
 export { listen } from "./listen.js";
 export { redisServer } from "./redis/server.js";
-export { areCurrent, healthOf, Requests } from "./requests.js";
+export { healthOf, Requests } from "./requests.js";
 export { clusterTime } from "./time.js";

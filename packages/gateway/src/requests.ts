@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
-import { OPERATIONS_REVISION, type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
+import { type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
 import {
   type ClusterClient,
   type ClusterConfig,
@@ -34,6 +34,7 @@ const RECENT_MS = 50;
 export const GAVE_UP_MS = 100;
 const SWEEP_BYTES = 100;
 const OVERLOADED = "overloaded: too many operations wait for the cluster, so try again later";
+export const NO_TIME = "too few replicas have said what time it is";
 
 export class NotAnsweredError extends Error {
   override readonly name = "NotAnsweredError";
@@ -83,8 +84,6 @@ interface RequestsOptions {
   readonly isKv: boolean;
   /** The cluster's time, or null while it is unknown. */
   readonly now: () => number | null;
-  /** False while a replica might not know the operations of `OPERATIONS_REVISION`. By default, all do. */
-  readonly areReplicasCurrent?: () => boolean;
 }
 
 /**
@@ -109,11 +108,10 @@ export class Requests {
   #untold: ReplacedError | null = null;
   /** The id of the latest replacement cluster that programs have been told about. */
   #cluster: string | null = null;
+  #isClosed = false;
   readonly #looking: NodeJS.Timeout;
   readonly #expiry: Expiry;
   readonly now: () => number | null;
-  /** Gets each operation that has succeeded, even if its program has stopped waiting. */
-  onExecuted: (operation: string, value: string | null) => void = () => undefined;
 
   constructor(client: Submitting, options: RequestsOptions) {
     this.#client = client;
@@ -127,8 +125,16 @@ export class Requests {
     this.#send();
   }
 
-  areReplicasCurrent(): boolean {
-    return this.#options.areReplicasCurrent?.() ?? true;
+  /** Waits for the cluster's time, which is unknown until enough replicas have told theirs. @throws NotAnsweredError */
+  async knownTime(timeoutMs: number): Promise<number> {
+    const end = performance.now() + timeoutMs;
+    for (;;) {
+      const now = this.now();
+      if (now !== null) return now;
+      if (this.#isClosed) throw new NotAnsweredError("closed", "the gateway ends", false);
+      if (performance.now() >= end) throw new NotAnsweredError("no-quorum", NO_TIME, false);
+      await sleep(LOOK_EVERY_MS);
+    }
   }
 
   get oldestMs(): number {
@@ -149,6 +155,7 @@ export class Requests {
   }
 
   close(): void {
+    this.#isClosed = true;
     clearInterval(this.#looking);
     this.#expiry.close();
     for (const each of this.#open) this.#fail(each, "closed", "the gateway ends");
@@ -220,7 +227,6 @@ export class Requests {
       this.#answeredAt = performance.now();
       this.seq = seq;
       sweep?.learn(results[0]);
-      for (const [i, { ok, value }] of results.entries()) if (ok) this.onExecuted(request.operations[i] ?? "", value);
       // The calls that were crowded out join the queue again.
       for (const unit of request.calls) unit.queuedAt = this.#answeredAt;
       for (const [unit, own] of this.#queue.answered(request, { results, load, view, ordered }, this.#answeredAt)) {
@@ -281,13 +287,4 @@ export function healthOf(client: Pick<FolderClient, "config" | "reachable">, req
   const needed = quorumOf(config);
   const waitingMs = Math.round(Math.max(requests.oldestMs, requests.silentMs));
   return { ok: reachable >= needed && waitingMs < SICK_MS, replicas: config.replicas.length, reachable, needed, waitingMs };
-}
-
-/**
- * A replica that doesn't know an operation refuses it, and its state would then differ from the others'.
- * @param revisions what each replica has said last, or 0
- * @param isStoppedHere true for a replica that isn't running, and that this release would start
- */
-export function areCurrent(revisions: readonly number[], isStoppedHere: (id: number) => boolean): boolean {
-  return revisions.every((revision, id) => revision >= OPERATIONS_REVISION || isStoppedHere(id));
 }

@@ -5,7 +5,7 @@ import { type ClusterClient, quorumsOf } from "@bft/replica";
 
 const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
-/** At its start, the gateway waits this long for the time and for each running replica. It then keeps asking. */
+/** At its start, the gateway waits this long for the time. It then keeps asking. */
 const PATIENCE_MS = 2000;
 /** Differences up to this size come from network delays, so the clock ignores them. */
 const EXACT_MS = 20;
@@ -13,20 +13,16 @@ const EXACT_MS = 20;
 /**
  * Returns a clock with the time on which the replicas agree.
  * The machine's own clock might be fast, and expire locks too early.
- * A replica's answer also tells which operations it knows, and WATCH is exact only once all have told that.
- * @param isStopped true for a replica whose answer is not worth waiting for
  */
-export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">, isStopped: (id: number) => boolean) {
+export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">) {
   /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
   let aheadMs = null as number | null;
   // Right after a sleep, the time is hours behind, and a new lock would end as soon as that is corrected.
   const isWaking = watchForSleep({ wallMs: wallNow, steadyMs: () => performance.now() });
-  const unheard = new Set(client.config.replicas.keys());
 
   async function ask(): Promise<void> {
     isWaking();
     const answers = await client.timesAhead(ANSWER_MS);
-    for (const id of unheard) if (answers[id] !== null) unheard.delete(id);
     const times = answers.filter((each) => each !== null);
     const stakes = client.config.stakes?.filter((_, id) => answers[id] !== null);
     const agreed = estimatedTime(times, quorumsOf(client.config), stakes);
@@ -35,7 +31,7 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
 
   const asking = setInterval(() => void ask(), ASK_EVERY_MS).unref();
   const end = performance.now() + PATIENCE_MS;
-  while ((aheadMs === null || ![...unheard].every(isStopped)) && performance.now() < end) {
+  while (aheadMs === null && performance.now() < end) {
     await ask();
     await sleep(EXACT_MS);
   }

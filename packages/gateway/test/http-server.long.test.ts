@@ -25,9 +25,15 @@ describe("the gateway's HTTP port", () => {
     for (const close of closing.splice(0)) close();
   });
 
-  async function start(service = "bank", token: string | null = null, timeoutMs = 10_000, connectionsMax = 256) {
+  async function start(
+    service = "bank",
+    token: string | null = null,
+    timeoutMs = 10_000,
+    connectionsMax = 256,
+    now: () => number | null = Date.now,
+  ) {
     const replica = new OneReplica(service);
-    const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: service === "kv", now: Date.now });
+    const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: service === "kv", now });
     const health = () => ({ ok: true, replicas: 4, reachable: 4, needed: 3, waitingMs: 0 });
     const description = openapi("1.0.0", service, "open", token !== null);
     const { server, finish, close } = httpServer({ token, requests, timeoutMs, health, openapi: description, connectionsMax });
@@ -137,6 +143,26 @@ describe("the gateway's HTTP port", () => {
     const forged = await execute([idempotencyOperation("a", "f"), "get"]);
     expect(forged.status).to.equal(400);
     expect((await execute(["add 1"])).status).to.equal(200);
+  });
+
+  it("waits for the cluster's time before it sends an idempotency key, so that later keys can't push the key out", async () => {
+    const times = [null, null];
+    const { execute, replica } = await start("counter", null, 10_000, 256, () =>
+      times.length > 0 ? (times.pop() ?? null) : 1_000,
+    );
+    const pay = async () => (await execute(["add 1"], { "idempotency-key": "payment" })).body["results"];
+    const first = await pay();
+    for (let i = 0; i < 10_100; i++)
+      await replica.submit([idempotencyOperation(`k${i}`, "f", i % 2 === 0 ? 1_000 : null), "get"]);
+    for (let i = 0; i < 5_000; i++) await replica.submit([idempotencyOperation(`old${i}`, "f"), "get"]);
+    expect([first, await pay()]).to.deep.equal(new Array(2).fill([{ ok: true, value: "1", error: null }]));
+  });
+
+  it("executes nothing for an idempotency key while the cluster's time stays unknown", async () => {
+    const { execute, replica } = await start("counter", null, 100, 256, () => null);
+    const { status, body } = await execute(["add 1"], { "idempotency-key": "payment" });
+    expect([status, body.error?.code, body.error?.mayHaveExecuted]).to.deep.equal([503, "no-quorum", false]);
+    expect(replica.requests).to.deep.equal([]);
   });
 
   it("executes pipelined requests in order", async () => {

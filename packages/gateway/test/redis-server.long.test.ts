@@ -8,7 +8,6 @@ import { expect } from "chai";
 import * as fc from "fast-check";
 import { matcher } from "../src/redis/glob.js";
 import { CommandParser, ProtocolError } from "../src/redis/parser.js";
-import { type Gateway, Session } from "../src/redis/session.js";
 import { GAVE_UP_MS } from "../src/requests.js";
 import { encoded, lastWords, OneReplica, readReplies, replies, startRedis, transcript } from "./support.js";
 
@@ -179,36 +178,11 @@ describe("the gateway's Redis port", () => {
     expect((await replies({ port }, ["multi", ...reads])).at(-1)).to.match(/^-ERR the transaction is too large/);
   });
 
-  it("rejects a `WATCH` command if the watched values would exceed the size limit of older replicas", async () => {
-    const port = await start({ areReplicasCurrent: () => false });
+  it("watches keys whose values together exceed the size of a request", async () => {
+    const port = await start();
     const value = "v".repeat(40_000);
-    const found = await replies({ port }, [
-      `set x ${value}`,
-      `set y ${value}`,
-      "watch x",
-      "watch x",
-      "watch y",
-      "unwatch",
-      "watch y",
-    ]);
-    expect(found.map((reply) => reply.slice(0, 4))).to.deep.equal(["+OK\r", "+OK\r", "+OK\r", "+OK\r", "-ERR", "+OK\r", "+OK\r"]);
-  });
-
-  it("forgets a program that disconnects before `WATCH` is answered", async () => {
-    const gateway = {
-      token: null,
-      commands: {},
-      requests: { areReplicasCurrent: () => false },
-      watching: new Set(),
-    } as unknown as Gateway;
-    const session = new Session(1, gateway, () => ({}));
-    const step = session.step([Buffer.from("watch"), Buffer.from("x")]);
-    if (step.kind !== "pages") throw new Error("the cluster must be asked");
-    await step.run(async () => {
-      session.forget();
-      return "[null]";
-    });
-    expect(gateway.watching.size).to.equal(0);
+    const found = await replies({ port }, [`set x ${value}`, `set y ${value}`, "watch x y", "multi", "ping", "exec"]);
+    expect(found.slice(2)).to.deep.equal(["+OK\r\n", "+OK\r\n", "+QUEUED\r\n", "*1\r\n+PONG\r\n"]);
   });
 
   it("matches a key quickly even if the pattern has thousands of characters in brackets", () => {

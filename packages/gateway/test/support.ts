@@ -49,11 +49,10 @@ export async function startRedis(
   options: Partial<RedisOptions> & {
     readonly replica?: OneReplica;
     readonly now?: () => number | null;
-    readonly areReplicasCurrent?: () => boolean;
   } = {},
 ): Promise<{ readonly port: number; readonly requests: Requests; readonly close: () => void }> {
-  const { replica = new OneReplica(), timeoutMs = 10_000, now = Date.now, areReplicasCurrent = () => true } = options;
-  const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: true, now, areReplicasCurrent });
+  const { replica = new OneReplica(), timeoutMs = 10_000, now = Date.now } = options;
+  const requests = new Requests(replica, { limits: LIMITS, viewTimeoutMs: 1_500, isKv: true, now });
   const { server, close } = redisServer({ token: null, requests, timeoutMs, ...options });
   const port = await portOf(server);
   return {

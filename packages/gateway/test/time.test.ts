@@ -15,7 +15,7 @@ const saying = (...times: Times) =>
 describe("the time of a gateway", () => {
   const started: { close(): void }[] = [];
   const timeOf = async (...times: Times) => {
-    const time = await clusterTime(saying(...times), (id) => times[id] === null);
+    const time = await clusterTime(saying(...times));
     started.push(time);
     return time.now;
   };
@@ -40,15 +40,15 @@ describe("the time of a gateway", () => {
     expect(await replies(wrong, ["set lock b nx px 600000"]), "the clocks matter").to.deep.equal(["+OK\r\n"]);
   });
 
-  it("is ready only once each running replica has answered, because WATCH depends on what they know", async () => {
+  it("is ready once enough replicas have told theirs, without waiting for the others", async () => {
     const rounds: Times[] = [
-      [1, 1, null, null],
+      [1, null, null, null],
       [1, 1, 1, null],
       [1, 1, 1, 1],
     ];
     const client = { config: saying().config, timesAhead: async () => rounds.shift() ?? [1, 1, 1, 1] };
-    started.push(await clusterTime(client, () => false));
-    expect(rounds).to.deep.equal([]);
+    started.push(await clusterTime(client));
+    expect(rounds).to.deep.equal([[1, 1, 1, 1]]);
   });
 
   it("is unknown if the cluster does not answer, and no lock can begin or end then", async () => {

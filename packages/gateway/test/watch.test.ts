@@ -1,6 +1,5 @@
 import { connect, type Socket } from "node:net";
 import { expect } from "chai";
-import { areCurrent } from "../src/requests.js";
 import { encoded, OneReplica, readReplies, startRedis } from "./support.js";
 
 const [ABORTED, EXECUTED] = ["*-1\r\n", "*1\r\n+PONG\r\n"];
@@ -22,7 +21,7 @@ describe("WATCH with two gateways", () => {
         return (await readReplies(socket, commands.length)).at(-1);
       };
     }
-    return { replica, one: await program(), other: await program() };
+    return { one: await program(), other: await program() };
   }
 
   const CASES = {
@@ -47,13 +46,5 @@ describe("WATCH with two gateways", () => {
     expect(await other("dbsize")).to.equal(":0\r\n");
     now += 3_600_000;
     expect(await one("multi", "ping", "exec")).to.equal(ABORTED);
-  });
-
-  it("compares values, and sends no new operation, while a replica is older", async () => {
-    const { replica, one, other } = await programs({ areReplicasCurrent: () => areCurrent([1, 1, 0, 1], (id) => id === 3) });
-    await one("watch x");
-    await other("set x B");
-    expect(await one("multi", "ping", "exec")).to.equal(ABORTED);
-    expect(replica.requests.flat().join()).not.to.contain("watch-keys");
   });
 });

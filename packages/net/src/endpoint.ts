@@ -72,11 +72,6 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
     return Promise.all([...this.links.values()].map((link) => link.timeAhead(withinMs)));
   }
 
-  /** What each replica has said at its latest answer to `timesAhead`. */
-  get revisions(): readonly number[] {
-    return [...this.links.values()].map(({ revision }) => revision);
-  }
-
   protected get isClosed(): boolean {
     return this.#closing !== null;
   }

@@ -1,5 +1,4 @@
 import type { Socket } from "node:net";
-import { OPERATIONS_REVISION } from "@bft/core";
 import { replyTurns, requestTurnsOf } from "./client-turns.js";
 import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
@@ -50,8 +49,11 @@ const PONG_WITH_TIME_BYTES = 9;
  * Earlier releases ignore a pong of this length.
  */
 const PONG_WITH_LEAD_BYTES = 7;
-/** Earlier releases ignore a pong of this length. */
-const PONG_WITH_REVISION_BYTES = 2;
+/**
+ * Precedes the first pong. Without it, a gateway of release 0.14.0 would weaken WATCH and idempotency keys, and that
+ * release would refuse to upgrade a service. This release ignores it.
+ */
+const PONG_WITH_REVISION = Uint8Array.of(PONG, 1);
 
 const WRITE_BYTES_MAX = 256 << 10;
 
@@ -72,8 +74,6 @@ export class FramedSocket {
   /** How far the peer's wall clock was ahead of the time that it told last. */
   clockLeadMs = 0;
   #nextLeadMs = 0;
-  /** The `OPERATIONS_REVISION` that the peer has told, or 0. */
-  revision = 0;
   #hasToldRevision = false;
   #onTime: (timeMs: number) => void = () => undefined;
 
@@ -351,8 +351,6 @@ export class FramedSocket {
       if (!this.#hasToldRevision) this.#tellRevision();
       this.#tellLead(Math.round(timeOfDay.clockLeadMs()));
       this.writeNow(pong);
-    } else if (body.length === PONG_WITH_REVISION_BYTES) {
-      this.revision = body[1] ?? 0;
     } else if (body.length === PONG_WITH_LEAD_BYTES) {
       this.#nextLeadMs = Buffer.from(body).readIntBE(1, 6);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
@@ -364,7 +362,7 @@ export class FramedSocket {
 
   #tellRevision(): void {
     this.#hasToldRevision = true;
-    this.writeNow(Buffer.of(PONG, OPERATIONS_REVISION));
+    this.writeNow(PONG_WITH_REVISION);
   }
 
   #tellLead(leadMs: number): void {

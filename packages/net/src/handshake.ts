@@ -17,9 +17,7 @@ const HELLO_FORMAT = 3;
  * Both sides use the highest common version for their messages.
  * If you change a message, increase `highest`, and send the old form over connections with a lower version.
  */
-const WIRE_VERSIONS = { lowest: 5, highest: 6 } as const;
-/** From this version on, the challenge ends with the acceptor's `rules`. */
-const VERSION_WITH_RULES = 6;
+const WIRE_VERSIONS = { lowest: 6, highest: 6 } as const;
 
 const CLUSTER_AT = 4;
 const ROLE_AT = CLUSTER_AT + CLUSTER_ID_BYTES;
@@ -133,8 +131,7 @@ export function* dialling(self: Self, to: ReplicaId, channel: Channel): Handshak
   const challenge = new Uint8Array(yield);
   if (challenge[0] === KIND.refusal) return toldBy(challenge);
   const version = challenge[1] ?? 0;
-  const challengeBytes = version >= VERSION_WITH_RULES ? RULES_AT + 1 : RULES_AT;
-  if (challenge[0] !== KIND.challenge || challenge.length !== challengeBytes) return "handshake-malformed";
+  if (challenge[0] !== KIND.challenge || challenge.length !== RULES_AT + 1) return "handshake-malformed";
   if (version < WIRE_VERSIONS.lowest || version > WIRE_VERSIONS.highest) return "handshake-version";
   const said = Buffer.concat([hello, challenge, channel.binding()]);
   const proof = keyring.sign("bft handshake", Buffer.concat([BY_DIALLER, said]));
@@ -179,8 +176,8 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
   const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
   // A replica of an ended cluster only comes to learn of the successor, whose rules can differ.
-  const rules = version < VERSION_WITH_RULES ? [] : [keyring === self.keyring ? self.rules : 0];
-  const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce, Uint8Array.from(rules)]);
+  const rules = keyring === self.keyring ? self.rules : 0;
+  const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce, Uint8Array.of(rules)]);
   channel.writeNow(challenge);
 
   const proof = yield;

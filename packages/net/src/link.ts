@@ -66,15 +66,9 @@ export class Link {
     this.#connection = connect(this.#context, this.#peer, this.#queue, this.#onUp, this.#onClosed);
   }
 
-  /** The replica's `OPERATIONS_REVISION` at its latest answer to `timeAhead`. It outlasts the connection. */
-  revision = 0;
-
   async timeAhead(withinMs: number): Promise<TimeAhead> {
     if (this.#upSince === null || this.#connection === null) return null;
-    const connection = this.#connection;
-    const aheadMs = await connection.timeAhead(withinMs);
-    if (aheadMs !== null) this.revision = connection.revision;
-    return aheadMs;
+    return this.#connection.timeAhead(withinMs);
   }
 
   /** How far the replica's wall clock was ahead of its time at the last `timeAhead`. */

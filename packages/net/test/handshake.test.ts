@@ -67,7 +67,7 @@ describe("handshake: the acceptor", () => {
     ],
     ["handshake-version", "a release that has another handshake", sendHello({ format: 2 })],
     ["handshake-version", "a release that no longer speaks our version", sendHello({ versions: [7, 9] })],
-    ["handshake-version", "a release that is too old", sendHello({ versions: [3, 4] })],
+    ["handshake-version", "release 0.13.0, which lacks operations that clients send", sendHello({ versions: [3, 5] })],
     ["handshake-cluster", "a dialler from another cluster", sendHello({ clusterId: new Uint8Array(16).fill(2) })],
     ["handshake-unknown-sender", "an unlisted client", sendHello({ id: 2 })],
     ["handshake-unknown-sender", "an unlisted replica", sendHello({ role: 0, id: 7 })],
@@ -241,7 +241,7 @@ describe("handshake: the dialler", () => {
     const peers: RawPeer[] = [];
     const made = await dialler(async (peer) => {
       await peer.take();
-      peer.send(Buffer.concat([Uint8Array.of(2, 5), new Uint8Array(32)]));
+      peer.send(Buffer.concat([Uint8Array.of(2, 6), new Uint8Array(33)]));
       await peer.take();
       peers.push(peer);
     });

@@ -29,7 +29,7 @@ describe("host: incoming messages", () => {
       dropped: {},
     });
     // In each direction: two handshake frames, an envelope of 80 bytes, and a header of 4 bytes for each of the three frames.
-    expect({ bytesIn, bytesOut }).to.deep.equal({ bytesIn: 73 + 65 + 80 + 12, bytesOut: 34 + 73 + 80 + 12 });
+    expect({ bytesIn, bytesOut }).to.deep.equal({ bytesIn: 73 + 65 + 80 + 12, bytesOut: 35 + 73 + 80 + 12 });
   });
 
   it("accepts messages that a replica relays for clients and other replicas", async () => {

@@ -3,8 +3,8 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { manualPage } from "@bft/basics/manual";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { areCurrent, clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
-import { addressText, ClusterClient, FolderClient, isSpread, replicaProcess, serviceInUse } from "@bft/replica";
+import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
+import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";
 import { requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
@@ -56,15 +56,12 @@ export default folderCommand({
       const why = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
       throw misuse(`${why}; use --http instead of --redis`);
     }
-    const isStoppedHere = (id: number) =>
-      flags.client === undefined && !isSpread(client.config) && replicaProcess(flags.dir, id) === null;
-    const time = await clusterTime(client, isStoppedHere);
+    const time = await clusterTime(client);
     const requests = new Requests(client, {
       limits: config.limits,
       viewTimeoutMs: config.timeouts.viewChangeMs,
       isKv,
       now: time.now,
-      areReplicasCurrent: () => areCurrent(client.revisions, isStoppedHere),
     });
     const timeoutMs = flags.timeout ?? TIMEOUT_MS;
     const health = () => healthOf(client, requests);

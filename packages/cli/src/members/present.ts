@@ -2,7 +2,6 @@ import { setTimeout } from "node:timers/promises";
 import { idsOf, replicasThat } from "@bft/basics/format";
 import { type Cluster, newMembers } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
-import { refuseEarlierRelease } from "@bft/cluster/look/release";
 import { currentPrimary } from "@bft/cluster/model/model";
 import { without } from "@bft/core";
 import type { ClusterConfig } from "@bft/replica";
@@ -14,14 +13,10 @@ const LOOKS_MAX = 12;
 
 export type Notes = Pick<Output, "note">;
 
-/** The `leaving` replicas can be of any release, or a liar could prevent its own replacement. */
+/** Doesn't wait for the `leaving` replicas, which might never answer. */
 export async function presentIn(cluster: Cluster, leaving: readonly number[] = []) {
   for (let looks = 1; ; looks++) {
     const { replicas } = await lookAt(cluster, BRIEFLY_MS);
-    refuseEarlierRelease(
-      cluster.dir,
-      replicas.filter(({ id }) => !leaving.includes(id)),
-    );
     const up = idsOf(replicas.filter(({ status }) => status !== null));
     // Replicas are silent for a moment after a change of the members.
     const running = idsOf(replicas.filter(({ process }) => process === "running" || process === "starting"));

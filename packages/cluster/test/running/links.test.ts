@@ -1,6 +1,5 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { refuseEarlierRelease } from "../../src/look/release.js";
 import { directionsOf, planPartition } from "../../src/running/links.js";
 
 /** The part of a cluster's configuration that a plan needs. */
@@ -9,19 +8,6 @@ const config = { replicas: [0, 1, 2, 3].map((id) => ({ id })) } as unknown as Cl
 function cuts(groups: readonly string[], oneWay = false): string[] {
   return planPartition(groups, oneWay, config).cuts.map(({ from, to }) => `${from}>${to}`);
 }
-
-describe("an order to replicas", () => {
-  it("is refused if one of them is too old, with the step that helps", () => {
-    const replicas = [
-      { id: 0, status: { filtersKindLists: true } },
-      { id: 2, status: null },
-    ];
-    refuseEarlierRelease("lab", replicas);
-    expect(() => refuseEarlierRelease("lab", [...replicas, { id: 1, status: {} }])).to.throw(
-      "replica 1 runs a release of bft before 0.13.0; first: bft down --dir lab, and bft up --dir lab",
-    );
-  });
-});
 
 describe("the planner for partitions and link faults", () => {
   it("cuts the links between groups in both directions", () => {

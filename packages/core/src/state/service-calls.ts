@@ -110,7 +110,7 @@ export const IDEMPOTENCY_KEY = /^[!-~]{1,128}$/;
 
 /**
  * `fingerprint` identifies the request's other operations. Replicas refuse a known key with another fingerprint.
- * @param now milliseconds since 1970; replicas before `OPERATIONS_REVISION` 1 refuse a key with a time
+ * @param now milliseconds since 1970; stored logs also hold keys without a time
  */
 export function idempotencyOperation(key: string, fingerprint: string, now: number | null = null): string {
   return `${MARK}${key} ${fingerprint}${now === null ? "" : ` @${now}`}`;

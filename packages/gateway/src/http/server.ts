@@ -45,6 +45,8 @@ interface HttpOptions {
   readonly connectionsMax?: number;
 }
 
+type Idempotency = Readonly<{ key: string; fingerprint: string }>;
+
 /** HEAD works wherever GET does (RFC 9110, §9.1), and OPTIONS everywhere. */
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
 const ALLOWED = { GET: "GET, HEAD, OPTIONS", POST: "POST, OPTIONS", "*": "GET, HEAD, POST, OPTIONS" };
@@ -138,8 +140,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
     if (typeof key !== "string" || !IDEMPOTENCY_KEY.test(key))
       throw new Refusal(400, "bad-idempotency-key", "an idempotency key has 1 to 128 visible ASCII characters");
     const fingerprint = createHash("sha256").update(JSON.stringify(operations)).digest("base64url");
-    const now = requests.areReplicasCurrent() ? requests.now() : null;
-    const { results, seq } = await ask(request.socket, [idempotencyOperation(key, fingerprint, now), ...operations]);
+    const { results, seq } = await ask(request.socket, operations, { key, fingerprint });
     const [first, ...others] = results;
     if (first?.ok === true) return resultsOf({ results: others, seq });
     const why = first?.value ?? "the idempotency key was refused";
@@ -152,8 +153,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
    * A program that hangs up while the cluster is stuck might retry.
    * So drop its unsent operations, or they could execute twice.
    */
-  async function ask(socket: Socket, operations: readonly string[]): Promise<Answer> {
-    if (abandoned.has(socket)) throw new NotAnsweredError("closed", "the program has closed its connection", false);
+  async function ask(socket: Socket, operations: readonly string[], once?: Idempotency): Promise<Answer> {
     const since = performance.now();
     const from = {};
     const onHangUp = () => {
@@ -163,7 +163,11 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
     };
     socket.on("end", onHangUp).on("close", onHangUp);
     try {
-      return await requests.execute(operations, { timeoutMs, from });
+      // Only a key with a time is remembered for 10 minutes, however many other keys follow.
+      const first =
+        once === undefined ? [] : [idempotencyOperation(once.key, once.fingerprint, await requests.knownTime(timeoutMs))];
+      if (abandoned.has(socket)) throw new NotAnsweredError("closed", "the program has closed its connection", false);
+      return await requests.execute([...first, ...operations], { timeoutMs, from });
     } finally {
       socket.off("end", onHangUp).off("close", onHangUp);
     }

@@ -132,10 +132,8 @@ export class Connection implements Peer {
       this.#isWorking = false;
       this.#workedAt = performance.now();
       this.#commandBytes = 0;
-      if (socket.destroyed) {
-        this.session.gateway.connections.delete(this);
-        this.session.forget();
-      } else socket.resume();
+      if (socket.destroyed) this.session.gateway.connections.delete(this);
+      else socket.resume();
     }
   }
 

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { NO_TIME } from "../requests.js";
 import { SurplusConnections } from "../surplus.js";
 import { Connection } from "./connection.js";
 import { connectionCommands } from "./connection-commands.js";
@@ -7,7 +8,7 @@ import { dataCommands } from "./data-commands.js";
 import { Pause } from "./pause.js";
 import { ReplyError } from "./reply.js";
 import { scriptCommands } from "./scripts.js";
-import { type Gateway, noteWrites, Session } from "./session.js";
+import { type Gateway, Session } from "./session.js";
 import { Statistics } from "./statistics.js";
 
 export interface RedisOptions extends Pick<Gateway, "token" | "requests" | "timeoutMs" | "readTimeoutMs"> {
@@ -22,13 +23,12 @@ export function redisServer({ connectionsMax = 512, patienceMs = 30_000, ...give
   const connections = new Set<Connection>();
   const now = () => {
     const time = given.requests.now();
-    if (time === null) throw new ReplyError("UNAVAILABLE too few replicas have said what time it is; nothing was changed");
+    if (time === null) throw new ReplyError(`UNAVAILABLE ${NO_TIME}; nothing was changed`);
     return time;
   };
   const commands = { ...dataCommands(now), ...scriptCommands(now) };
   const pause = new Pause();
-  const gateway: Gateway = { ...given, commands, connections, watching: new Set(), statistics: new Statistics(), pause };
-  given.requests.onExecuted = (operation, value) => noteWrites(gateway.watching, operation, value);
+  const gateway: Gateway = { ...given, commands, connections, statistics: new Statistics(), pause };
   let lastId = 0;
   const surplus = new SurplusConnections(() => "-ERR max number of clients reached\r\n", "at-once");
   const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };

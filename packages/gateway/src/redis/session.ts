@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { type MultiResults, markOf, multiText, readMulti, sum } from "@bft/core";
+import { markOf, sum } from "@bft/core";
 import type { Call, Requests } from "../requests.js";
 import {
   type Ask,
@@ -31,8 +31,8 @@ const QUEUED_BYTES_MAX = 65_536;
 /** After this time, a watched key counts as written. So the marks of vanished programs don't pile up. */
 const WATCH_MS = 3_600_000;
 
-/** An entry of the store, and the value that it must still have at EXEC. */
-type Condition = readonly [entry: string, value: string | null];
+/** The mark of a key in the store, and the stamp that the mark must still have at EXEC. */
+type Condition = readonly [mark: string, stamp: string];
 
 interface Transaction {
   /** The arguments of the commands are checked only at EXEC. */
@@ -48,7 +48,6 @@ export interface Gateway extends Pick<Call, "timeoutMs" | "readTimeoutMs"> {
   readonly requests: Requests;
   readonly commands: Commands;
   readonly connections: Set<Peer>;
-  readonly watching: Set<Session>;
   statistics: Statistics;
   readonly pause: Pause;
 }
@@ -86,8 +85,6 @@ export class Session {
   transaction: Transaction | null = null;
   readonly commands: Commands;
   readonly #watched = new Map<string, Condition>();
-  /** True if a watched key was written, even with the same value. */
-  #isTouched = false;
 
   constructor(id: number, gateway: Gateway, ownCommands: (session: Session) => Commands) {
     this.id = id;
@@ -107,7 +104,7 @@ export class Session {
         this.#discard();
       }),
       watch: command(-2, (args) => this.#watch(args.map(keyOf))),
-      unwatch: acting(1, () => this.forget()),
+      unwatch: acting(1, () => this.#watched.clear()),
       reset: answering(1, () => {
         this.#discard();
         this.protocol = 2;
@@ -186,16 +183,6 @@ export class Session {
     return true;
   }
 
-  forget(): void {
-    this.gateway.watching.delete(this);
-    this.#watched.clear();
-    this.#isTouched = false;
-  }
-
-  noteWrite(key: string): void {
-    this.#isTouched ||= this.#watched.has(key);
-  }
-
   #refuse(message: string): ReplyError {
     if (this.transaction !== null) this.transaction.isWrong = true;
     return new ReplyError(message);
@@ -203,7 +190,7 @@ export class Session {
 
   #discard(): void {
     this.transaction = null;
-    this.forget();
+    this.#watched.clear();
   }
 
   #watch(keys: readonly string[]): Step {
@@ -211,16 +198,9 @@ export class Session {
     if (this.#watched.size + keys.length > WATCHED_MAX)
       throw new ReplyError(`ERR ${WATCHED_MAX} keys are the most that can be watched`);
     return paging(async (ask) => {
-      // Join `watching` before the read, so that `forget` finds and removes the session if the connection closes during
-      // the read.
-      this.gateway.watching.add(this);
-      const conditions = await (this.gateway.requests.areReplicasCurrent() ? this.#stampsOf(keys, ask) : valuesOf(keys, ask));
+      const conditions = await this.#stampsOf(keys, ask);
       // If a key was already watched, the condition from the earlier WATCH wins.
-      const watched = new Map([...keys.map((key, i) => [key, conditions[i] as Condition] as const), ...this.#watched]);
-      const length = sum(watched.values(), ([, value]) => value?.length ?? 0);
-      if (length > QUEUED_BYTES_MAX)
-        throw new ReplyError("ERR the watched values are too large: all of them together can have at most 64 KiB");
-      for (const [key, condition] of watched) this.#watched.set(key, condition);
+      for (const [i, key] of keys.entries()) if (!this.#watched.has(key)) this.#watched.set(key, conditions[i] as Condition);
       return OK;
     });
   }
@@ -242,10 +222,8 @@ export class Session {
     // That matters, as one of them might write a watched key.
     return paging(async (ask) => {
       const expected = Object.fromEntries(this.#watched.values());
-      const isTouched = this.#isTouched;
       this.#discard();
       const step = this.#stepOf(transaction, expected);
-      if (isTouched) return { nothing: true };
       return step.kind === "operation" ? step.reply(await ask(step.operation, step.deadline)) : step.reply;
     });
   }
@@ -263,30 +241,4 @@ export class Session {
     const isFree = Object.keys(expected).length === 0 && steps.every(({ kind }) => kind !== "operation");
     return isFree ? replying(repliesOf(steps, [])) : combined(steps, expected);
   }
-}
-
-/** Replicas of 0.13.0 can't mark keys. They only compare values. */
-async function valuesOf(keys: readonly string[], ask: Ask): Promise<readonly Condition[]> {
-  const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
-  return keys.map((key, i) => [key, values[i] ?? null]);
-}
-
-/** The kv operations that write a single key. */
-const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
-
-/**
- * A write must abort a watcher's EXEC even if the value stays the same.
- * A cluster that only compares values can't tell, so note writes here.
- */
-export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
-  // An operation that returns null has written nothing.
-  if (sessions.size === 0 || value === null) return;
-  const multi = readMulti(operation);
-  if (multi !== null) {
-    const results = JSON.parse(value) as MultiResults;
-    for (const [i, result] of results.entries()) if (typeof result === "string") noteWrites(sessions, multi.do[i] ?? "", result);
-    return;
-  }
-  const [word = "", key = ""] = operation.split(" ", 2);
-  if (WRITING.has(word)) for (const session of sessions) session.noteWrite(key);
 }

@@ -20,7 +20,7 @@ import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild"
 import MagicString from "magic-string";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
 import { mightUse, refusalOf } from "../user-module/ignored.js";
-import { isInLibrary, type Mappings, Places, splitOrigin, withOrigin } from "../user-module/origin.js";
+import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
 import { noFileText } from "../user-module/package-type.js";
 import { loopCounters, wrappersFor } from "./built-in-loops.js";
 import { type Finding, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
@@ -65,11 +65,6 @@ export async function build(path: string): Promise<BuiltService> {
     if (error instanceof ModuleError && engineError !== null) throw bad(`${shown} cannot be loaded: ${engineError}`);
     throw error instanceof ModuleError ? bad(withPlace(`${shown} ${error.message}`, error.place)) : error;
   }
-}
-
-/** Whether a replica of release 0.13.0 could get other results from this built code, because it cuts long scans. */
-export function mightScan(code: string): boolean {
-  return /\bscan\b/.test(splitOrigin(code).code.replace(WHOLE_SCANS, ""));
 }
 
 const KNOWN_FIELDS = { exports: ["examples", "migrate"], own: ["examples", "migrate", "execute", "name", "usage"] };

@@ -105,7 +105,7 @@ export function helloFields(keyring: Keyring, acceptor: number): HelloFields {
   const { clusterId, self } = keyring;
   return {
     format: 3,
-    versions: [5, 5],
+    versions: [6, 6],
     clusterId,
     role: ["replica", "client", "operator"].indexOf(self.role),
     id: self.id,
@@ -163,7 +163,7 @@ export async function acceptRaw(
   welcomed: (sentHello: Uint8Array, challenge: Uint8Array) => Uint8Array,
 ): Promise<void> {
   const sent = await peer.take();
-  const challenge = Buffer.concat([Uint8Array.of(2, 5), new Uint8Array(32).fill(4)]);
+  const challenge = Buffer.concat([Uint8Array.of(2, 6), new Uint8Array(32).fill(4), Uint8Array.of(0)]);
   peer.send(challenge);
   await peer.take();
   peer.send(welcomed(sent, challenge));

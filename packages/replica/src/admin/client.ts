@@ -138,7 +138,7 @@ async function connectOverNetwork(dir: string, id: number, wantedMs: number): Pr
   for (const { config, proof } of earlierClustersOf(dir, present, id)) {
     const admin = await dial(config);
     if (typeof admin === "string") continue;
-    // Earlier releases don't know this request.
+    // Whether or not the replica answers, the caller must learn that it isn't in the present cluster yet.
     await admin.ask("succeed", { proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
     admin.close();
     break;

@@ -109,7 +109,7 @@ const status = v.object({
   lied: v.exactOptional(v.object({ afterSeq: number, clusterId: word })),
   /** True while the replica asks the others whether it has voted before (core/src/runtime/start-up/first-start.ts). */
   asks: v.optional(v.boolean(), false),
-  /** Marks a replica that understands all of today's orders (cluster/src/look/release.ts). */
+  /** Always true. Commands of release 0.14.0 give no orders to a replica without it. This release ignores it. */
   filtersKindLists: v.exactOptional(v.boolean()),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */

@@ -315,11 +315,6 @@ export class ClusterClient {
     return this.#driver.timesAhead(withinMs);
   }
 
-  /** The `OPERATIONS_REVISION` of each replica at its latest answer to `timesAhead`, or 0. */
-  get revisions(): readonly number[] {
-    return this.#driver.revisions;
-  }
-
   get window(): number {
     return this.config.limits.clientWindow;
   }

@@ -92,10 +92,6 @@ export class FolderClient {
     return this.#client.timesAhead(withinMs);
   }
 
-  get revisions(): readonly number[] {
-    return this.#client.revisions;
-  }
-
   check(operations: readonly string[]): void {
     this.#client.check(operations);
   }

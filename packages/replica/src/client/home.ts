@@ -151,9 +151,7 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
   const protocol = isCustomModule(config.protocol) ? readCode(dir, paths.protocol).toString() : null;
   const key = jsonIn(readFileSync(paths.clientKey(id), "utf8"));
   const { usage } = serviceInUse(dir, config);
-  // Only replicas need to know the rules, and programs with an earlier release of bft would refuse the setting.
-  const cluster = { ...config, rules: undefined };
-  const file: v.InferInput<typeof clientFileSchema> = { version: 1, name, id, cluster, key, usage, protocol };
+  const file: v.InferInput<typeof clientFileSchema> = { version: 1, name, id, cluster: config, key, usage, protocol };
   return { id, text: `${JSON.stringify(file, null, 2)}\n` };
 }
 

@@ -35,8 +35,7 @@ export async function changeServiceCode(dir: string, built: BuiltService, migrat
   // An earlier attempt might have succeeded although its answer was lost. The data must not be migrated twice.
   const running = buildsLike(dir, built.code).find((code) => codeDigest(code) === inUse);
   const isDone = running !== undefined;
-  const { migrationOf, mightScan } = await import("@bft/modules/service-builder");
-  if (!isDone && mightScan(built.code)) await refuseEarlierReplicas(client);
+  const { migrationOf } = await import("@bft/modules/service-builder");
   const noted = notedCode(dir);
   // The first code counts too: the data began in the form that it needs.
   const done = truthy([...noted.migrations, noted.code !== null && migrationOf(asBuilt(noted.code))]);
@@ -52,17 +51,6 @@ export async function changeServiceCode(dir: string, built: BuiltService, migrat
   noteServiceInUse(dir, { ...built, code }, done);
   const upgrades = Number(latest) - Number(refusals);
   return { version: isDone ? upgrades : upgrades + 1, seq: last.seq, isNew: !isDone, isSkipped };
-}
-
-const REVISION_WITHIN_MS = 1_000;
-
-async function refuseEarlierReplicas(client: ClusterClient): Promise<void> {
-  const answers = await client.timesAhead(REVISION_WITHIN_MS);
-  if (answers.some((answer, id) => answer !== null && client.revisions[id] === 0))
-    throw new ClusterError(
-      "refused",
-      "a replica runs an earlier release, in which store.scan() can give other results; restart all replicas with this release first",
-    );
 }
 
 function resultOf({ results: [result] }: SubmitOutcome): string | null {

@@ -86,10 +86,8 @@ function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
   }
 }
 
-export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: ClusterConfig): void {
-  // Earlier releases refuse settings that they don't know, so omit `start` and `earlier` until the members change.
-  const all = start === null ? config : { ...config, start, earlier };
-  writeWithCopy(paths, paths.config, `${JSON.stringify(all, null, 2)}\n`);
+export function writeConfig(paths: ClusterPaths, config: ClusterConfig): void {
+  writeWithCopy(paths, paths.config, `${JSON.stringify(config, null, 2)}\n`);
 }
 
 /** After a crash or a power failure, the file and its copy are each either new or unchanged. */

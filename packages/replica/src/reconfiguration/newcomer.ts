@@ -53,7 +53,7 @@ export async function openNewcomer(
       if (isClosed) return null;
     }
     await close();
-    // A client file doesn't say which rules the replicas follow.
+    // A client file of release 0.14.0 or earlier doesn't say which rules the replicas follow.
     cluster = { ...cluster, rules };
     writeConfig(paths, cluster);
     renameKeys(paths, cluster);

@@ -1,11 +1,8 @@
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
-import { kindsOf } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
 import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
-import { lookAt } from "../../look/look.js";
-import { refuseEarlierRelease } from "../../look/release.js";
 import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";
 
 /**
@@ -29,12 +26,6 @@ export class ReplicaLinks {
     if (!plan.isRepair) refuseIfStopped(this.#cluster);
     const foreign = plan.changes.find(({ from }) => accessTo(dir, config, from) === "none");
     if (foreign !== undefined) throw new NotOperatorError(foreign.from);
-    const kinds = fault.kind === "link" ? kindsOf(fault.impairment ?? {}) : null;
-    if (kinds !== null) {
-      const { replicas } = await lookAt(this.#cluster);
-      const senders = replicas.filter(({ id }) => plan.changes.some(({ from }) => from === id));
-      refuseEarlierRelease(dir, senders);
-    }
     if (fault.kind === "heal") this.#changes.clear();
     for (const { from, change } of plan.changes) this.#remember(from, change);
     const outcomes = await Promise.all(
@@ -84,13 +75,8 @@ async function tell(dir: string, id: number, change: LinkChange): Promise<Unreac
   const found = replicaProcess(dir, id);
   const changesNothing = change.kind === "clear" && found?.hasLinkFaults === false;
   if (found?.state === "paused") return changesNothing ? null : "paused";
-  const kinds = change.kind === "impair" ? kindsOf(change.impairment) : null;
   try {
-    await AdminClient.use(dir, id, async (admin) => {
-      // The replica might have been too busy to answer when all senders were checked.
-      if (kinds !== null) refuseEarlierRelease(dir, [{ id, status: (await admin.status()).status }]);
-      await admin.ask("link", { change });
-    });
+    await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
     return null;
   } catch (error) {
     if (error instanceof UnreachableError) return "unknown";

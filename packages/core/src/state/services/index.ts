@@ -10,12 +10,6 @@ import { withWatches } from "./kv/watches.js";
  */
 export const EXECUTION_VERSION = 3;
 
-/**
- * Increase this if you add an operation. Replicas with different numbers run together, so a client may send the
- * operation only if all replicas know it. 1 has added `watch-keys`, and the time of an idempotency key.
- */
-export const OPERATIONS_REVISION = 1;
-
 export const SERVICES: ReadonlyMap<string, Service> = new Map(
   [withWatches(metered(kv)), metered(bank), metered(counter)].map((service) => [service.name, service]),
 );
