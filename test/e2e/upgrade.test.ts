@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { epochOf } from "@bft/core";
+import { epochOf, NEEDED_RELEASE, type Superblock } from "@bft/core";
 import {
   type ClusterConfig,
   ClusterTrace,
@@ -12,9 +12,12 @@ import {
   orderChange,
   planChange,
   readBackup,
+  readSuperblock,
   restoreBackup,
 } from "@bft/replica";
 import { expect } from "chai";
+import { SegmentedLog } from "../../packages/replica/src/disk/segmented-log.js";
+import { writeSuperblock } from "../../packages/replica/src/disk/superblock.js";
 import type { CheckReport } from "../support/check-report.js";
 import { Lab, until } from "../support/lab.js";
 import { OneProcess } from "../support/one-process.js";
@@ -27,7 +30,7 @@ const FORMAT_2 = { "get key-1": "value-1", "get key-160": "value-160", "get grü
 /** In these clusters, a replica lost its disk and has joined again. */
 const JOINED = { "get k1": "v1", "get k20": "v20", "get late-8": "8", "incr n 1": "42" };
 
-/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, f8cd is 0.7.0, d4f8 is 0.8.0, and f817 is 0.9.0. */
+/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, f8cd is 0.7.0, d4f8 is 0.8.0, f817 is 0.9.0, and 115a is 0.14.0. */
 const KV = { "get grün": "ä€", ...numbered(200) };
 
 /**
@@ -49,6 +52,9 @@ const CLUSTERS: Readonly<Record<string, Readonly<Record<string, string | null>>>
   "2/pbft-kv": FORMAT_2,
   "2/raft-kv": FORMAT_2,
   "2/raft-votes": { "result ann": "2", "vote bob": "bob has 2" },
+  // Its logs have the record `appending-step`, a transaction after WATCH, and an idempotency key with a time.
+  "3/115a-hotstuff-gateway": { "get x": "watched", "get paid": "1", "incr n 1": "21" },
+  "3/115a-votes": { "result ann": "4", "vote ann": "ann now has 5" },
   "3/74cc-bullshark-kv": KV,
   "3/74cc-bullshark-lie": { "incr b 1": "4", ...KV },
   // A copy of Mysticeti, with the stakes 3,2,2,2.
@@ -138,13 +144,13 @@ const CLUSTERS: Readonly<Record<string, Readonly<Record<string, string | null>>>
   "3/tendermint-kv": { "get grün": "äö", ...numbered(200) },
 };
 
-/** CI opens each cluster of format 2, and the oldest cluster of each kind in format 3. Of 0.7.0, it opens those with stakes. */
+/** CI opens each cluster of format 2, and the oldest cluster of each kind in format 3. Of 0.7.0, it opens those with stakes, and of 0.14.0 all. */
 function isInCi(name: string): boolean {
   const kind = name.replace(/^3\/(?:[\da-f]{4}-)?/, "");
   const oldest = ["", "8798-", "e946-", "74cc-", "f8cd-", "f817-"]
     .map((release) => `3/${release}${kind}`)
     .find((each) => each in CLUSTERS);
-  return [oldest ?? name, "3/f8cd-stakes", "3/f8cd-dag"].includes(name);
+  return [oldest ?? name, "3/f8cd-stakes", "3/f8cd-dag", "3/115a-votes"].includes(name);
 }
 
 /** Many clusters contain the keys k1, k2, … with the values v1, v2, …, and the number 41. */
@@ -285,6 +291,40 @@ describe("a cluster of an earlier release", () => {
         expect(JSON.parse(readFileSync(join(lab.cluster, file), "utf8")), file).to.include(mark);
     });
 
+  it("names the release that a started replica needs, and leaves the other replicas and the clients to release 0.14.0", async () => {
+    unpack(lab.dir, "3/115a-hotstuff-gateway");
+    const file = join(lab.cluster, "cluster.json");
+    await onFreePorts(file);
+    const config = readFileSync(file, "utf8");
+    await lab.restart(2);
+    const needs = [0, 1, 2, 3].map((id) => readSuperblock(join(lab.cluster, `replica-${id}`))?.needs);
+    expect(needs).to.deep.equal([undefined, undefined, NEEDED_RELEASE, undefined]);
+    expect(readFileSync(file, "utf8")).to.equal(config);
+  });
+
+  const LATER: Readonly<Record<string, (replica: string, log: string) => Promise<void> | void>> = {
+    "its files need bft 7.0.0 or later": (replica) =>
+      writeSuperblock(replica, { ...(readSuperblock(replica) as Superblock), needs: "7.0.0" }),
+    "its files have a kind of record that only a later release of bft knows": async (_, folder) => {
+      const { log } = SegmentedLog.open(folder, 0, "fsync");
+      await log.append([Uint8Array.of(0x81, 23)], true);
+      log.close();
+    },
+  };
+  for (const [why, write] of Object.entries(LATER))
+    it(`doesn't start a replica, and keeps its log, if ${why}`, async () => {
+      unpack(lab.dir, "3/115a-hotstuff-gateway");
+      await onFreePorts(join(lab.cluster, "cluster.json"));
+      const log = lab.logFolder(2);
+      await write(join(lab.cluster, "replica-2"), log);
+      const files = () => readdirSync(log).map((name) => readFileSync(join(log, name)));
+      const before = files();
+      const { code, stderr } = await lab.run("restart", "2");
+      expect([code, stderr.replaceAll(/\s+/g, " ").includes(why)], stderr).to.deep.equal([1, true]);
+      expect(files()).to.deep.equal(before);
+      expect(lab.logFolder(2)).to.equal(log);
+    });
+
   it("keeps the fork and the timeout that release 0.11.0 has saved", async () => {
     unpack(lab.dir, "3/0.11-forked");
     await onFreePorts(join(lab.cluster, "cluster.json"));
@@ -310,7 +350,7 @@ describe("a cluster of an earlier release", () => {
     expect([checked.liars, unclear]).to.deep.equal([[0], ["durability", "state", "liveness"]]);
   });
 
-  for (const name of ["3/e946-votes", "3/74cc-votes", "3/f8cd-votes"])
+  for (const name of ["3/e946-votes", "3/74cc-votes", "3/f8cd-votes", "3/115a-votes"])
     it(`can be restored from a backup with a service of its own (${name})`, async () => {
       unpack(lab.dir, name);
       rmSync(lab.cluster, { recursive: true });

@@ -122,6 +122,7 @@ export * from "./runtime/start-up/first-start.js";
 export * from "./runtime/start-up/identity.js";
 export * from "./runtime/start-up/log.js";
 export * from "./runtime/start-up/power-mark.js";
+export { NEEDED_RELEASE, NewerError, understands } from "./runtime/start-up/releases.js";
 export * from "./runtime/start-up/superblock.js";
 export * from "./runtime/trace/events.js";
 export * from "./runtime/trace/operation-text.js";

@@ -16,6 +16,7 @@ const CLUSTERS: Readonly<Record<string, Step["data"]>> = {
   "3/e946-tendermint-kv": { "get k1": "v1", "get k200": "v200" },
   "3/74cc-stakes": { "get k1": "v1", "get k200": "v200" },
   "3/74cc-mysticeti-kv": { "get k1": "v1", "get k200": "v200" },
+  "3/115a-hotstuff-gateway": { "get x": "watched", "get paid": "1" },
   "3/f8cd-stakes": { "get k1": "v1", "get k200": "v200" },
 };
 

@@ -285,7 +285,7 @@ describe("Multi-Paxos: lost and damaged disks", () => {
   });
 
   it("a replica refuses to start from a log with an unreadable record", () => {
-    const damaged = { state: null, records: [encodeWire([99])], lost: false };
+    const damaged = { state: null, records: [encodeWire([1])], lost: false };
     expect(() => new LonePaxos(1, {}, damaged)).to.throw("record 0 of the log cannot be read");
   });
 });

@@ -11,7 +11,7 @@ import type { ClusterPaths } from "../cluster/paths.js";
 
 // A replica asks a cluster of an earlier release to change its rules (docs/adr/0091). That release would read the same
 // log under its own rules, and fork. So `cluster.json` first gets a mark that makes the release refuse the folder.
-// If replicas begin to write anything else that a release would misread, add its mark here.
+// New kinds of records and operations need no mark here (core/src/runtime/start-up/releases.ts).
 
 function withMark(config: ClusterConfig): ClusterConfig {
   const { beganEarlier, beganByHead, keepsEarlierRules } = replicaConfigOf(config, 0);

@@ -13,10 +13,12 @@ import {
   isWireText,
   KEY_LENGTH_MAX,
   MerkleStore,
+  NEEDED_RELEASE,
   NO_OPERATION,
   rootDigest,
   type Snapshot,
   stakeOf,
+  understands,
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
@@ -193,6 +195,8 @@ async function useStateOf<T>(id: number, wanted: WantedState, use: UseState<T>, 
 
 /** A backup with stakes has version 2, because earlier releases would take its f for a number of replicas. */
 const headSchema = v.object({ backup: v.picklist([1, 2]), settings: keptSettingsSchema, migrations: migrationsSchema });
+/** Releases up to 0.14.0 neither write nor read this field, so a backup leads back to them. */
+const needsSchema = v.object({ needs: v.string() });
 
 /** A backup is a state file that begins with the settings and the code. */
 export async function writeBackup(
@@ -200,7 +204,7 @@ export async function writeBackup(
   { settings, serviceCode, protocolCode, migrations, state }: Backup,
 ): Promise<number> {
   const head = [
-    JSON.stringify({ backup: settings.stakes ? 2 : 1, settings, migrations }),
+    JSON.stringify({ backup: settings.stakes ? 2 : 1, needs: NEEDED_RELEASE, settings, migrations }),
     serviceCode ?? "",
     protocolCode ?? "",
   ].map((text) => Buffer.from(text));
@@ -220,6 +224,9 @@ export function readBackup(path: string): Backup {
     if (file === null) throw bad("does not exist");
     const { head, root } = file;
     const [settings, serviceCode, protocolCode] = head.map(String);
+    const needs = readJson(needsSchema, settings ?? "")?.needs;
+    if (needs !== undefined && !understands(needs))
+      throw bad(`needs bft ${needs.slice(0, 40)} or later; restore it with such a release`);
     const read = readJson(headSchema, settings ?? "");
     if (read === null) throw bad("is not a backup, or comes from a later version of bft");
     const { protocol } = read.settings;

@@ -7,6 +7,7 @@ import {
   type Decision,
   Identity,
   type NamedLog,
+  NewerError,
   RecoveryError,
   replicaId,
   replicaPrincipal,
@@ -210,6 +211,8 @@ class RunningReplica {
         const why = `${paths.config} is older than the data of the replicas; restore a newer copy of it`;
         throw new ClusterError("cluster-damaged", why);
       }
+      case "newer":
+        throw new NewerError(decision.needs);
       case "leaves":
         return this.#leave(cluster, cluster);
       case "needs-key":

@@ -60,7 +60,7 @@ describe("loadCluster", () => {
     const damages: Readonly<Record<string, (text: string) => string>> = {
       "it is empty": () => "",
       "the text ends too early": (text) => text.slice(0, text.indexOf('  "service"')),
-      'line 11, column 3: unexpected "]" after a comma': (text) =>
+      'line 13, column 3: unexpected "]" after a comma': (text) =>
         text.replace(/"replicas": \[[^\]]*\]/, '"replicas": [\n    1,\n  ]'),
       "4 replicas are too few for f = 9": (text) => text.replace('"faults": 1', '"faults": 9'),
       "limits.pipeline: there is no such setting; known settings are checkpointInterval,": (text) =>

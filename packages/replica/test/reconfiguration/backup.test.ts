@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Entry, sameEntries, treeOf } from "@bft/core";
+import { type Entry, NEEDED_RELEASE, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
 import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
 import { initialState } from "../../src/cluster/service.js";
-import { writeState } from "../../src/disk/state-file.js";
+import { readState, writeState } from "../../src/disk/state-file.js";
 import { type Backup, readBackup, restoreBackup, writeBackup } from "../../src/reconfiguration/backup.js";
 import { Folders } from "../support/folders.js";
 
@@ -59,6 +59,15 @@ describe("a backup file", () => {
     expect(sameEntries(initialState(dir, config), treeOf(entries))).to.equal(true);
     writeFileSync(join(dir, "initial-state"), readFileSync(join(dir, "initial-state")).subarray(0, -5));
     expect(() => initialState(dir, config)).to.throw(/initial-state is damaged; .* save their data with: bft backup/);
+  });
+
+  it("names the release that it needs, and is refused if that is a later one", async () => {
+    await writeBackup(file, backupWith([["s/x", "1"]]));
+    const { head: [first, ...code] = [], root = null } = readState(file, 3) ?? {};
+    const settings = JSON.parse(String(first));
+    expect(settings.needs).to.equal(NEEDED_RELEASE);
+    await writeState(file, { head: [Buffer.from(JSON.stringify({ ...settings, needs: "7.0.0" })), ...code], seq: 0, root });
+    expect(() => readBackup(file)).to.throw("a.backup needs bft 7.0.0 or later");
   });
 
   it("is refused in one sentence if any part of it is damaged", async () => {

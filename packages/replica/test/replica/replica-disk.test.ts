@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterHere, DamageError, Identity, type Superblock } from "@bft/core";
+import { crc32 } from "node:zlib";
+import { type ClusterHere, DamageError, Identity, NEEDED_RELEASE, NewerError, type Superblock } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { readSuperblock, superblockPath } from "../../src/disk/superblock.js";
+import { readSuperblock, superblockPath, writeSuperblock } from "../../src/disk/superblock.js";
 import { adoptNext } from "../../src/earlier-clusters/earlier-clusters.js";
 import { ReplicaDisk } from "../../src/replica/replica-disk.js";
 import { Folders } from "../support/folders.js";
@@ -68,13 +69,42 @@ describe("the files of a replica, at its start", () => {
     }
   });
 
+  it("names the release that it needs, in a form that keeps releases up to 0.14.0 from starting", () => {
+    const { key, logs, heard } = open().record;
+    writeSuperblock(paths.replica(1), { key, logs, heard });
+    expect(open().record).to.deep.equal({ key, logs, heard, needs: NEEDED_RELEASE });
+    // Those releases need the checksum to match, and refuse to start if they don't know the last log's cluster.
+    const record = { key, logs: [...logs, { cluster: `needs bft ${NEEDED_RELEASE}`, name: logs[0]?.name, lost: false }], heard };
+    const text = JSON.stringify({ crc: crc32(JSON.stringify(record)), record });
+    expect(readFileSync(superblockPath(paths.replica(1)), "utf8")).to.equal(text);
+  });
+
+  it("stays out, and changes nothing, if it needs a later release", () => {
+    const record = { ...open().record, needs: "7.0.0" };
+    writeSuperblock(paths.replica(1), record);
+    const decision = new Identity(new ReplicaDisk(paths, 1, cluster), false).enter(here);
+    expect(decision).to.deep.equal({ role: "newer", needs: "7.0.0", changes: [] });
+    expect(readSuperblock(paths.replica(1))).to.deep.equal(record);
+  });
+
+  it("takes an intact record.json of an unknown form for newer, and not for a lost disk", () => {
+    const record = { logs: "of another form" };
+    writeFileSync(superblockPath(paths.replica(1)), JSON.stringify({ crc: crc32(JSON.stringify(record)), record }));
+    expect(open).to.throw(NewerError);
+  });
+
   it("names the log of an earlier release, and votes with it", () => {
     const { disk, log } = open();
     const folder = paths.replica(1);
     for (const name of readdirSync(disk.logFolder(log.name)))
       renameSync(join(disk.logFolder(log.name), name), join(folder, name));
     for (const name of [log.name, "record.json"]) rmSync(join(folder, name), { recursive: true });
-    const expected: Superblock = { key: here.key, logs: [{ cluster: here.id, name: ".", lost: false }], heard: null };
+    const expected: Superblock = {
+      key: here.key,
+      logs: [{ cluster: here.id, name: ".", lost: false }],
+      heard: null,
+      needs: NEEDED_RELEASE,
+    };
     expect(open().record).to.deep.equal(expected);
     expect(readSuperblock(folder)).to.deep.equal(expected);
   });

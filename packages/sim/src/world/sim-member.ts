@@ -65,7 +65,7 @@ export class SimMember extends SimReplica implements Member {
     for (;;) {
       const { id, earlier, keys } = this.cluster;
       const decision = this.orBreak(() => this.identity.enter({ id, earlier, key: keys[this.id] ?? null }, isNew));
-      if (decision === null || decision.role === "needs-key") return;
+      if (decision === null || decision.role === "needs-key" || decision.role === "newer") return;
       if (decision.role === "asks") return this.#ask();
       if (decision.role === "leaves") return this.#leave(this.cluster);
       if (decision.role === "waits") return this.tell({ kind: "cluster-left", replica: this.id });

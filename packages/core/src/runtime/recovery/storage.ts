@@ -2,6 +2,7 @@ import type { SeqNum } from "../../base/ids.js";
 import type { MessageBase } from "../../base/messages.js";
 import type { MessageCodec } from "../../base/wire/schema.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
+import { refuseUnknownKind } from "../start-up/releases.js";
 import { adoptStable, installState } from "./checkpoint.js";
 import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
 import type { Checkpointing } from "./replica.js";
@@ -11,9 +12,11 @@ import { fetchFirstState } from "./state-transfer.js";
 type CheckpointRecord = Readonly<{ kind: "stable" | "installed"; checkpoints: CheckpointVotes }>;
 type LeavesRecord = Readonly<{ kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }>;
 
-/** Call this before you replay the records. @throws RecoveryError */
+/** Call this before you replay the records. @throws RecoveryError or NewerError */
 export function beginWith(r: Checkpointing, saved: SavedState, codec: MessageCodec<MessageBase>): void {
   for (const bytes of saved.records) {
+    // A later release might prove its state in another way, so this comes before the state is checked.
+    refuseUnknownKind(bytes, codec);
     const decoded = codec.kindOf(bytes) === "stable" ? codec.decode(bytes) : null;
     if (!decoded?.ok) continue;
     const checkpoint = checkpointOf(r, (decoded.message as CheckpointRecord).checkpoints);

@@ -71,7 +71,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   whyTooLarge?(system: QuorumSystem, limits: BatchLimits & Pick<ReplicaConfig, "checkpointInterval">): string | null;
   /** @throws RangeError if `reads` is `fast` without `hasFastReads` */
   clientRules(system: QuorumSystem, reads: "ordered" | "fast"): ClientRules;
-  /** @throws RangeError on a bad configuration, RecoveryError if the saved data cannot be read */
+  /** @throws RangeError on a bad configuration, RecoveryError or NewerError if the saved data cannot be read */
   replica(config: ReplicaConfig, ports: Ports, service: Service, saved: SavedState): Machine<M>;
   /** True if acknowledging a sequence number also acknowledges all lower ones. */
   readonly acknowledgesPrefix: boolean;

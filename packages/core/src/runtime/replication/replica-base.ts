@@ -9,12 +9,14 @@ import {
 } from "../../base/ids.js";
 import type { Codec, MessageBase, Ports, Signed, SignedOf } from "../../base/messages.js";
 import type { QuorumSystem } from "../../base/quorum.js";
+import type { MessageCodec } from "../../base/wire/schema.js";
 import { bytes, list } from "../../base/wire/schema.js";
 import type { Service } from "../../state/service.js";
 import { rootDigest, withLeaves } from "../../state/store/merkle.js";
 import type { Snapshot } from "../../state/store/trie.js";
 import { beginsWithLaterRules } from "../earlier-releases/upgrade.js";
 import type { Effect } from "../machine.js";
+import { refuseUnknownKind } from "../start-up/releases.js";
 import { ActiveClients } from "./active-clients.js";
 import { type ReplicaConfig, startOf, windowOf } from "./config.js";
 import { signAs } from "./messages.js";
@@ -71,13 +73,20 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   /** False if the protocol cannot begin with the state of another cluster. */
   canEnd = true;
   readonly #codec: Codec<M>;
-  readonly #records: Codec<R>;
+  readonly #records: MessageCodec<R>;
   #read: Omit<StateAt, "stateDigest"> | null = null;
   #effects: Effect<M>[] = [];
   /** Leaves out the event `has-first-state`, which follows from `lastExecuted`. */
   #standing: Standing = "new";
 
-  constructor(config: ReplicaConfig, system: QuorumSystem, ports: Ports, service: Service, codec: Codec<M>, records: Codec<R>) {
+  constructor(
+    config: ReplicaConfig,
+    system: QuorumSystem,
+    ports: Ports,
+    service: Service,
+    codec: Codec<M>,
+    records: MessageCodec<R>,
+  ) {
     this.config = config;
     this.system = system;
     this.window = windowOf(config);
@@ -170,7 +179,10 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     let count = 0;
     for (const bytes of records) {
       const decoded = this.#records.decode(bytes);
-      if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
+      if (!decoded.ok) {
+        refuseUnknownKind(bytes, this.#records);
+        throw new RecoveryError(`record ${count} of the log cannot be read`);
+      }
       const event = eventInLog(decoded.message.kind);
       if (event !== null) this.changeStanding(event);
       yield decoded.message;

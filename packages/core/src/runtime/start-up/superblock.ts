@@ -1,3 +1,5 @@
+import { NEEDED_RELEASE, understands } from "./releases.js";
+
 /**
  * One small record per replica says whether the replica is new, knows its votes, or has lost them (docs/adr/0024).
  * A replica creates a log for a cluster, and names the log in the record before it first votes in that cluster.
@@ -17,6 +19,8 @@ export interface Superblock {
    * Null if the list was lost.
    */
   readonly heard: readonly string[] | null;
+  /** The oldest release that understands the replica's files (releases.ts). Missing up to release 0.14.0. */
+  readonly needs?: string;
 }
 
 export interface NamedLog {
@@ -30,7 +34,7 @@ export interface NamedLog {
   readonly lost: boolean;
 }
 
-export const NEVER_VOTED: Superblock = { key: null, logs: [], heard: [] };
+export const NEVER_VOTED: Superblock = { key: null, logs: [], heard: [], needs: NEEDED_RELEASE };
 
 /** What a replica finds when it starts, or when a new cluster continues its old one. */
 export interface Found {
@@ -70,12 +74,15 @@ export type Decision = Readonly<
     | { role: "needs-key" }
     /** `cluster.json` is older than the record, so somebody has restored an old copy. */
     | { role: "outdated"; cluster: string }
+    /** A later release has written the replica's files, so this release must not touch them. */
+    | { role: "newer"; needs: string }
   )
 >;
 
 /** `isNew` is true if the other replicas say that this replica has never voted. It is null until they have answered. */
 export function decide(found: Found, isNew: boolean | null = null): Decision {
   const { isSpread, cluster, keys, record, read } = found;
+  if (record?.needs !== undefined && !understands(record.needs)) return { role: "newer", needs: record.needs, changes: [] };
   const logs = record?.logs ?? logsWithoutSuperblock(found);
   const last = logs.at(-1);
   if (last !== undefined && last.cluster !== cluster.id && !cluster.earlier.includes(last.cluster))
@@ -87,8 +94,12 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   // So sync before removing the logs that the record doesn't name.
   const begin: readonly Change[] = record === null ? [] : [{ kind: "sync" }, ...removing(found.logs, record)];
   const isOwn = last?.cluster === cluster.id && !hasLeft;
-  if (record !== null && isOwn && record.key === cluster.key && read(last) !== "damaged")
-    return { role: "member", record, changes: begin };
+  if (record !== null && isOwn && record.key === cluster.key && read(last) !== "damaged") {
+    if (record.needs === NEEDED_RELEASE) return { role: "member", record, changes: begin };
+    // An earlier release has run this replica last. Shut that release out before the log gets anything new.
+    const marked = { ...record, needs: NEEDED_RELEASE };
+    return { role: "member", record: marked, changes: [...begin, ...writing(marked)] };
+  }
 
   const knowsVotes = record === null ? knowsWithoutSuperblock(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
   if (knowsVotes === null) return { role: "asks", changes: [] };
@@ -98,7 +109,7 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const earlier = logs.filter((log) => log.cluster !== cluster.id && isLegible(log));
   const log = { cluster: cluster.id, name: newName(cluster.id, record === null ? undefined : last), lost: !knowsVotes };
   const heard = record === null && !knowsVotes ? null : (record?.heard ?? []);
-  const next: Superblock = { key: cluster.key, logs: [...earlier, log], heard };
+  const next: Superblock = { key: cluster.key, logs: [...earlier, log], heard, needs: NEEDED_RELEASE };
   const changes: Change[] = [...begin];
   const aside: readonly Change[] = isOwn && found.logs.includes(last.name) ? [{ kind: "set-aside", name: last.name }] : [];
   // Without a record, the new log can get the name of the old log, so set the old log aside first.
@@ -183,7 +194,12 @@ function logsWithoutSuperblock({ cluster, logs }: Found): readonly NamedLog[] {
  * are outdated. Otherwise, the replica could vote in an old cluster as if it had never voted there.
  */
 export function withoutPlace({ key, logs }: Superblock, cluster: string, read: Found["read"]): Superblock {
-  return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };
+  return {
+    key,
+    logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }],
+    heard: [],
+    needs: NEEDED_RELEASE,
+  };
 }
 
 /** Call this once the newest log itself says that votes are lost, or once the replica has joined again. */

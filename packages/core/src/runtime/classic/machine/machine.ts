@@ -4,6 +4,7 @@ import type { Ports, Signed } from "../../../base/messages.js";
 import type { Effect, Encoded, Input, Machine, MachineStatus } from "../../machine.js";
 import type { ReplicaConfig } from "../../replication/config.js";
 import { RecoveryError, type SavedState } from "../../replication/replica-base.js";
+import { refuseUnknownKind } from "../../start-up/releases.js";
 import { roundsOf, timingOf } from "../check.js";
 import type { Classic } from "../interface.js";
 import { messageKey, readMessage } from "../messages.js";
@@ -41,6 +42,7 @@ export class ClassicMachine implements Machine<WireMessage> {
     this.#rounds = roundsOf(classic, config);
     this.#context = { ports, roundMs: config.roundMs ?? DEFAULT_ROUND_MS, emit: (effect) => void this.#effects.push(effect) };
     for (const bytes of saved.records) {
+      refuseUnknownKind(bytes, recordCodec);
       const record = recordCodec.decode(bytes);
       if (!record.ok) throw new RecoveryError(`a record cannot be read: ${record.error.detail}`);
       this.#closed = Math.max(this.#closed, record.message.instance);
