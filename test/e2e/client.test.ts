@@ -40,6 +40,23 @@ describe("the client library", () => {
     await lab.close();
   });
 
+  it("says that a scan is cut, as bft submit does", async () => {
+    await cluster.submitAll(Array.from({ length: 150 }, (_, i) => `set user${100 + i} 1`));
+    const executed = (await cluster.executed())[Symbol.asyncIterator]();
+    const [cut, whole] = await cluster.submitAll(["scan user", "scan user24"]);
+    expect([cut?.mayBeCut, cut?.value?.split("\n").length, whole?.mayBeCut]).to.deep.equal([true, 100, undefined]);
+    for (let request = await executed.next(); !request.done; request = await executed.next())
+      if (request.value.operations[0] === "scan user") {
+        expect(request.value.results).to.deep.equal([cut, whole]);
+        await executed.return?.();
+      }
+    for (const call of [cluster.submit, cluster.read])
+      expect(await failure(call("scan user"))).to.deep.include({ code: "cut", mayHaveExecuted: false, cause: cut });
+    expect(JSON.parse(await lab.ok("submit", "scan user", "--json")).results).to.deep.equal([cut]);
+    for (const flags of [[], ["--quiet"], ["--race", "get x"]])
+      expect((await lab.run("submit", "scan user", ...flags)).stderr, `${flags}`).to.include("only the first 100 keys");
+  });
+
   it("returns one result per operation", async () => {
     expect(await cluster.submit("set x 1")).to.equal("ok");
     expect(await cluster.read("get x")).to.equal("1");

@@ -64,6 +64,15 @@ describe("bft gateway", () => {
     await lab.close();
   });
 
+  it("says over HTTP that a scan is cut, also in the remembered answer of an idempotency key", async () => {
+    await lab.submit(...Array.from({ length: 150 }, (_, i) => `set u${100 + i} 1`));
+    for (const headers of [{}, { "idempotency-key": "scan" }, { "idempotency-key": "scan" }]) {
+      const { results } = await post(["scan u", "scan u1", "scan u24"], headers);
+      expect(results.map((result) => Reflect.get(result, "mayBeCut"))).to.deep.equal([true, true, undefined]);
+    }
+    expect(await redis.keys("u???"), "the Redis protocol reads all pages").to.have.length(150);
+  });
+
   it("lets Redis clients read and write data in the cluster", async () => {
     expect(await redis.set("greeting", "hello world")).to.equal("OK");
     expect(await lab.value("get greeting")).to.equal("hello world");

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { inspect } from "node:util";
 import { ClusterError as ReplicaError, refusalOf } from "@bft/basics/errors";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
-import { CallError, Calls, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
+import { CallError, Calls, CUT_ADVICE, canWrite, withCutsMarked, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
 
 /** Options for `connect`. */
 export interface ConnectOptions {
@@ -29,6 +29,8 @@ export interface Result {
   /** False if the service refused the operation. In that case, `value` is the reason. */
   readonly ok: boolean;
   readonly value: string | null;
+  /** Set if a `scan` of `kv` has reached its limit of 100 entries, so that more keys can match. */
+  readonly mayBeCut?: true;
 }
 
 /** A call that the cluster executed. */
@@ -51,7 +53,7 @@ export class ClusterError extends Error {
 
   override readonly name = "ClusterError";
   /**
-   * A stable name: `no-quorum`, `aborted`, `closed`, `refused-by-service`, `no-cluster`, `no-free-client`,
+   * A stable name: `no-quorum`, `aborted`, `closed`, `refused-by-service`, `cut`, `no-cluster`, `no-free-client`,
    * `client-in-use`, `operation-too-large`, `replaced`, …
    */
   readonly code: string;
@@ -101,9 +103,9 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   }
 
   return {
-    submit: async (operation, options) => singleValue((await call([checkedOperation(operation)], options))[0]),
+    submit: async (operation, options) => singleValue(operation, await call([checkedOperation(operation)], options)),
     submitAll: async (operations, options) => call(checkedOperations(operations), options),
-    read: async (operation, options) => singleValue((await call([checkedOperation(operation)], options, true))[0]),
+    read: async (operation, options) => singleValue(operation, await call([checkedOperation(operation)], options, true)),
     async executed(options = {}) {
       if (file !== undefined) {
         const message = "only the operator can follow all operations; use connect({ dir }) with the operator's folder";
@@ -114,7 +116,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
       return (async function* () {
         try {
           for await (const { seq, requests } of batches)
-            for (const { operations, results } of requests) if (!isOfBft(operations)) yield { seq, operations, results };
+            for (const { operations, results } of requests) if (!isOfBft(operations)) yield { seq, operations, results: withCutsMarked(client.config, operations, results) };
         } catch (error) {
           rethrow(error);
         }
@@ -136,7 +138,8 @@ function isOfBft(operations: readonly string[]): boolean {
 export interface Cluster {
   /**
    * Submits one operation, and returns its result when the cluster has executed it.
-   * @throws ClusterError with the code `refused-by-service` if the service refuses the operation
+   * @throws ClusterError with the code `refused-by-service` if the service refuses the operation, or `cut` if the result
+   * can be incomplete; its `cause` is then the `Result`
    */
   submit(operation: string, options?: CallOptions): Promise<string | null>;
 
@@ -149,6 +152,7 @@ export interface Cluster {
   /**
    * Executes a read-only operation. If the cluster has fast reads, it can answer without first agreeing on the
    * operation's position among the other requests. The result is always up to date.
+   * @throws ClusterError like `submit`
    */
   read(operation: string, options?: CallOptions): Promise<string | null>;
 
@@ -195,8 +199,10 @@ function kindOf(value: unknown): string {
   return typeof value === "object" ? "an object" : `a ${typeof value}`;
 }
 
-function singleValue(result: Result | undefined): string | null {
+function singleValue(operation: string, [result]: readonly Result[]): string | null {
   if (result === undefined) throw new TypeError("the cluster gave no result");
+  // A plain value has no room for a mark.
+  if (result.mayBeCut) throw new ClusterError("cut", `${CUT_ADVICE}; submitAll returns the first keys`, canWrite(operation), { cause: result });
   if (result.ok) return result.value;
   throw new ClusterError("refused-by-service", result.value ?? "the service refused the operation", false);
 }

@@ -135,6 +135,7 @@ export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from 
 export { EXECUTION_VERSION, SERVICES } from "./state/services/index.js";
 export { keyBytes, keyText, valueBytes, valueText } from "./state/services/kv/bytes.js";
 export { EXPIRING_KEY_LENGTH_MAX } from "./state/services/kv/deadlines.js";
+export { hasFullScan } from "./state/services/kv/cut-scans.js";
 export { type KeysPage, type Multi, type MultiResults, multiText, readMulti, SCANNED_MAX } from "./state/services/kv/kv.js";
 export { fitsInt64, isInt64 } from "./state/services/kv/strings.js";
 export { markedBy, markOf } from "./state/services/kv/watches.js";

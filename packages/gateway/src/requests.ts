@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
-import { type OperationResult, PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
+import { PacedQueue, sum, type TimedCall, utf8Length } from "@bft/core";
 import {
+  type ClientResult,
   type ClusterClient,
   type ClusterConfig,
   canWrite,
@@ -52,7 +53,7 @@ export class NotAnsweredError extends Error {
 }
 
 export interface Answer {
-  readonly results: readonly OperationResult[];
+  readonly results: readonly ClientResult[];
   readonly seq: number;
 }
 

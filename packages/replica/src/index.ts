@@ -11,6 +11,7 @@ export {
 } from "./admin/status.js";
 export { CallError, Calls, canWrite } from "./client/calls.js";
 export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
+export { type ClientResult, CUT_ADVICE, withCutsMarked } from "./client/cut-answers.js";
 export { followExecuted } from "./client/executed.js";
 export * from "./client/folder-client.js";
 export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.js";

@@ -3,7 +3,7 @@ import type { Place, SuggestedCommand } from "@bft/basics/commands";
 import { printable } from "@bft/basics/format";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { exampleOperations, submitCommand, submitToTry } from "@bft/cluster/folder/examples";
-import { SCANNED_MAX, SERVICES } from "@bft/core";
+import { SERVICES } from "@bft/core";
 import { type SubmitOutcome, serviceInUse } from "@bft/replica";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
@@ -44,17 +44,6 @@ export function hintAbout(
     if (hint !== null) return hint;
   }
   return null;
-}
-
-/** Says so if a scan of `kv` has reached its limit, which its replicated result doesn't show. */
-export function cutScanWarning(
-  { config }: Pick<Cluster, "config">,
-  { operations, results }: Pick<SubmitOutcome, "operations" | "results">,
-): string | null {
-  if (config.service !== "kv" || config.module !== null) return null;
-  const isFull = (index: number) => (results[index]?.value?.split("\n").length ?? 0) >= SCANNED_MAX;
-  if (!operations.some((operation, index) => wordOf(operation) === "scan" && isFull(index))) return null;
-  return `scan returns only the first ${SCANNED_MAX} keys, so there can be more; use a longer prefix, or the operation keys <limit> <after>`;
 }
 
 /** The value of `set` is the rest of the line, so `set x = 5` stores `= 5`. */

@@ -13,7 +13,7 @@ import { span } from "../terminal/line.js";
 import { explainFailure } from "./failure.js";
 import { findingsAbout, standingOf } from "./lies.js";
 import { hintAbout } from "./mistyped.js";
-import { findingLines, outcomeLines } from "./submit.js";
+import { cutWarning, findingLines, outcomeLines } from "./submit.js";
 import type { SubmitTarget } from "./target.js";
 
 /** One request of a race, with its answer or with the reason why it has none. */
@@ -89,6 +89,7 @@ export async function reportRace(cluster: Cluster, rivals: readonly Rival[], isQ
       await reportFailure(rival.failure, cluster, output);
       continue;
     }
+    output.warn(cutWarning(rival.outcome));
     output.object({ ...rival.outcome, ...(standing.fork && { fork: standing.fork }) });
     if (isQuiet) output.values(rival.outcome.results.map(({ value }) => value ?? ""));
     else output.lines([...outcomeLines(rival.outcome, cluster.config.protocol, standing), []]);

@@ -9,9 +9,9 @@ import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { explainFailure, onInterrupt } from "./failure.js";
 import type { InputLines } from "./input.js";
 import { ALL_WELL, findingsAbout, standingOf } from "./lies.js";
-import { cutScanWarning, hintAbout, refuseSlips } from "./mistyped.js";
+import { hintAbout, refuseSlips } from "./mistyped.js";
 import { race, reportRace } from "./race.js";
-import { findingLines, outcomeLines, tooFewWarning, waitingText } from "./submit.js";
+import { cutWarning, findingLines, outcomeLines, tooFewWarning, waitingText } from "./submit.js";
 
 const WAITING_AFTER_MS = 700;
 
@@ -29,7 +29,7 @@ export async function submitToReplicas(cluster: Cluster, submission: Submission,
   const { accepted, failure, unanswered } = await running(cluster).submitAll(stream, async (outcome) => {
     wait.answered();
     const isFirst = answered++ === 0;
-    output.warn(input?.answered(outcome.results) ?? null, cutScanWarning(cluster, outcome));
+    output.warn(input?.answered(outcome.results) ?? null, cutWarning(outcome));
     // With standard input, asking the replicas after each line would take longer than the lines do.
     if (isFirst) standing = await standingOf(cluster);
     const fork = standing.fork ?? earlierFork;

@@ -6,7 +6,7 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { amountText, type OperationResult, requestText, sameResults, stakeOf, truthy, viewName, without } from "@bft/core";
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { Finding } from "@bft/observe/account";
-import { quorumOf, rulesForClients, type SubmitOutcome } from "@bft/replica";
+import { CUT_ADVICE, quorumOf, rulesForClients, type SubmitOutcome } from "@bft/replica";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES } from "../terminal/votes.js";
 import { ALL_WELL, type Standing } from "./lies.js";
@@ -44,12 +44,19 @@ function resultLines(result: OperationResult): readonly string[] {
   return result.ok && result.value !== null ? result.value.split("\n").map((line) => printable(line)) : [resultText(result)];
 }
 
+/** Null if every answer is complete. */
+export function cutWarning({ results }: Pick<SubmitOutcome, "results">): string | null {
+  return results.some(({ mayBeCut }) => mayBeCut) ? CUT_ADVICE : null;
+}
+
 export function outcomeSentence(outcome: SubmitOutcome, protocol: string): string {
   const { operations, results, seq, ordered, agreed, disagreed, latencyMs } = outcome;
   const answers = results.map((result, index) => `${operations[index]} → ${resultText(result)}`).join("; ");
   const against = disagreed.length > 0 ? `, ${counted(disagreed.length, "replica")} answered differently` : "";
   const by = trustsLeader(protocol) ? `from ${replicasNamed(agreed)}` : `${agreed.length} matching replies`;
-  return `${answers}  (${ordered ? `${wordsOf(protocol).seq} ${seq}` : "not ordered"}, ${by}${against}, ${timeSpan(latencyMs)})`;
+  // This comes first, because a long sentence loses its end.
+  const cut = cutWarning(outcome) === null ? "" : "might be incomplete, because scan has reached its limit: ";
+  return `${cut}${answers}  (${ordered ? `${wordsOf(protocol).seq} ${seq}` : "not ordered"}, ${by}${against}, ${timeSpan(latencyMs)})`;
 }
 
 const FINDING_LABELS: Readonly<Record<Finding["kind"], string>> = {

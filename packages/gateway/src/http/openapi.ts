@@ -75,11 +75,15 @@ export function openapi(version: string, service: string, usage: string, needsTo
           results: { type: "array", items: ref("Result"), description: "One for each operation." },
           seq: field("integer", "Place in the cluster's order."),
         }),
-        Result: object({
-          ok: { type: "boolean" },
-          value: textOrNull("What the operation returned."),
-          error: textOrNull("Why the service refused the operation; it then changed nothing."),
-        }),
+        Result: object(
+          {
+            ok: { type: "boolean" },
+            value: textOrNull("What the operation returned."),
+            error: textOrNull("Why the service refused the operation; it then changed nothing."),
+            mayBeCut: field("boolean", "True if a scan has reached its limit, so that more keys can match. Otherwise missing."),
+          },
+          { required: ["ok", "value", "error"] },
+        ),
         Health: object({
           ok: { type: "boolean" },
           replicas: { type: "integer" },

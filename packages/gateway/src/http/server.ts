@@ -177,7 +177,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
 function resultsOf({ results, seq }: Answer): object {
   return {
     ok: results.every((result) => result.ok),
-    results: results.map(({ ok, value }) => ({ ok, value: ok ? value : null, error: ok ? null : (value ?? "refused") })),
+    results: results.map(({ ok, value, mayBeCut }) => ({ ok, value: ok ? value : null, error: ok ? null : (value ?? "refused"), mayBeCut })),
     seq,
   };
 }

@@ -34,6 +34,7 @@ import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
 import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { replyComparison } from "../evidence/proofs.js";
 import { ClientHistory } from "../trace/client-history.js";
+import { type ClientResult, withCutsMarked } from "./cut-answers.js";
 import { Conditions, type Extension } from "./conditions.js";
 import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
 import { liarsAmong } from "./liars.js";
@@ -291,7 +292,9 @@ export class ClusterClient {
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
       const outcome = (linger ? this.#machine.outcome(pending.timestamp) : null) ?? pending.accepted.outcome;
       // `...outcome` comes last, because Node.js then copies it much faster.
-      return { client: this.id, latencyMs: pending.accepted.latencyMs, ...outcome };
+      const answered = { client: this.id, latencyMs: pending.accepted.latencyMs, ...outcome };
+      answered.results = withCutsMarked(this.#config, outcome.operations, outcome.results);
+      return answered;
     } finally {
       this.#pending.delete(pending.timestamp);
     }
@@ -450,7 +453,11 @@ export class ClusterClient {
   }
 }
 
-export type SubmitOutcome = Outcome & { readonly client: number; readonly latencyMs: number };
+export interface SubmitOutcome extends Outcome {
+  readonly results: readonly ClientResult[];
+  readonly client: number;
+  readonly latencyMs: number;
+}
 
 export interface LyingClient {
   readonly behaviour: string;
