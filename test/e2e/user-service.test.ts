@@ -96,8 +96,12 @@ describe("a user's own service", () => {
     writeFileSync(join(lab.dir, "votes.js"), `// Votes\n${next('store.put("votes/ann", store.get("ann"))')}`);
     expect(await lab.ok("service", "upgrade", "./votes.js")).to.equal("the cluster already uses this version of votes.js\n");
     expect(await lab.value("ann")).to.equal("4");
-    // Code that changes around an unchanged migration doesn't run it again.
+    // Another migration needs a choice. Code that changes around an unchanged one doesn't run it again.
     const twice = next('store.put("votes/ann", String(2 * store.get("votes/ann")))');
+    writeFileSync(join(lab.dir, "votes.js"), twice);
+    const asked = await lab.run("service", "upgrade", "./votes.js");
+    expect([asked.code, asked.stderr.includes("--no-migrate"), await lab.value("ann")]).to.deep.equal([1, true, "4"]);
+    await lab.ok("service", "upgrade", "./votes.js", "--migrate");
     for (const usage of ["one", "two", "two", "three"]) {
       writeFileSync(join(lab.dir, "votes.js"), `export const usage = "${usage}";\n${twice}`);
       await lab.ok("service", "upgrade", "./votes.js");

@@ -5,7 +5,17 @@ import { resolve } from "node:path";
 import { inspect } from "node:util";
 import { ClusterError as ReplicaError, refusalOf } from "@bft/basics/errors";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
-import { CallError, Calls, CUT_ADVICE, canWrite, withCutsMarked, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
+import {
+  CallError,
+  Calls,
+  CUT_ADVICE,
+  canWrite,
+  FolderClient,
+  followExecuted,
+  mightTakeEffect,
+  ClusterClient as ReplicaClient,
+  withCutsMarked,
+} from "@bft/replica";
 
 /** Options for `connect`. */
 export interface ConnectOptions {
@@ -116,7 +126,8 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
       return (async function* () {
         try {
           for await (const { seq, requests } of batches)
-            for (const { operations, results } of requests) if (!isOfBft(operations)) yield { seq, operations, results: withCutsMarked(client.config, operations, results) };
+            for (const { operations, results } of requests)
+              if (!isOfBft(operations)) yield { seq, operations, results: withCutsMarked(client.config, operations, results) };
         } catch (error) {
           rethrow(error);
         }
@@ -138,8 +149,8 @@ function isOfBft(operations: readonly string[]): boolean {
 export interface Cluster {
   /**
    * Submits one operation, and returns its result when the cluster has executed it.
-   * @throws ClusterError with the code `refused-by-service` if the service refuses the operation, or `cut` if the result
-   * can be incomplete; its `cause` is then the `Result`
+   * @throws ClusterError with the code `refused-by-service` if the service refuses the operation, or `cut` if the
+   * result can be incomplete; its `cause` is then the `Result`
    */
   submit(operation: string, options?: CallOptions): Promise<string | null>;
 
@@ -202,7 +213,8 @@ function kindOf(value: unknown): string {
 function singleValue(operation: string, [result]: readonly Result[]): string | null {
   if (result === undefined) throw new TypeError("the cluster gave no result");
   // A plain value has no room for a mark.
-  if (result.mayBeCut) throw new ClusterError("cut", `${CUT_ADVICE}; submitAll returns the first keys`, canWrite(operation), { cause: result });
+  if (result.mayBeCut)
+    throw new ClusterError("cut", `${CUT_ADVICE}; submitAll returns the first keys`, canWrite(operation), { cause: result });
   if (result.ok) return result.value;
   throw new ClusterError("refused-by-service", result.value ?? "the service refused the operation", false);
 }

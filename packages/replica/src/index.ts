@@ -63,6 +63,7 @@ export {
   changedSource,
   initialState,
   isMadeFrom,
+  mightCutScans,
   openUserService,
   serviceInUse,
   serviceOf,

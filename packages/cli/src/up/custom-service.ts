@@ -5,14 +5,25 @@ import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
 import { fromHere } from "@bft/basics/files";
 import { isCustomModule } from "@bft/core";
 import { builtModule, comparableCode, splitOrigin } from "@bft/modules";
-import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";
+import { type ClusterConfig, ClusterPaths, changedSource, mightCutScans, sourcesInUse } from "@bft/replica";
+
+function upgradeCommand(dir: string, module: ClusterConfig["module"]): string {
+  const main = shellWord(fromHere(path.resolve(dir, sourcesInUse(dir, module)[0]?.path ?? "")));
+  return `${bft`service upgrade`} ${main}${dirFlag(dir)}`;
+}
 
 export function sourceChanged(dir: string, { module }: ClusterConfig): string | null {
   const changed = changedSource(dir, module);
   if (!changed) return null;
-  const main = shellWord(fromHere(path.resolve(dir, sourcesInUse(dir, module)[0]?.path ?? "")));
-  const next = `to change the code and keep the data: ${bft`service upgrade`} ${main}${dirFlag(dir)}`;
+  const next = `to change the code and keep the data: ${upgradeCommand(dir, module)}`;
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
+}
+
+/** Stored code must keep its results, because replicas execute their logs again. Only new code lifts the limit. */
+export function scansAreCut(dir: string, { module }: ClusterConfig): string | null {
+  if (module === null || !mightCutScans(dir)) return null;
+  const why = "an earlier release has built this cluster's service, so its store.scan() ends after 10,000 entries";
+  return `${why}; to lift the limit: ${upgradeCommand(dir, module)}`;
 }
 
 /**

@@ -29,7 +29,7 @@ import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { isInBackground } from "../terminal/foreground.js";
 import { span } from "../terminal/line.js";
-import { protocolChanged, sourceChanged } from "./custom-service.js";
+import { protocolChanged, scansAreCut, sourceChanged } from "./custom-service.js";
 import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.js";
 
 /** So many liars have thousands of routes for their blocks (docs/protocols/dag.md). */
@@ -85,7 +85,7 @@ function announce({ cluster, created, output }: Start): void {
   noteUnauthenticated(output, config);
   // A new cluster has just copied its protocol, so skip the slow comparison.
   warnOfFork({ dir, config }, output);
-  output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
+  output.warn(sourceChanged(dir, config), scansAreCut(dir, config), created ? null : protocolChanged(dir, config));
 }
 
 /** Returns whether a quorum can vote. */

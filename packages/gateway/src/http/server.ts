@@ -177,7 +177,12 @@ export function httpServer({ token, requests, timeoutMs, health, openapi, connec
 function resultsOf({ results, seq }: Answer): object {
   return {
     ok: results.every((result) => result.ok),
-    results: results.map(({ ok, value, mayBeCut }) => ({ ok, value: ok ? value : null, error: ok ? null : (value ?? "refused"), mayBeCut })),
+    results: results.map(({ ok, value, mayBeCut }) => ({
+      ok,
+      value: ok ? value : null,
+      error: ok ? null : (value ?? "refused"),
+      mayBeCut,
+    })),
     seq,
   };
 }

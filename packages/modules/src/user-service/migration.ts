@@ -1,13 +1,13 @@
 import { sha256 } from "@bft/net";
-import { type AnyNode, type Identifier, parse } from "acorn";
-import { findNodeAround, full, simple } from "acorn-walk";
+import { type AnyNode, type BlockStatement, type Identifier, parse } from "acorn";
+import { findNodeAround, findNodeAt, full, fullAncestor, simple } from "acorn-walk";
 import { withoutLoopCounters } from "./built-in-loops.js";
 import { UserService } from "./user-service.js";
 
 /** Identifies a module's `migrate`, by digests of its built code. So comments and layout make no difference. */
 export interface Migration {
   readonly own: string;
-  /** The module's declarations that the function names, directly or through others. */
+  /** The rest of the module that can decide what the function does. */
   readonly helpers: string;
 }
 
@@ -16,11 +16,45 @@ export function migrationOf(built: string): Migration | null {
   const code = withoutLoopCounters(built);
   const text = new UserService({ code, defaultName: "service" }).migrationText();
   if (text === null) return null;
-  const declarations = declarationsIn(code);
+  return { own: sha256(Buffer.from(shapeOf(text))), helpers: sha256(Buffer.from(helpersOf(text, code))) };
+}
+
+/**
+ * The declarations that the function names, directly or through others, and the top-level statements that name these.
+ * If the function can reach code without naming it, every part of the module counts. A needless difference only makes
+ * `bft service upgrade` ask, whereas a missed one would skip a new migration.
+ */
+function helpersOf(text: string, code: string): string {
+  const program = parse(code, { ecmaVersion: "latest" });
+  const module = findNodeAround(program, code.indexOf('"use strict"'), "BlockStatement")?.node as BlockStatement;
+  const textOf = ({ start, end }: AnyNode) => code.slice(start, end);
+  if (usesThis(text) || !isWrittenAtTopLevel(module, (node) => textOf(node) === text)) return textOf(module);
+  const declarations = declarationsIn(module);
+  const others = module.body.filter(({ type }) => !type.endsWith("Declaration") && type !== "ReturnStatement").map(textOf);
   const used = new Set([text]);
-  for (const each of used) for (const name of namesIn(each)) used.add(declarations.get(name) ?? text);
+  for (const each of used)
+    for (const name of namesIn(each)) {
+      const declaration = declarations.get(name);
+      if (declaration === undefined) continue;
+      used.add(textOf(declaration));
+      for (const other of others) if (namesIn(other).includes(name)) used.add(other);
+    }
   const [, ...helpers] = used;
-  return { own: sha256(Buffer.from(shapeOf(text))), helpers: sha256(Buffer.from(helpers.join("\n"))) };
+  return helpers.join("\n");
+}
+
+function usesThis(text: string): boolean {
+  return findNodeAt(parsePart(text), undefined, undefined, "ThisExpression") !== undefined;
+}
+
+/** False for a function that another function has made, and that can remember that function's arguments. */
+function isWrittenAtTopLevel(module: BlockStatement, isWanted: (node: AnyNode) => boolean): boolean {
+  let isFound = false;
+  fullAncestor(module, (node, _, ancestors) => {
+    // A method's text includes its name, so the node is then the property.
+    isFound ||= isWanted(node) && !ancestors.slice(0, -1).some(({ type }) => type.includes("Function"));
+  });
+  return isFound;
 }
 
 /**
@@ -42,7 +76,7 @@ function shapeOf(text: string): string {
 
 /** The text of a method is no expression, and that of a bound function is no code at all. */
 function parsePart(text: string): AnyNode {
-  for (const source of [`(${text})`, `({${text}})`]) {
+  for (const source of [`(${text})`, `({${text}})`, text]) {
     try {
       return parse(source, { ecmaVersion: "latest" });
     } catch {
@@ -52,18 +86,15 @@ function parsePart(text: string): AnyNode {
   return parse(JSON.stringify(text), { ecmaVersion: "latest" });
 }
 
-/** The text of each top-level declaration of the module, by name. */
-function declarationsIn(code: string): ReadonlyMap<string, string> {
-  const program = parse(code, { ecmaVersion: "latest" });
-  const module = findNodeAround(program, code.indexOf('"use strict"'), "BlockStatement")?.node as AnyNode | undefined;
-  const statements = module?.type === "BlockStatement" ? module.body : [];
-  const found = new Map<string, string>();
+/** Each top-level declaration of the module, by name. */
+function declarationsIn({ body: statements }: BlockStatement): ReadonlyMap<string, AnyNode> {
+  const found = new Map<string, AnyNode>();
   for (const node of statements.flatMap((each): AnyNode[] =>
     each.type === "VariableDeclaration" ? each.declarations : [each],
   )) {
     if (!("id" in node) || !node.id) continue;
     full(node.id, (part) => {
-      if (part.type === "Identifier") found.set(part.name, code.slice(node.start, node.end));
+      if (part.type === "Identifier") found.set(part.name, node);
     });
   }
   return found;

@@ -76,7 +76,7 @@ export class UserService implements Service {
   constructor({ code, defaultName, onEngineError }: UserServiceOptions) {
     this.#onEngineError = onEngineError;
     this.#code = code;
-    this.#scanLimit = code.includes(`\n${WHOLE_SCANS}\n(function (`) ? Number.POSITIVE_INFINITY : EARLIER_SCAN_LIMIT;
+    this.#scanLimit = hasWholeScans(code) ? Number.POSITIVE_INFINITY : EARLIER_SCAN_LIMIT;
     this.#realm = realmFor(code, this.#meter, false);
     this.#evaluate = this.#realm.run(code);
     const { name = defaultName, usage = "", fields, examples } = this.#describe();
@@ -167,6 +167,10 @@ export class UserService implements Service {
       return NO_ERROR;
     }
   }
+}
+
+export function hasWholeScans(code: string): boolean {
+  return code.includes(`\n${WHOLE_SCANS}\n(function (`);
 }
 
 function realmFor(code: string, meter: Meter, hasStacks: boolean): Realm {

@@ -15,7 +15,7 @@ import {
   type Snapshot,
   truthy,
 } from "@bft/core";
-import { type BuiltService, ModuleError, splitOrigin, UserService } from "@bft/modules";
+import { type BuiltService, hasWholeScans, ModuleError, splitOrigin, UserService, WHOLE_SCANS } from "@bft/modules";
 import type { Migration } from "@bft/modules/service-builder";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
@@ -152,12 +152,20 @@ function readInUse(dir: string): v.InferOutput<typeof inUseSchema> | null {
 export function buildsLike(dir: string, built: string): readonly string[] {
   const { code } = splitOrigin(built);
   const known = truthy([textIfThere(new ClusterPaths(dir).service), readInUse(dir)?.code]);
-  return [built, code, withoutMigration(built), ...known.filter((each) => splitOrigin(asBuilt(each)).code === code)];
+  const isLike = (each: string) => hasWholeScans(each) && splitOrigin(asBuilt(each)).code === code;
+  return [built, code, withoutMigration(built), ...known.filter(isLike)];
 }
 
 /** The code that this folder takes to be in use, and the migrations of the code before it. */
 export function notedCode(dir: string): Readonly<{ code: string | null; migrations: readonly Migration[] }> {
   return readInUse(dir) ?? { code: textIfThere(new ClusterPaths(dir).service), migrations: [] };
+}
+
+/** True if the code in use names `scan`, and an earlier release has built it with a limit for scans. */
+export function mightCutScans(dir: string): boolean {
+  const { code } = notedCode(dir);
+  if (code === null || hasWholeScans(code)) return false;
+  return /\bscan\b/.test(splitOrigin(code).code.replace(WHOLE_SCANS, ""));
 }
 
 export function sourcesInUse(dir: string, module: ServiceModule | null): ServiceModule["sources"] {

@@ -11,13 +11,13 @@ import { presentIn } from "../../members/present.js";
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",
   description: [
-    `The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports a migrate(store) that has not run yet, that first converts the data; if that fails, the old code stays (${manualPage("services")}).`,
+    `The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports the service's first migrate(store), that first converts the data; if that fails, the old code stays. An unchanged migrate() doesn't run again, and for any other you choose with --migrate or --no-migrate (${manualPage("services")}).`,
     "With --json: {version, seq}. The new code executes everything after the sequence number seq.",
   ],
   examples: ["bft service upgrade ./shop.js"],
   args: { module: requiredArg("the new module, such as ./shop.js") },
   flags: {
-    migrate: switchFlag("run or skip migrate(), instead of running it only if it is new", { allowNo: true }),
+    migrate: switchFlag("run or skip migrate(); needed if it differs from that of the earlier code", { allowNo: true }),
   },
   async run({ args, flags, cluster, output }) {
     refuseIfStopped(cluster);
