@@ -153,11 +153,11 @@ describe("bft grade", () => {
     };
     const first = await rows(...folders);
     const expected = [
-      /^class\/ann,4,4,+$/,
-      /^class\/bob,0,0,+build class\/bob\/replica.go first/,
+      /^class\/ann,4,4,+1$/,
+      /^class\/bob,0,0,+"?build class\/bob\/replica.go first/,
       /^class\/cem,0,0,+"class\/cem is empty/,
       /^class\/dan,0,0,+"class\/dan has no file named replica, such as replica.py, but pbft.sh;/,
-      /^class\/eve,0,0,+class\/eve has several programs/,
+      /^class\/eve,0,0,+"class\/eve has several programs/,
       /^class\/fay,0,0,+"class\/fay has no file/,
     ];
     expect(first).to.have.length(expected.length);
@@ -168,7 +168,7 @@ describe("bft grade", () => {
     expect(mistyped.stdout).to.include("class/gus cannot be read").and.not.include("ENOENT");
     await lab.run("grade", "class/dan", "--stage", "8", "--csv", "class.csv");
     const second = await rows("class/dan/pbft.sh");
-    expect(second[3]).to.match(/^class\/dan\/pbft.sh,4,4,+$/);
+    expect(second[3]).to.match(/^class\/dan\/pbft.sh,4,4,+1$/);
     expect(second.toSpliced(3, 1)).to.deep.equal(first.toSpliced(3, 1));
     expect(await rows("./class/ann/", "class/dan")).to.deep.equal(second);
     write("class/dan/replica.sh", good);
@@ -196,7 +196,7 @@ describe("bft grade", () => {
     await once(grading, "exit");
     expect(read("cut.csv").match(/^\w+\.sh,\w+/gm)).to.deep.equal(["before.sh,4", "kills.sh,unfinished", "after.sh,unfinished"]);
     await once(lab.spawn("grade", "kills.sh", "before.sh", ...FIRST_TEST, "--csv", "cut.csv"), "exit");
-    expect(read("cut.csv")).to.match(/^before\.sh,unfinished \(was 4\),4,+$/m);
+    expect(read("cut.csv")).to.match(/^before\.sh,unfinished \(was 4\),4,+1$/m);
   });
 
   it("tells a student on Gradescope why nothing ran, and how to repeat a failure at home", async () => {

@@ -58,6 +58,10 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
   try {
     return act();
   } catch (error) {
-    throw new CliError("not-written", `${where} cannot be written: ${whyUnwritable(error)}; choose another place with ${flag}`);
+    throw notWritten(where, flag, error);
   }
+}
+
+export function notWritten(where: string, flag: string, error: unknown): CliError {
+  return new CliError("not-written", `${where} cannot be written: ${whyUnwritable(error)}; choose another place with ${flag}`);
 }

@@ -130,9 +130,16 @@ const UPDATE_PAUSE_MS_MAX = 1_000;
  * @param mode the permissions of the file, if not only its owner may read it
  */
 export function updateFile(path: string, change: (text: string | null) => string | null, mode?: number): void {
+  updateBytes(path, (bytes) => change(bytes?.toString() ?? null), mode);
+}
+
+type Change = (bytes: Buffer | null) => string | Buffer | null;
+
+/** The same as `updateFile`, for a caller that decodes the file itself. */
+export function updateBytes(path: string, change: Change, mode?: number): void {
   for (let attempt = 1; attempt <= UPDATE_ATTEMPTS_MAX; attempt++) {
     // Without a change, interrupt nobody, and don't fail in a read-only folder.
-    if (change(textIfThere(path)) === null || tryToUpdate(path, change, mode)) return;
+    if (change(readIfThere(path)) === null || tryToUpdate(path, change, mode)) return;
     const pauseMs = randomInt(Math.min(2 ** attempt, UPDATE_PAUSE_MS_MAX));
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
   }
@@ -140,14 +147,14 @@ export function updateFile(path: string, change: (text: string | null) => string
 }
 
 /** Returns false if another writer has come in between. */
-function tryToUpdate(path: string, change: (text: string | null) => string | null, mode?: number): boolean {
+function tryToUpdate(path: string, change: Change, mode?: number): boolean {
   using unfinished = unfinishedFor(path);
   // Keep the file open, because writing to its name would create it again after another writer has deleted it.
   using file = openFile(unfinished.path, "wx");
   const isRival = (name: string) => name !== basename(unfinished.path) && name.replace(UNFINISHED, "") === basename(path);
   const rivals = readdirSync(dirname(path)).filter((name) => UNFINISHED.test(name) && isRival(name));
   for (const name of rivals) rmSync(join(dirname(path), name), { force: true });
-  const text = change(textIfThere(path));
+  const text = change(readIfThere(path));
   if (text === null) return true;
   writeFileSync(file.fd, text);
   if (mode !== undefined) fchmodSync(file.fd, mode);

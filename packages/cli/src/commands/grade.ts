@@ -15,7 +15,7 @@ import { reportToClassroom } from "../grade/reports.js";
 import { courseRules, courseRuleText } from "../grade/rules.js";
 import { runGrade } from "../grade/run.js";
 import { submissionsOf } from "../grade/submissions.js";
-import { programsIn } from "../grade/table.js";
+import { TableFile } from "../grade/table-file.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 
@@ -54,12 +54,9 @@ export default command({
     }),
     ...flagsFor("teachers", {
       seed: numberFlag(
-        "another number gives other worlds that test the same things, for example for another class",
+        "another number gives other worlds that test the same things; without it, the seed of --csv's table, or 1",
         1,
         1_000_000,
-        {
-          default: 1,
-        },
       ),
       csv: fileFlag("write the points to a table, which keeps its other rows and stages", { exclusive: ["world"] }),
       gradescope: fileFlag("write the results for Gradescope"),
@@ -76,19 +73,21 @@ export default command({
       const rules = courseRules();
       return output.answer({ rules }, rules.map(courseRuleText));
     }
-    const { stage = null, test = null, world = null, seed } = flags;
+    const { stage = null, test = null, world = null } = flags;
     const tests = stage === null ? [] : (STAGES[stage - 1]?.tests ?? []);
     if (test !== null && test > tests.length) throw misuse(`stage ${stage} has only ${tests.length} tests`);
     const worlds = test === null ? 0 : (tests[test - 1]?.worlds.length ?? 0);
     if (world !== null && world > worlds) throw misuse(`this test has only ${worlds} worlds`);
-    const submissions = submissionsOf(argv, flags.run, flags.csv === undefined ? [] : programsIn(flags.csv));
+    const table = flags.csv === undefined ? null : new TableFile(flags.csv, flags.seed ?? null);
+    const seed = table?.seed ?? flags.seed ?? 1;
+    const submissions = submissionsOf(argv, flags.run, table?.programs ?? []);
     const isForService = flags.gradescope !== undefined || flags.classroom;
     if (submissions.length > 1 && isForService)
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
     // Somebody who tries one program gets a usage error. In a report, a file that can't run is a result.
     const tried = submissions.length === 1 && flags.csv === undefined && !isForService ? submissions[0]?.launch : null;
     if (tried instanceof CliError) throw tried;
-    const grades = await runGrade(submissions, { stage, test, world, seed }, flags, output);
+    const grades = await runGrade(submissions, { stage, test, world, seed }, { ...flags, table }, output);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);

@@ -5,11 +5,12 @@ import { counted, exact } from "@bft/basics/format";
 import { beginsLike, isPresent, takenError } from "@bft/basics/own-files";
 import { titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
+import { stringify } from "csv-stringify/sync";
 import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
-import { column, csvText, tableLines } from "../terminal/table.js";
+import { column, tableLines } from "../terminal/table.js";
 import { plotOf } from "./plots.js";
 import { hasManifest, MANIFEST, type Store } from "./store.js";
 import {
@@ -228,5 +229,5 @@ export function csvOf(rows: readonly Row[], { latencies }: Experiment): string {
     ...Object.values(columnsOf(row)).map((cell) => cell ?? ""),
     ...regions.map((_, place) => row.figures.regions?.[place]?.p50.toFixed(2) ?? ""),
   ];
-  return csvText([[...Object.keys(first), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
+  return stringify([[...Object.keys(first), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
 }

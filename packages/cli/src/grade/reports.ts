@@ -67,9 +67,13 @@ export function refuseOtherFile(file: string, flag: string, example: string, isR
   if (found === null) return;
   const text = found.isFile() ? orNull(() => readFileSync(file, "utf8")) : null;
   if (text !== null && (text === "" ? path.extname(file) === path.extname(example) : isReport(text))) return;
-  throw misuse(
-    `${flag} would overwrite ${file}, which is not as bft grade writes it; name a new file after the flag, such as: ${flag} ${example}`,
-  );
+  throw misuse(`${flag} would overwrite ${file}, which ${anotherFile(file, flag, example)}`);
+}
+
+/** Completes "would overwrite the file, which". */
+export function anotherFile(file: string, flag: string, example: string): string {
+  const name = path.basename(file) === example ? `new-${example}` : example;
+  return `is not as bft grade writes it; name a new file after the flag, such as: ${flag} ${name}`;
 }
 
 /** Returns the function that writes a grade to the file. */

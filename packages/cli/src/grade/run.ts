@@ -24,12 +24,12 @@ import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.js";
 import { type Grade, gradeObject, openGradescope } from "./reports.js";
 import { storyOf } from "./story.js";
 import type { Launch, Submission } from "./submissions.js";
-import { openTable } from "./table.js";
+import type { TableFile } from "./table-file.js";
 
 const COLUMNS = 110;
 const NOT_YET = "The grading has not reached the end of this test.";
 
-type Flags = Readonly<{ budget: number } & Record<"svg" | "page" | "csv" | "gradescope", string | undefined>>;
+type Flags = Readonly<{ budget: number; table: TableFile | null } & Record<"svg" | "page" | "gradescope", string | undefined>>;
 
 function withoutResult(tests: readonly TestResult[], because: string): readonly TestResult[] {
   return tests.map((test) => ({ ...test, failed: { ...UNTESTED, because } }));
@@ -38,21 +38,26 @@ function withoutResult(tests: readonly TestResult[], because: string): readonly 
 export async function runGrade(
   submissions: readonly Submission[],
   choice: Choice,
-  { budget, svg, page, csv, gradescope }: Flags,
+  { budget, svg, page, table, gradescope }: Flags,
   output: Output,
 ): Promise<readonly Grade[]> {
   const toGradescope = gradescope === undefined ? null : openGradescope(gradescope);
-  const toTable = csv === undefined ? null : openTable(csv);
   const waiting = withoutResult(ungraded(choice, ""), NOT_YET);
   // If the command is stopped, the table must also list those whose turn has not come.
   const present = submissions.filter(({ isMissing }) => !isMissing);
-  toTable?.(
+  table?.write(
     present.map((submission) => ({ submission, choice, unusable: null, results: waiting, seconds: 0 })),
     "waiting",
   );
+  // Those with nothing to run take no time, so one write each would take longer than their grading.
+  const refused = present.flatMap((submission) => {
+    const unusable = submission.launch instanceof CliError ? submission.launch.message : null;
+    return unusable === null ? [] : { submission, choice, unusable, results: ungraded(choice, unusable), seconds: 0 };
+  });
+  if (refused.length > 0) table?.write(refused, "begun");
   // A world blocks the event loop, so a handler that said this after Ctrl+C would delay the end.
-  if (csv !== undefined && present.length > 1)
-    output.hint(`if you stop this, ${csv} says "unfinished" for each program without a line below`);
+  if (table !== null && present.length > 1)
+    output.hint(`if you stop this, ${table.path} says "unfinished" for each program that has yet to run`);
   const programs = new Programs({ watchdog: bundled("watchdog.js"), forkServer: bundled("fork-server.py") });
   /** If there are several programs, each gets only a line of summary. */
   const details = submissions.length === 1 ? output : null;
@@ -63,8 +68,8 @@ export async function runGrade(
       const grade = await gradeOne(submission);
       output.object(gradeObject(grade));
       if (details === null) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
-      if (csv !== undefined && submission.isMissing)
-        output.warn(`${submission.name} does not exist, so nothing about it is written to ${csv}`);
+      if (table !== null && submission.isMissing)
+        output.warn(`${submission.name} does not exist, so nothing about it is written to ${table.path}`);
       grades.push(grade);
     }
     return grades;
@@ -80,7 +85,7 @@ export async function runGrade(
       const grade = { submission, choice, unusable, results, seconds: (performance.now() - began) / 1_000 };
       latest = results;
       // Save after each step, because a grading service might stop bft early.
-      if (!submission.isMissing) toTable?.([grade], "begun");
+      if (!submission.isMissing && !(launch instanceof CliError)) table?.write([grade], "begun");
       toGradescope?.(grade);
       return grade;
     };

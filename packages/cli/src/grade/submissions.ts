@@ -4,6 +4,8 @@ import { CliError, misuse } from "@bft/basics/cli-error";
 import { bft, shellOperation, shellWord } from "@bft/basics/commands";
 import { orNull } from "@bft/basics/errors";
 import { namesIn } from "@bft/basics/files";
+import { printable } from "@bft/basics/format";
+import { getOrCreate } from "@bft/core";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 
 /** The shell command of a program, and the folder in which it runs. */
@@ -47,23 +49,29 @@ export function submissionsOf(
     throw misuse(
       `name your program, for example: ${bft`grade replica.py`}; to begin one: ${bft`grade --starter python > replica.py`}`,
     );
-  const submissions = names.map((name) => (isFolder(name) ? submissionIn(name, listed) : submissionOf(name)));
+  const listedIn = Map.groupBy(listed, (name) => path.resolve(name, ".."));
+  // The files of a whole class can be in one folder.
+  const usual = new Map<string, string | CliError>();
+  const usualIn = (folder: string) => getOrCreate(usual, folder, () => programIn(folder));
+  const submissions = names.map((name) =>
+    isFolder(name) ? submissionIn(name, listedIn.get(path.resolve(name)) ?? []) : submissionOf(name, usualIn),
+  );
   return [...new Map(submissions.map((each) => [path.resolve(each.name), each])).values()];
 }
 
 /** If the teacher has named a file of this folder before, that file stays its program until it has a better one. */
 function submissionIn(folder: string, listed: readonly string[]): Submission {
   const file = programIn(folder);
-  const inside = listed.filter((name) => isSamePath(path.dirname(name), folder) && !isFolder(name));
+  const inside = listed.filter((name) => !isFolder(name));
   const [chosen] = inside.length === 1 ? inside : [];
   if (file instanceof CliError && chosen !== undefined && exists(chosen)) return submissionOf(chosen);
   const aliases = file instanceof CliError ? [] : [file];
   return { ...submissionAt(folder, file), aliases, replaces: chosen === undefined ? [] : [chosen] };
 }
 
-function submissionOf(file: string): Submission {
+function submissionOf(file: string, usualIn = programIn): Submission {
   const folder = path.dirname(file);
-  const usual = programIn(folder);
+  const usual = usualIn(folder);
   const isUsual = !(usual instanceof CliError) && isSamePath(usual, file);
   return { ...submissionAt(file, file), aliases: isUsual ? [folder] : [], replaces: isUsual ? [] : [folder] };
 }
@@ -73,11 +81,19 @@ function submissionAt(name: string, file: string | CliError): Omit<Submission, "
   const atHome = program === null ? "." : `./${path.basename(program)}`;
   return {
     name,
-    typed: shellWord(name),
-    typedAtHome: shellWord(path.isAbsolute(name) ? atHome : name),
+    typed: typedPath(name),
+    typedAtHome: typedPath(path.isAbsolute(name) ? atHome : name),
     isMissing: !exists(name),
     launch: file instanceof CliError ? file : launchOf(file),
   };
+}
+
+/** A path as a word for a shell, which is no flag, and which a terminal and a spreadsheet leave as it is. */
+function typedPath(name: string): string {
+  const word = name.startsWith("-") ? `./${name}` : name;
+  if (printable(word) === word && !word.includes(";")) return shellWord(word);
+  const escaped = (character: string) => Buffer.from(character).toString("hex").replace(/../g, "\\x$&");
+  return `$'${word.replace(/[^\w./-]/gu, escaped)}'`;
 }
 
 function isSamePath(one: string, other: string): boolean {
@@ -109,7 +125,7 @@ function programIn(folder: string): string | CliError {
   const runnable = files.filter((file) => !(launchOf(file) instanceof CliError));
   const built = runnable.find((file) => path.extname(file) === "");
   if (built === undefined && runnable.length > 1)
-    return misuse(`${folder} has several programs; name one of them: ${runnable.map(shellWord).join(" ")}`);
+    return misuse(`${folder} has several programs; name one of them: ${runnable.map(typedPath).join(" ")}`);
   const found = built ?? runnable[0] ?? files[0];
   if (found !== undefined) return found;
   if (names.length === 0) return misuse(`${folder} is empty, or cannot be read`);

@@ -1,104 +1,97 @@
-import { readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
-import path from "node:path";
-import { CliError, writingTo } from "@bft/basics/cli-error";
-import { orNull } from "@bft/basics/errors";
-import { updateFile } from "@bft/basics/files";
-import { printableLines } from "@bft/basics/format";
-import { sum } from "@bft/core";
-import { type Choice, STAGES, type TestResult, ungraded } from "@bft/grader";
-import { csvRows, csvText } from "../terminal/table.js";
-import { commandAgain, type Grade, refuseOtherFile } from "./reports.js";
+import { distinct, getOrCreate, listed, sum, truthy } from "@bft/core";
+import { type Choice, type TestResult, ungraded } from "@bft/grader";
+import { nameCell, placeOf, textCell } from "./cells.js";
+import { commandAgain, type Grade } from "./reports.js";
+import { columnOf, PROBLEM, type Row, SEE_IT, type Table, TableError, TESTS } from "./table-format.js";
 
 // The table of `--csv` outlives a grading: teachers grade late students, or one stage, into the same file. So a grade
 // replaces only the cells of its own row and its own tests, and the row's total is computed from the cells. When a
 // program's turn comes, its cells say "unfinished" until they have a result. The total says so from the start of the
 // command. A grading can therefore be cut off at any moment.
 
-type Row = Readonly<Record<string, string>>;
-
-const [PROBLEM, SEE_IT, UNFINISHED] = ["first problem", "see it", "unfinished"];
-const TESTS = STAGES.flatMap(({ tests }, stage) => tests.map((_, test) => nameOf({ stage: stage + 1, test: test + 1 })));
-const COLUMNS = ["program", "points", ...TESTS, PROBLEM, SEE_IT];
-/** Tables of earlier releases lack some of the other columns. */
-const NEEDED = ["program", "points", PROBLEM];
-/** A spreadsheet would execute a text that begins like this. */
-const FORMULA = /^[=+\-@\t\r]/;
-
-function nameOf({ stage, test }: Pick<TestResult, "stage" | "test">): string {
-  return `${stage}.${test}`;
-}
+const UNFINISHED = "unfinished";
 
 /** With "waiting", the programs' turn has not come, so they keep their earlier results. */
-type Turn = "waiting" | "begun";
-
-/** Empty if the file is no table of grades. */
-export function programsIn(file: string): readonly string[] {
-  const text = orNull(() => (statSync(file).isFile() ? readFileSync(file, "utf8") : null));
-  return (rowsIn(text ?? "") ?? []).map(({ program = "" }) => program);
-}
+export type Turn = "waiting" | "begun";
 
 /**
- * Returns the function that writes grades to the table, which several commands can do at the same time.
- * @throws CliError if the file exists, and is no table of grades
+ * The seed with which to grade into this table, or null if neither the user nor the table names one.
+ * @throws TableError if the students would get different worlds
  */
-export function openTable(file: string): (grades: readonly Grade[], turn: Turn) => void {
-  refuseOtherFile(file, "--csv", "grades.csv", (text) => rowsIn(text) !== null);
-  const writing = <T>(act: () => T) => writingTo(file, "--csv", act);
-  // A new file gets the usual permissions in this way, and a link stays a link.
-  writing(() => writeFileSync(file, "", { flag: "a" }));
-  const [real, { mode }] = [realpathSync(file), statSync(file)];
-  return (grades, turn) => writing(() => updateFile(real, (text) => tableWith(text ?? "", grades, turn), mode));
+export function seedFor({ rows }: Table, asked: number | null): number | null {
+  const seeds = distinct(truthy(rows.map(({ seed }) => seed)));
+  const other = seeds.find((seed) => !/^[1-9]\d{0,6}$/.test(seed));
+  if (other !== undefined)
+    throw new TableError(`has "${other}" in the column "seed"; write the number of --seed there, in digits only`);
+  if (seeds.length === 0 || seeds.includes(String(asked))) return asked;
+  // Only an earlier release, or pasting rows, gives a table several seeds.
+  if (seeds.length > 1) throw new TableError(`has grades for the seeds ${listed(seeds)}; choose one of them with --seed`);
+  if (asked === null) return Number(seeds[0]);
+  throw new TableError(`has grades for the seed ${seeds[0]}, not ${asked}; omit --seed, or name a new file for the other worlds`);
 }
 
-/** Null if the text has a column or a cell that bft doesn't write. */
-function rowsIn(text: string): Row[] | null {
-  // Spreadsheets add a byte-order mark.
-  const [head = COLUMNS, ...rows] = csvRows(text.replace(/^\uFEFF/, "")) ?? [[]];
-  const isOurs = NEEDED.every((name) => head.includes(name)) && head.every((name) => COLUMNS.includes(name));
-  if (!isOurs || rows.some(({ length }) => length > head.length)) return null;
-  return rows.map((cells) => Object.fromEntries(head.map((name, index) => [name, cells[index] ?? ""])));
-}
+const places = new WeakMap<Row, string>();
 
-export function tableWith(text: string, grades: readonly Grade[], turn: Turn): string {
-  const rows = rowsIn(text);
-  if (rows === null) throw new CliError("not-written", "another program has changed it");
-  const placeOf = (name: string) => path.resolve(harmless(name));
-  const rowOf = (name: string) => rows.findIndex(({ program = "" }) => placeOf(program) === placeOf(name));
+/** @throws TableError if that would mix seeds, or overwrite points that a teacher has entered */
+export function withGrades(table: Table, grades: readonly Grade[], turn: Turn): Table {
+  for (const seed of distinct(grades.map(({ choice }) => choice.seed))) seedFor(table, seed);
+  const rows = [...table.rows];
+  const placeOfRow = (row: Row) => getOrCreate(places, row, () => placeOf(row["program"] ?? ""));
+  // Of two rows for one program, the first counts.
+  const indexes = new Map(rows.map((row, index) => [placeOfRow(row), index] as const).reverse());
+  const rowOf = (name: string) => indexes.get(placeOf(nameCell(name)));
   // No two programs of one command share a row.
   const taken = new Set(grades.map(({ submission }) => rowOf(submission.name)));
-  const freeRowOf = (names: readonly string[]) => names.map(rowOf).find((index) => index >= 0 && !taken.has(index));
+  const freeRowOf = (names: readonly string[]) => names.map(rowOf).find((index) => index !== undefined && !taken.has(index));
   for (const grade of grades) {
     const { name, aliases, replaces } = grade.submission;
-    const own = rowOf(name) >= 0 ? rowOf(name) : freeRowOf(aliases);
+    const own = rowOf(name) ?? freeRowOf(aliases);
     const index = own ?? freeRowOf(replaces) ?? rows.length;
     taken.add(index);
+    refuseIfEdited(rows[index] ?? {});
     const isKept = own !== undefined || turn === "waiting";
-    const earlier = (isKept ? rows[index] : undefined) ?? { program: harmless(name) };
+    const earlier = (isKept ? rows[index] : undefined) ?? { program: nameCell(name), seed: String(grade.choice.seed) };
     rows[index] = rowWith(earlier, grade, turn);
   }
-  return csvText([COLUMNS, ...rows.map((row) => COLUMNS.map((name) => row[name] ?? ""))]);
+  return { ...table, rows };
 }
 
-function harmless(text: string): string {
-  return FORMULA.test(text) ? `'${text}` : text;
+/** A grading computes the total from the tests, which would drop a bonus, or points that it can't read. */
+function refuseIfEdited(row: Row): void {
+  const { program, points = "" } = row;
+  const isReadable = (cell: string) => ["", "passed", "failed"].includes(cell) || isScore(cell) || isUnfinished(cell);
+  const test = TESTS.find((each) => !isReadable(row[each] ?? ""));
+  if (test !== undefined)
+    throw new TableError(`gives ${program} "${row[test]}" for test ${test}; write a number there, or nothing`);
+  const total = totalOf(row);
+  if (points === "" || points === (total || "0") || isUnfinished(points)) return;
+  throw new TableError(
+    `gives ${program} a total of ${points}, although the tests add up to ${total || 0}; note your change in a copy, and empty that cell`,
+  );
+}
+
+function totalOf(row: Row): string {
+  const scores = TESTS.map((test) => row[test] ?? "").filter(isScore);
+  // A teacher can give fractions of a point.
+  return scores.length === 0 ? "" : String(Number(sum(scores, Number).toFixed(2)));
 }
 
 function rowWith(earlier: Row, whole: Grade, turn: Turn): Row {
   const isWaiting = turn === "waiting";
-  const grade = isWaiting ? { ...whole, results: whole.results.filter((test) => !earlier[nameOf(test)]) } : whole;
+  const grade = isWaiting ? { ...whole, results: whole.results.filter((test) => !earlier[columnOf(test)]) } : whole;
   const row: Record<string, string> = { ...earlier };
   // A program that tolerates only crashes has no result in the tests with liars.
-  if (!isWaiting) for (const test of ungraded(grade.choice, "")) row[nameOf(test)] = "";
-  for (const result of grade.results) row[nameOf(result)] = cellOf(result, earlier[nameOf(result)] ?? "");
+  if (!isWaiting) for (const test of ungraded(grade.choice, "")) row[columnOf(test)] = "";
+  for (const result of grade.results) row[columnOf(result)] = cellOf(result, earlier[columnOf(result)] ?? "");
   const cells = TESTS.map((test) => row[test] ?? "");
-  const scores = cells.filter((cell) => cell !== "" && Number.isFinite(Number(cell)));
-  const total = scores.length === 0 ? "" : String(sum(scores, Number));
-  const points = isWaiting || cells.some(isUnfinished) ? unfinishedAfter(earlier["points"] ?? "") : total;
+  const points = isWaiting || cells.some(isUnfinished) ? unfinishedAfter(earlier["points"] ?? "") : totalOf(row);
   const first = TESTS.find((test) => isProblem(row[test] ?? ""));
   const [problem, again] = first === undefined ? ["", ""] : problemIn(first, earlier, grade);
-  return { ...row, points, [PROBLEM]: harmless(printableLines(problem)), [SEE_IT]: again };
+  const seed = isWaiting ? (earlier["seed"] ?? "") : String(grade.choice.seed);
+  return { ...row, points, [PROBLEM]: textCell(problem), [SEE_IT]: textCell(again), seed };
 }
 
+const isScore = (cell: string) => cell !== "" && Number.isFinite(Number(cell));
 const isUnfinished = (cell: string) => cell.startsWith(UNFINISHED);
 const isProblem = (cell: string) => cell === "0" || cell === "failed" || isUnfinished(cell);
 
@@ -116,7 +109,7 @@ function cellOf({ points, maximum, failed }: TestResult, earlier: string): strin
 
 /** The reason and the command for a test without points, which can belong to an earlier grading. */
 function problemIn(name: string, earlier: Row, { submission, choice, results, unusable }: Grade): readonly [string, string] {
-  const result = results.find((each) => nameOf(each) === name);
+  const result = results.find((each) => columnOf(each) === name);
   if (result !== undefined)
     return [unusable ?? `${name} ${result.title}: ${result.failed?.because}`, commandAgain(submission.typed, result, choice)];
   if (TESTS.find((test) => isProblem(earlier[test] ?? "")) === name) return [earlier[PROBLEM] ?? "", earlier[SEE_IT] ?? ""];

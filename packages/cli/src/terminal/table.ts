@@ -48,25 +48,3 @@ function rowLine(columns: readonly Column[], cells: readonly Span[]): Line {
     return [...(index === 0 ? [] : [GAP]), span(fit(text, width, align), tone)];
   });
 }
-
-export function csvText(rows: readonly (readonly (string | number)[])[]): string {
-  const quoted = (cell: string) => (/[",\n\r]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
-  return rows.map((row) => `${row.map(String).map(quoted).join(",")}\n`).join("");
-}
-
-/** The inverse of `csvText`, for a text with any line ends. Null if a quotation mark is out of place. */
-export function csvRows(text: string): string[][] | null {
-  const cell = /(?:"([^"]*(?:""[^"]*)*)"|([^",\r\n]*))(,|\r?\n|$)/y;
-  const rows: string[][] = [];
-  let row: string[] = [];
-  while (cell.lastIndex < text.length || row.length > 0) {
-    const match = cell.exec(text);
-    if (match === null) return null;
-    const [, quoted, plain = "", end] = match;
-    row.push(quoted?.replaceAll('""', '"') ?? plain);
-    if (end === ",") continue;
-    rows.push(row);
-    row = [];
-  }
-  return rows;
-}

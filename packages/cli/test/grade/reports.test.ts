@@ -1,8 +1,7 @@
 import { ungraded } from "@bft/grader";
 import { expect } from "chai";
 import { classroomLine, gradescopeJson } from "../../src/grade/reports.js";
-import { tableWith } from "../../src/grade/table.js";
-import { ALL, FAILED, gradeOf, PASSED, UNFINISHED } from "./support.js";
+import { ALL, FAILED, gradeOf, PASSED, tableWith, UNFINISHED } from "./support.js";
 
 const GRADE = gradeOf("ann.py", [PASSED, FAILED]);
 

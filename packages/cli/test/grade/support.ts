@@ -1,5 +1,7 @@
 import { type Choice, type TestResult, UNTESTED } from "@bft/grader";
 import type { Grade } from "../../src/grade/reports.js";
+import { type Turn, withGrades } from "../../src/grade/table.js";
+import { tableIn, textOf } from "../../src/grade/table-format.js";
 
 export const ALL: Choice = { stage: null, test: null, world: null, seed: 1 };
 
@@ -17,4 +19,11 @@ export const UNFINISHED: TestResult = { stage: 1, test: 3, title: "restarted", p
 export function gradeOf(name: string, results: readonly TestResult[], choice: Partial<Choice> = {}): Grade {
   const submission = { name, typed: name, typedAtHome: name, aliases: [], replaces: [] };
   return { submission, choice: { ...ALL, ...choice }, unusable: null, results, seconds: 12.4 };
+}
+
+/** The text of a table after these grades. */
+export function tableWith(text: string, grades: readonly Grade[], turn: Turn = "begun"): string {
+  const table = tableIn(Buffer.from(text));
+  if (table === null) throw new Error("this is no table of grades");
+  return textOf(withGrades(table, grades, turn));
 }

@@ -1,17 +1,21 @@
 import { expect } from "chai";
+import { parse } from "csv-parse/sync";
 import type { Grade } from "../../src/grade/reports.js";
-import { tableWith } from "../../src/grade/table.js";
-import { csvRows } from "../../src/terminal/table.js";
-import { FAILED, gradeOf, PASSED, UNFINISHED } from "./support.js";
+import { FAILED, gradeOf as gradeWith, PASSED, tableWith, UNFINISHED } from "./support.js";
+
+const gradeOf: typeof gradeWith = (name, results, choice) => gradeWith(name, results, { seed: 7, ...choice });
 
 /** The cells that are not empty, after one grading for each of these grades. */
 function rowsAfter(text: string, ...grades: readonly Grade[]): readonly Record<string, string>[] {
-  const [head = [], ...rows] = csvRows(grades.reduce((table, grade) => tableWith(table, [grade], "begun"), text)) ?? [];
+  const [head = [], ...rows] = parse(
+    grades.reduce((table, grade) => tableWith(table, [grade], "begun"), text),
+    { bom: true },
+  );
   return rows.map((row) => Object.fromEntries(row.flatMap((cell, index) => (cell === "" ? [] : [[head[index], cell]]))));
 }
 
 describe("the table of a class", () => {
-  const ann = gradeOf("ann.py", [PASSED, FAILED], { seed: 7 });
+  const ann = gradeOf("ann.py", [PASSED, FAILED]);
   const annRow = {
     program: "ann.py",
     points: "4",
@@ -19,16 +23,17 @@ describe("the table of a class", () => {
     "1.2": "0",
     "first problem": '1.2 asked twice: it said "no"',
     "see it": "bft grade ann.py --stage 1 --test 2 --world 2 --seed 7",
+    seed: "7",
   };
 
   it("keeps the other rows and their order, and the row its spelling, when a student is graded again", () => {
     const rows = rowsAfter("", gradeOf("bob.py", [FAILED]), ann, gradeOf("./bob.py", [PASSED]));
-    expect(rows).to.deep.equal([{ program: "bob.py", points: "4", "1.1": "4" }, annRow]);
+    expect(rows).to.deep.equal([{ program: "bob.py", points: "4", "1.1": "4", seed: "7" }, annRow]);
   });
 
   it("has no text that a spreadsheet would execute, and still finds such a row again", () => {
     const grade = gradeOf("=ann.py", [PASSED]);
-    expect(rowsAfter("", grade, grade)).to.deep.equal([{ program: "'=ann.py", points: "4", "1.1": "4" }]);
+    expect(rowsAfter("", grade, grade)).to.deep.equal([{ program: "'=ann.py", points: "4", "1.1": "4", seed: "7" }]);
   });
 
   it("keeps the other stages, and shows a stage without points in words", () => {
@@ -43,7 +48,7 @@ describe("the table of a class", () => {
     const [row] = rowsAfter("", ann, later, gradeOf("ann.py", [PASSED], { stage: 1 }));
     expect(row).to.include({
       "first problem": "2.2 was not passed in an earlier grading",
-      "see it": "bft grade ann.py --stage 2 --test 2",
+      "see it": "bft grade ann.py --stage 2 --test 2 --seed 7",
     });
   });
 
@@ -74,8 +79,29 @@ describe("the table of a class", () => {
     const folder = gradeOf("dan", [{ ...FAILED, stage: 8, maximum: 0 }], { stage: 8 });
     const file = gradeOf("dan/a.py", [PASSED]);
     const after = (names: object) => rowsAfter("", folder, { ...file, submission: { ...file.submission, ...names } });
-    expect(after({ replaces: ["dan"] })).to.deep.equal([{ program: "dan/a.py", points: "4", "1.1": "4" }]);
+    expect(after({ replaces: ["dan"] })).to.deep.equal([{ program: "dan/a.py", points: "4", "1.1": "4", seed: "7" }]);
     expect(after({ aliases: ["dan"] })[0]).to.include({ program: "dan", points: "4", "8.2": "failed" });
+  });
+
+  it("finds a row again whose name it had to change for terminals and spreadsheets", () => {
+    const names = {
+      "a\u001b[2J": "a\\u001b[2J",
+      "a;=1+1;b": "a;'=1+1;b",
+      "007": "./007",
+      "3-1": "./3-1",
+      "4711": "4711",
+      "-x": "'-x",
+    };
+    for (const [name, program] of Object.entries(names))
+      expect(rowsAfter("", gradeOf(name, [FAILED]), gradeOf(`./${name}`, [PASSED])).map((row) => row["program"])).to.deep.equal([
+        program,
+      ]);
+  });
+
+  it("has no formula if a spreadsheet splits it at semicolons, tabs or line ends", () => {
+    const failed = { world: 1, because: 'a;=1+1;"=2\n=3\t@4; =5' };
+    const cells = tableWith("", [gradeOf("ann.py", [{ ...FAILED, failed }])]).split(/[;\t\n]/);
+    expect(cells.filter((cell) => /^[ "]*[=@]/.test(cell))).to.deep.equal([]);
   });
 
   it("can have the columns of 0.13.0, and the line ends and the mark of a spreadsheet", () => {
