@@ -14,6 +14,7 @@ import {
   readBackup,
   readSuperblock,
   restoreBackup,
+  showsLieBefore,
 } from "@bft/replica";
 import { expect } from "chai";
 import { SegmentedLog } from "../../packages/replica/src/disk/segmented-log.js";
@@ -333,6 +334,19 @@ describe("a cluster of an earlier release", () => {
     const { verdict, viewTimeoutMs } = JSON.parse((await lab.run("status", "--json")).stdout);
     expect(verdict.cause).to.deep.include({ kind: "fork", seq: 2, replicas: [2, 3] });
     expect(viewTimeoutMs).to.equal(5_000);
+  });
+
+  it("doesn't count the fork of a restarted liar against the protocol, as release 0.11.0 has saved it", async () => {
+    unpack(lab.dir, "3/0.11-blamed-liar");
+    const saved = () => JSON.parse(readFileSync(join(lab.cluster, "verdicts.json"), "utf8")).fork;
+    expect(saved()).to.include({ seq: 3, areCorrect: true });
+    const { checks } = JSON.parse((await lab.run("check", "--json")).stdout) as CheckReport;
+    expect(checks.find(({ name }) => name === "agreement")?.verdict).to.equal("holds");
+    expect(saved()).to.include({ seq: 3, areCorrect: false });
+    // The lie began after the replica had executed 2, so a fork up to there is one of correct replicas.
+    const { clusterId } = await loadCluster(lab.cluster);
+    const hasLiedBefore = (seq: number) => showsLieBefore(join(lab.cluster, "replica-0", "trace"), clusterId, seq);
+    expect([1, 2, 3, 4].map(hasLiedBefore)).to.deep.equal([false, false, true, true]);
   });
 
   it("knows since when a restarted replica of release 0.12.0 has lied", async () => {

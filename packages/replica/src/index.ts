@@ -127,7 +127,7 @@ export { markKind } from "./recording/format.js";
 export * from "./replay/replay.js";
 export type { Acknowledged } from "./trace/answers.js";
 export { TraceFollower } from "./trace/follower.js";
-export { showsLie } from "./trace/lies.js";
+export { showsLie, showsLieBefore } from "./trace/lies.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";
 export { measuredClock } from "./trace/replica-clock.js";
 export type { TraceWindow } from "./trace/segments.js";

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import { whyUnwritable } from "@bft/basics/cli-error";
 import { replicasNamed } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
-import { type KeptVerdict, keepVerdicts, keptFork, keptVerdicts, type Lineage } from "@bft/replica";
+import { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "@bft/replica";
+import { reviewedFork } from "../look/fork-memory.js";
 import { type CheckLine, doubted, line, wordFor } from "./report.js";
 
 // What was violated stays violated, although records roll over, and witnesses crash or begin to lie.
@@ -32,7 +33,7 @@ export function remembering(
 
 /** The fork that another command has seen, as the verdict of a check. Checks don't judge former liars. */
 export function seenFork(cluster: Lineage): readonly KeptVerdict[] {
-  const fork = keptFork(cluster);
+  const fork = reviewedFork(cluster);
   if (fork === null || !fork.areCorrect) return [];
   const { seq, replicas, differs } = fork;
   const [name, differ] =

@@ -1,6 +1,18 @@
+import { isDeepStrictEqual } from "node:util";
 import { reasonOf, whyUnwritable } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
 import { classicNamed } from "@bft/core/protocols";
-import { adoptLiar, ClusterPaths, type Fork, keepFork, keptFork, keptLiars, showsLie } from "@bft/replica";
+import {
+  adoptLiar,
+  ClusterPaths,
+  type Fork,
+  keepFork,
+  keptFork,
+  keptLiars,
+  type Lineage,
+  showsLie,
+  showsLieBefore,
+} from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 import { modelNow } from "../model/clock.js";
 import { saysMore, wasCorrectAt } from "../model/fork.js";
@@ -25,7 +37,7 @@ export function rememberFork(cluster: Cluster, seen: Fork | null): WatchAction<"
   if (classicNamed(cluster.config.protocol) !== null) return known(null);
   let kept: Fork | null;
   try {
-    kept = keptFork(cluster);
+    kept = reviewedFork(cluster);
   } catch (error) {
     return known(seen, reasonOf(error));
   }
@@ -38,6 +50,28 @@ export function rememberFork(cluster: Cluster, seen: Fork | null): WatchAction<"
   } catch (error) {
     return known(fork, `the fork could not be saved for later commands: ${whyUnwritable(error)}`);
   }
+}
+
+/** The forks that the traces have confirmed. A watch asks again and again, and traces are slow to read. */
+const confirmed = new Set<string>();
+
+/**
+ * The fork that the folder has. Release 0.11.0 forgot a lie at the liar's restart, and then saved the liar's fork as
+ * one of correct replicas. If a trace proves that, this corrects the file.
+ * @throws ClusterError if the file is damaged
+ */
+export function reviewedFork(cluster: Lineage): Fork | null {
+  const fork = keptFork(cluster);
+  const key = JSON.stringify([cluster.dir, cluster.config.clusterId, fork]);
+  if (fork === null || !fork.areCorrect || confirmed.has(key)) return fork;
+  const hasLied = (id: number) => showsLieBefore(new ClusterPaths(cluster.dir).trace(id), cluster.config.clusterId, fork.seq);
+  if (!fork.replicas.some(hasLied)) {
+    confirmed.add(key);
+    return fork;
+  }
+  const corrected = { ...fork, areCorrect: false };
+  orNull(() => keepFork(cluster, corrected, (_, known) => isDeepStrictEqual(known, fork)));
+  return corrected;
 }
 
 /** Only the traces show a lie under an earlier release. They are slow to read, so only a new fork leads here. */

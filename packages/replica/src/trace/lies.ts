@@ -28,3 +28,22 @@ export function showsLie(folder: string, clusterId: string): boolean {
   if (last === undefined) return false;
   return last.header?.standing.lied === true || LIE.test(orNull(() => textOf(last.path)) ?? "");
 }
+
+const REACHED = /"kind":"(?:executed|state-installed)",[^{}\n]*?"seq":(\d+)/g;
+
+/**
+ * True only if the trace proves that its replica was set to lie before it reached `seq`. A trace that lacks that
+ * moment, such as one with `--trace off`, proves nothing. This can read the whole trace.
+ */
+export function showsLieBefore(folder: string, clusterId: string, seq: number): boolean {
+  if (!showsLie(folder, clusterId)) return false;
+  for (const { path, header } of traceSegments(folder, true)) {
+    if (header?.clusterId !== clusterId) continue;
+    if (header.standing.lastExecuted >= seq) return false;
+    if (header.standing.lied) return true;
+    const text = orNull(() => textOf(path)) ?? "";
+    const reached = text.matchAll(REACHED).find(([, number]) => Number(number) >= seq);
+    if (reached !== undefined) return LIE.test(text.slice(0, reached.index));
+  }
+  return false;
+}
