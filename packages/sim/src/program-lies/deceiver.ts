@@ -24,7 +24,7 @@ export function lie(summary: string, create: (liar: Deceiver) => ProgramBehaviou
   return { summary, holds: "everything", create };
 }
 
-/** Random plans don't draw this lie, so that their seeds stay the same as in earlier releases. */
+/** Random plans don't draw this lie, because a search or a scenario must set it up. */
 export function onRequestOnly<L>(lie: L) {
   return { ...lie, occasion: { share: 0 } };
 }

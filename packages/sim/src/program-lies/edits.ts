@@ -14,7 +14,7 @@ import {
   withoutEvidence,
 } from "../program/json.js";
 import { canonical, isSigned, type Json, kindOf, type RequestLine } from "../program/lines.js";
-import { type Deceiver, type Edit, lie, onRequestOnly } from "./deceiver.js";
+import { type Deceiver, type Edit, lie } from "./deceiver.js";
 
 /** If all messages of a liar were false, the other replicas would soon ignore it. */
 const OFTEN = 0.6;
@@ -67,8 +67,8 @@ export const EDITS = {
   disguise: edit("puts a line of its own where a request should be", (body, liar) =>
     replaced(body, (part) => (isRequest(part) ? liar.line("this is no request") : undefined)),
   ),
-  turncoat: onRequestOnly(
-    edit("shows true proofs, but proposes another request than they demand", (body, liar) => aboutAnother(body, liar, false)),
+  turncoat: edit("shows true proofs, but proposes another request than they demand", (body, liar) =>
+    aboutAnother(body, liar, false),
   ),
   perjure: editProof("proves its words with real votes for another request", (body, liar) => aboutAnother(body, liar, false)),
   smuggle: edit(

@@ -6,7 +6,7 @@ import { type Json, kindOf, type ProgramMessage, type Said, signatureOf } from "
 import { programMachine } from "../program/machine.js";
 import { type Program, ProgramError } from "../program/program.js";
 import { knowingNothing } from "./blank.js";
-import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
+import { type Deceiver, lie, type ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, reworded, withNumbers } from "./edits.js";
 
 /** What a liar makes its copy of the program believe. The program itself is honest. */
@@ -83,16 +83,12 @@ export const FALSE_WORLDS = {
     withLists(body, (lines) => lines.map((line) => (isGenuine(line) ? line : (firstLike(line, liar) ?? line)))),
   ),
   // The program has made these proofs itself, so they are right even if its votes name a request by a hash.
-  stutterer: onRequestOnly(
-    echoing("and shows its own vote several times in its proofs", (body, { isOwn }) =>
-      withLists(body, (lines) => lines.map((line) => (isGenuine(line) ? line : (lines.find(isOwn) ?? line)))),
-    ),
+  stutterer: echoing("and shows its own vote several times in its proofs", (body, { isOwn }) =>
+    withLists(body, (lines) => lines.map((line) => (isGenuine(line) ? line : (lines.find(isOwn) ?? line)))),
   ),
-  mimic: onRequestOnly(
-    echoing("and shows its own vote in other words in its proofs", (body, liar) =>
-      withLists(body, (lines) =>
-        lines.map((line, index) => (isGenuine(line) ? line : liar.line(reworded(bodyOf(line), index + 1)))),
-      ),
+  mimic: echoing("and shows its own vote in other words in its proofs", (body, liar) =>
+    withLists(body, (lines) =>
+      lines.map((line, index) => (isGenuine(line) ? line : liar.line(reworded(bodyOf(line), index + 1)))),
     ),
   ),
 };
