@@ -3,6 +3,7 @@ import { getOrCreate } from "../base/collections.js";
 import { isNatural, replicaId, replicaPrincipal } from "../base/ids.js";
 import type { MessageBase, Ports } from "../base/messages.js";
 import { epochOf } from "./replication/epochs.js";
+import { messageKindOf } from "./replication/message-kinds.js";
 import type { Claimed, Reply } from "./replication/messages.js";
 import type { Protocol } from "./replication/protocol.js";
 import type { Statement } from "./trace/statements.js";
@@ -202,7 +203,12 @@ export function verifyProof({ accused, first, second }: Proof, { protocol, repli
     const decoded = protocol.codec.decode(payload);
     if (!decoded.ok) return refused("not-a-message");
     const { message } = decoded;
-    found = book.add({ signer: accused, ...bindingOf(message, accused, protocol, replicas), payload, tag: message.kind });
+    found = book.add({
+      signer: accused,
+      ...bindingOf(message, accused, protocol, replicas),
+      payload,
+      tag: messageKindOf({ kind: message.kind, message }),
+    });
   }
   return found === null ? refused("no-contradiction") : { ok: true, ...found };
 }

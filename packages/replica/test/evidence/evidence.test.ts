@@ -62,6 +62,20 @@ describe("evidence files", () => {
     return { path, kept: new EvidenceFolder(path, config) };
   }
 
+  it("name the messages of a one-file protocol as its table does", () => {
+    const protocol = protocolNamed("tendermint");
+    const prevote = (digest: string) => {
+      const body = JSON.stringify({ height: 1, round: 0, digest });
+      const message = { kind: "own", epoch: 0, name: "prevote", body, batches: [], certificates: [] };
+      return { payload: protocol.codec.encode(message as never), signature: new Uint8Array(64) };
+    };
+    const verdict = verifyProof(
+      { accused: 1, first: prevote(a), second: prevote(b) },
+      { protocol, replicas: 4, verify: () => true },
+    );
+    expect(verdict).to.include({ ok: true, first: "prevote", second: "prevote" });
+  });
+
   it("a proof can be verified with only the public keys", () => {
     const verdict = verifyProofText(proofText(proof(), config), config);
     expect(verdict).to.deep.include({ ok: true, accused: 2, rule: "two-commits", seq: 5 });
