@@ -1,4 +1,5 @@
 import { capital, distinct, epochOf, listed, range, runsOf, truthy, VIEWS_PER_EPOCH } from "@bft/core";
+import { isOfUser } from "@bft/core/protocols";
 import { harmOf } from "@bft/observe";
 import { ON_CUE, oneWayTexts } from "@bft/sim";
 import { pathsText, sizesText } from "../recording/certificates.js";
@@ -51,7 +52,11 @@ function lastingFaultsOf({ plan, protocol, healed, violation }: TraceSlice): rea
   if (faults.length === 0) return [];
   const isBeyondCrashes = harmOf(violation.checker) === "stall" && !protocol.toleratesLies;
   const caveat = isBeyondCrashes && "A protocol that tolerates only crashes need not survive that.";
-  return [draft(truthy(["One fault lasts.", ...faults, caveat]).join(" "), "fault", WEIGHTS.vital, 0)];
+  const advice =
+    isBeyondCrashes &&
+    isOfUser(plan.protocol) &&
+    "To leave that fault out, mark this finding of bft test as known; its id covers no stall without such a fault.";
+  return [draft(truthy(["One fault lasts.", ...faults, caveat, advice]).join(" "), "fault", WEIGHTS.vital, 0)];
 }
 
 function liarsText({ plan, liars, letters }: TraceSlice): string {

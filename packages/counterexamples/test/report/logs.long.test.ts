@@ -26,6 +26,7 @@ describe("the report of a leader that stays deaf", () => {
 
   it("names the fault that lasts, and says that a protocol need not promise to survive it", () => {
     expect(text()).to.contain("Nothing reaches replica 0 any more").and.contain("tolerates only crashes need not survive that");
+    expect(text()).to.contain("To leave that fault out, mark this finding of bft test as known");
     expect(report.headline).to.not.contain("all messages arrive");
   });
 
