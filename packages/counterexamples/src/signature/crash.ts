@@ -11,11 +11,33 @@ const CALLS_COUNTED = 2;
 const SILENT_END = "ended instead of answering";
 
 /** Has no number, folder or line, so it is the same on each machine, and after most edits. */
-export function crashSymptom({ error, calls }: Crash): string {
+export function crashSymptom(crash: Crash): string {
+  return withCalls(withoutDetails(lineOf(crash)).slice(0, ERROR_LENGTH_MAX), crash);
+}
+
+/** What people read in place of the symptom, which drops the quotation mark before a folder or an escape. */
+export function crashTitle(crash: Crash): string {
+  // The odd parts are the quotation marks and opening brackets.
+  const parts = lineOf(crash).split(/(\\?["'`]|[([{])/);
+  const text = parts.map((part, index) => (index % 2 === 0 ? part.replace(/\S+/g, withoutDetails) : part)).join("");
+  const whole = text.replace(/\s+/g, " ").trim();
+  return withCalls(whole.length > ERROR_LENGTH_MAX ? closed(`${whole.slice(0, ERROR_LENGTH_MAX)}…`) : whole, crash);
+}
+
+function lineOf({ error }: Crash): string {
+  return firstLineOf(error).replace(/(['"])\/[^'"]*\//g, "$1");
+}
+
+/** Ends the quotation within which a text was cut. */
+function closed(text: string): string {
+  const [, open = ""] = /(?<!\w)(["'`])/.exec(text.replace(/(?<!\w)(["'`]).*?\1/g, "")) ?? [];
+  return text + open;
+}
+
+function withCalls(text: string, { error, calls }: Crash): string {
   // Where a stack overflows depends on the machine, but the functions that call each other don't.
   const recurring = calls.filter((name, index) => calls.indexOf(name) < index).toSorted();
   const named = distinct(error.includes("Maximum call stack") ? recurring : calls).slice(0, CALLS_COUNTED);
-  const text = withoutDetails(firstLineOf(error).replace(/(['"])\/[^'"]*\//g, "$1")).slice(0, ERROR_LENGTH_MAX);
   return named.length === 0 ? text : `${text}, in ${named.join(", called by ")}`;
 }
 
@@ -26,7 +48,7 @@ export function firstLineOf(text: string): string {
 /** Without folders, numbers and hashes. */
 export function withoutDetails(text: string): string {
   return text
-    .replace(/\S*[\\/]/g, "")
+    .replace(/(?<!\S)\S*[\\/]/g, "")
     .replace(/\b(0x[\da-f]+|[\da-f]{8,}|\d+)\b/gi, "N")
     .replace(/\s+/g, " ")
     .trim();
@@ -68,7 +90,7 @@ function captured(lines: readonly string[], pattern: RegExp): readonly string[] 
 function crashInRust(lines: readonly string[]): Crash | null {
   const at = lines.findLastIndex((line) => /^(thread '.*)?panicked at /.test(line));
   if (at < 0) return null;
-  const [, file = ""] = /([^\s/]+):\d+:\d+:?$/.exec(lines[at] ?? "") ?? [];
+  const [, file = ""] = /(?<![^\s/])([^\s/]+):\d+:\d+:?$/.exec(lines[at] ?? "") ?? [];
   const calls = captured(lines.slice(at + 2), /^ +\d+: (.+)$|^ {2}(\S.*), .+:\d+$/)
     .filter((name) => !/^<?(std|core|alloc|__rustc)::|^rust_begin_unwind/.test(name))
     .map((name) => name.replace(/(::)?\{.*|(?<=\w)<.*>$/, ""));

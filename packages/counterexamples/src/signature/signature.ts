@@ -14,7 +14,7 @@ import {
 import { NIL } from "../recording/reading.js";
 import { RunRecording } from "../recording/recording.js";
 import { isStillActive, type SliceMessage, type SlicePurpose, TraceSlice } from "../recording/trace-slice.js";
-import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.js";
+import { type Crash, crashOfProgram, crashSymptom, crashTitle, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.js";
 import { forkTitle, turningTitle, waitingTitle } from "./title.js";
 
 // Users keep hashes of these words in their lists of known findings. If you change a word, those findings become new.
@@ -143,7 +143,14 @@ function crashIn(violation: Violation, { events }: RunRecording, thrown: Crash |
   const ofModule = isThrown ? thrown : { error: text, calls: [] };
   const crash = broke?.program === undefined ? ofModule : crashOfProgram(text);
   const [symptom, quotingSymptom] = [crashSymptom(withoutExcerpts(crash)), crashSymptom(crash)];
-  return { violation, symptom, formerSymptoms: formerSymptomsOf(text), ...(symptom !== quotingSymptom && { quotingSymptom }) };
+  const titleOf = () => crashTitle(withoutExcerpts(crash));
+  return {
+    violation,
+    symptom,
+    titleOf,
+    formerSymptoms: formerSymptomsOf(text),
+    ...(symptom !== quotingSymptom && { quotingSymptom }),
+  };
 }
 
 /** How the first leader of a DAG is decided on which correct replicas differ. */

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { crashOfProgram, crashSymptom, formerSymptomsOf } from "../../src/signature/crash.js";
+import { crashOfProgram, crashSymptom, crashTitle, formerSymptomsOf } from "../../src/signature/crash.js";
 
 const after = (...stderr: readonly string[]) =>
   crashSymptom(crashOfProgram(["ended instead of answering", ...stderr].join("\n")));
@@ -55,5 +55,28 @@ describe("the symptom of a crash", () => {
   it("had two forms in release 0.7.0", () => {
     for (const place of ["mine.ts", "src/mine.ts"])
       expect(formerSymptomsOf(`Error: no (${place}:3:4)`)).to.have.members(["Error: no (mine.ts:N:N)", "Error: no mine.ts:N:N)"]);
+  });
+});
+
+describe("The title of a crash", () => {
+  for (const [error, title, symptom] of [
+    ["Error: Cannot find module './lib/rules'", "Error: Cannot find module 'rules'", "Error: Cannot find module rules'"],
+    ['panic: no key "c0/17" (store/keys.go:3)', 'panic: no key "N" (keys.go:N)', 'panic: no key N" keys.go:N)'],
+    ['Error: got \\"vote\\" twice', 'Error: got \\"vote\\" twice', 'Error: got " twice'],
+    [
+      `Error: can't read "${"x".repeat(300)}"`,
+      `Error: can't read "${"x".repeat(181)}…"`,
+      `Error: can't read "${"x".repeat(181)}`,
+    ],
+  ] as const)
+    it(`pairs the quotation marks of ${error.slice(0, 40)}, and leaves the id as it was`, () => {
+      const crash = { error, calls: [] };
+      expect([crashTitle(crash), crashSymptom(crash)]).to.deep.equal([title, symptom]);
+    });
+});
+
+describe("A long error", () => {
+  it("can have a word of millions of characters, which would take hours in quadratic time", () => {
+    expect(crashSymptom({ error: `Error: ${"x".repeat(4_000_000)}`, calls: [] })).to.equal(`Error: ${"x".repeat(193)}`);
   });
 });
