@@ -5,7 +5,9 @@ const DASH = "[\\u2010-\\u2015\\u2212\\ufe58\\ufe63\\uff0d]";
 const QUOTE = "[\\p{Pi}\\p{Pf}„‚＂＇´′″「」『』〝〞〟]";
 const SPACE = "[\\u00a0\\u1680\\u2000-\\u200b\\u202f\\u205f\\u2060\\u3000\\ufeff]";
 
-const longDash = new RegExp(`^-?${DASH}+`, "u");
+const longDash = new RegExp(`^-?${DASH}(?:-|${DASH})*`, "u");
+/** A negative number, standard input, and the flags that have a letter. Any other letter is a name, as in `--f`. */
+const ONE_HYPHEN = /^(\d.*|[dhqrvV]?)$/;
 const openQuote = new RegExp(`(?:^|=)${QUOTE}`, "u");
 /** Matches a quote at the start or the end of a word, but not an apostrophe inside a word. */
 const quotes = new RegExp(`(?<=^|[\\s=])${QUOTE}|${QUOTE}(?=\\s|$)`, "u");
@@ -23,13 +25,13 @@ export function refusePastedSigns(argv: readonly string[]): void {
   const dashed = words.find((word) => longDash.test(word));
   if (dashed !== undefined) {
     const name = dashed.replace(longDash, "");
-    throw misuse(`"${dashed}" begins with a dash instead of hyphens; type ${/^(\d.*|.?)$/.test(name) ? "-" : "--"}${name}`);
+    throw misuse(`"${dashed}" begins with a dash instead of hyphens; type ${ONE_HYPHEN.test(name) ? "-" : "--"}${name}`);
   }
   for (const word of words) refuseOddSpace(word, word);
 }
 
 export function withoutOddQuotes(text: string): string {
-  return new RegExp(`^${QUOTE}\\s*(.*?)\\s*${QUOTE}?$`, "su").exec(text)?.[1] ?? text;
+  return new RegExp(`^${QUOTE}(.*?)${QUOTE}?$`, "su").exec(text)?.[1]?.trim() ?? text;
 }
 
 export function refuseOddSpace(text: string, part: string): void {

@@ -11,6 +11,8 @@ describe("the check for signs that a text program has put into a command", () =>
     [["bench", "--fault=“kill", "0", "@5s”"], 'use straight quotes: bft bench --fault="kill 0 @5s"'],
     [["up", "–detach"], '"–detach" begins with a dash instead of hyphens; type --detach'],
     [["up", "—detach"], '"—detach" begins with a dash instead of hyphens; type --detach'],
+    [["up", "–f", "1"], '"–f" begins with a dash instead of hyphens; type --f'],
+    [["up", "–-f", "1"], '"–-f" begins with a dash instead of hyphens; type --f'],
     [["submit", "get x", "–q"], '"–q" begins with a dash instead of hyphens; type -q'],
     [["submit", "add", "−50"], '"−50" begins with a dash instead of hyphens; type -50'],
     [
