@@ -65,7 +65,7 @@ export function portableCode(name: string): string | null {
 }
 
 const READS_NAME = /\.name\b|"name"|\{ (?:[^\n;]*, )?name\b[^\n;]*\}(?: =|\)| of)/;
-const NAMED = /\b(?:class|function\*?) ([\w$]+)|([\w$]+) = (?:async )?(?=class\b|function\b|\()/g;
+const NAMED = /\b(?:class|function\*?) ([\w$]+)|(?<![\w$])([\w$]+) = (?:async )?(?=class\b|function\b|\()/g;
 
 /**
  * True if the code might read the name of a class or function that the bundler has renamed, to `_Vote` or `Vote2`.
@@ -186,9 +186,17 @@ export function sentenceOf({ text, location }: Message, name: string, shown: (fi
   return `${file}:${location.line}:${before.length + 1}: ${plain}`;
 }
 
-/** Call this before bundling a file, because the bundler silently replaces bytes that are not UTF-8. */
+const FILE_MEGABYTES_MAX = 64;
+
+/**
+ * Call this before bundling a file, because the bundler silently replaces bytes that are not UTF-8.
+ * @throws TextError for such a file, and for one that is too large
+ */
 export function requireUtf8File(path: string, shown = path): void {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return;
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (!found?.isFile()) return;
+  if (found.size > FILE_MEGABYTES_MAX << 20)
+    throw new TextError(`${shown} is too large for a module (the limit is ${FILE_MEGABYTES_MAX} MB); name a file of source code`);
   try {
     requireUtf8(readFileSync(path));
   } catch (error) {

@@ -1,4 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code.
+import { truncateSync } from "node:fs";
 
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
@@ -222,6 +223,13 @@ describe("the service builder", () => {
     expect(await refusalOf("mine.js")).to.equal(place);
     expect(await refusalOf("words.js")).to.equal(place);
     expect(() => builtModule(folder.file("mine.js"))).to.throw(RangeError, place);
+  });
+
+  it("names a file that is too large, as a protocol too", async () => {
+    truncateSync(folder.write("mine.js", GOOD), 3 * 2 ** 30);
+    const says = "mine.js is too large for a module (the limit is 64 MB); name a file of source code";
+    expect(await refusalOf("mine.js")).to.equal(says);
+    expect(() => builtModule(folder.file("mine.js"))).to.throw(RangeError, says);
   });
 
   it("reports where an imported file uses a forbidden global", async () => {
