@@ -17,7 +17,7 @@ export function oneLine(text: string): string {
 
 /** Go's loggers put a panic and its stack trace into one line, with `\n` and `\t` as escapes. */
 export function withoutEscapes(line: string): string {
-  return line.replace(/(\\n)+goroutine \d.*/, "").replace(/ *(\\[nt])+ */g, " ");
+  return line.replace(/(?<!\\n)(\\n)+goroutine \d.*/, "").replace(/(?:(?<! ) +)?(\\[nt])+ */g, " ");
 }
 
 export function problemOf([issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string {

@@ -83,5 +83,5 @@ export function likelyPaths(dir: string, peers: readonly string[]): readonly str
 
 /** The file that a line of the trace names, relative to the folder of its node or replica. */
 export function fileWrittenIn(line: string): string | null {
-  return /.*\/replica-\d+\/(?:node\/|(?!node[>"]))([^>"]+)/.exec(line)?.[1] ?? null;
+  return /^.*\/replica-\d+\/(?:node\/|(?!node[>"]))([^>"]+)/.exec(line)?.[1] ?? null;
 }

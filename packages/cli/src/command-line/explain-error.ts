@@ -122,6 +122,6 @@ function plainMessage(message: string): string {
       .replace(/^Parsing --\S+\s+/, "")
       .replace(/^Flag (--\S+) expects a value$/, "$1 needs a value")
       .replace(/^All of the following must be provided when using (--\S+): (--\S+)$/, "$1 needs $2")
-      .replace(/\s*\n\s*/g, "; ")
+      .replace(/(?<!\s)\s*\n\s*/g, "; ")
   );
 }

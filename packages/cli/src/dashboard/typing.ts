@@ -18,7 +18,10 @@ export function pasted(state: DashboardState, text: string): DashboardState {
   const { mode } = state;
   const { text: typed, cursor } = mode.kind === "typing" ? mode : { text: "", cursor: 0 };
   const characters = charactersOf(typed);
-  const before = [...characters.slice(0, cursor), ...charactersOf(text.replace(/[\r\n]+$/, "").replace(/[\r\n]+/g, " "))];
+  const before = [
+    ...characters.slice(0, cursor),
+    ...charactersOf(text.replace(/(?<![\r\n])[\r\n]+$/, "").replace(/[\r\n]+/g, " ")),
+  ];
   const whole = [...before, ...characters.slice(cursor)].join("");
   return { ...state, mode: { kind: "typing", text: whole, cursor: before.length, recalled: null } };
 }

@@ -191,7 +191,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
     return experiment.faults.map(({ name, faults }) => {
-      const what = faults.map((fault) => fault.replace(/\s*@\s*/, " at ")).join(", ");
+      const what = faults.map((fault) => fault.replace(/(?<!\s)\s*@\s*/, " at ")).join(", ");
       return panel(faults.length === 0 ? "without faults" : `${name}: ${what}`, "gap", compared(name));
     });
   const measures = { median: "latency", "99th percentile": "p99" } as const;

@@ -19,7 +19,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   const lastSecond = Math.max(1, ...panels.map(({ end }) => end));
   const top = topOf(panels.map(({ lines }) => lines.flat().map(({ throughput }) => throughput)));
   const texts = distinct(shown.flatMap(({ faults }) => faults));
-  const marked = texts.map((text) => ({ text: text.replace(/\s*@[^@]*$/, ""), at: timeOf(text) / 1000 }));
+  const marked = texts.map((text) => ({ text: text.replace(/(?<!\s)\s*@[^@]*$/, ""), at: timeOf(text) / 1000 }));
   const { time, placed, layersOf } = faultsOverTime(marked, lastSecond, width);
   const peaks = panels.map(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
   const notes = truthy([

@@ -131,7 +131,7 @@ globalThis.bftModules = { protocols: {${loaderOf(protocol, protocolFile)}}, lies
 
 /** The first module of Node.js that a user's module needs. */
 export function importOf(file: string): string | undefined {
-  return /^\s*(?:var )?import_\w+ = (?:__toESM\()?require\("([^"]+)"\)/m.exec(runnable(builtModule(file)))?.[1];
+  return /^ *(?:var )?import_\w+ = (?:__toESM\()?require\("([^"]+)"\)/m.exec(runnable(builtModule(file)))?.[1];
 }
 
 /** The page calls the loader for each replica, so that each has variables of its own. */

@@ -8,7 +8,7 @@ export const withoutFlag = listFlag(
 );
 
 export function checkersLeftOut(flag: readonly string[] | undefined): readonly string[] {
-  return distinct(truthy((flag ?? []).flatMap((names) => names.split(/\s*,\s*/))));
+  return distinct(truthy((flag ?? []).flatMap((names) => names.split(",").map((name) => name.trim()))));
 }
 
 export const pinFlags = flagsFor("the simulation", {

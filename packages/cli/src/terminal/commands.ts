@@ -8,7 +8,8 @@ const QUOTED = `"[^"]*"|'[^']*'`;
 const WHOLE = `(?<=${SUGGESTING}|^ *(?=[.~]?/|npx ))${NAME}(?:${QUOTED}|(?![;,.](?: |$)| {2}| [(#]).)+[;,.]?`;
 /** A command that a sentence only mentions lasts while its words look like arguments. */
 const MENTIONED = String.raw`${NAME} \S+(?: (?:${QUOTED}|[-\d<./]\S*)[;,.]?)*`;
-const PIECE = new RegExp(`( *)(${WHOLE}|${MENTIONED}|[^ ]+)`, "g");
+/** Sticky, because a search would start again at each of the spaces that end a text, in quadratic time. */
+const PIECE = new RegExp(`( *)(${WHOLE}|${MENTIONED}|[^ ]+)`, "gy");
 
 /** Splits a text wherever a line may break. `gap` is the spaces before a piece. */
 export function piecesOf(text: string): readonly { readonly gap: string; readonly piece: string }[] {

@@ -39,7 +39,7 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 function isSame(name: string, copy: string): boolean {
   // Compare without comments.
   // The build adds comments with file paths, which differ from one working directory to another.
-  const plain = (code: string) => splitOrigin(code).code.replace(/^\s*\/\/.*$/gm, "");
+  const plain = (code: string) => splitOrigin(code).code.replace(/^[ \t]*\/\/.*$/gm, "");
   return (
     orNull(() => [builtModule, comparableCode].some((build) => plain(build(name)) === plain(readFileSync(copy, "utf8")))) ?? false
   );

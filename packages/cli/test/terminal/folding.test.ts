@@ -5,6 +5,10 @@ import { wrapped } from "../../src/terminal/rows.js";
 const rows = (text: string, columns: number) => folded([span(text)], columns).map(lineText);
 
 describe("a line that is too long for the terminal", () => {
+  it("can end with millions of spaces, which would take hours in quadratic time", () => {
+    expect(wrapped(`one two${" ".repeat(4_000_000)}`, 4)).to.deep.equal(["one", "two"]);
+  });
+
   it("breaks between words, and continues under its text", () => {
     expect(rows("one two three four five", 12)).to.deep.equal(["one two", "  three four", "  five"]);
     expect(rows("  undo  one two three", 16)).to.deep.equal(["  undo  one two", "        three"]);

@@ -29,7 +29,7 @@ export function symptomOf(violation: Violation, hasLies = false): string {
   const headline = generalHeadlineOf({ ...violation, what: violation.verbatim ?? violation.what });
   const { cause } = violation;
   if (hasLies && cause && ABOUT_GARBAGE.test(cause.error))
-    return crashSymptom({ ...cause, error: cause.error.replace(/(?<=^SyntaxError): .*|\s*["'`[].*|[^ -~].*/s, "") });
+    return crashSymptom({ ...cause, error: cause.error.replace(/(?<=^SyntaxError): .*|(?<!\s)\s*["'`[].*|[^ -~].*/s, "") });
   return wrongHashIn(headline) ?? (cause ? crashSymptom(cause) : withoutDetails(headline).slice(0, SYMPTOM_MAX));
 }
 

@@ -102,7 +102,7 @@ function cleaned(line: string): string {
 function latestOfEachKind(lines: readonly LoggedLine[]): readonly LoggedLine[] {
   const latest = new Map<string, LoggedLine>();
   for (const line of lines.toReversed()) {
-    const kind = line.text.replace(/[\da-f]*\d[\da-f]*/gi, "0");
+    const kind = line.text.replace(/(?<![\da-f])[a-f]*\d[\da-f]*/gi, "0");
     if (!latest.has(kind)) latest.set(kind, line);
     if (latest.size === QUOTED.earlierLines) break;
   }

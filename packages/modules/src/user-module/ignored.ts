@@ -38,7 +38,7 @@ export function placeOfField(built: string, path: readonly string[]): string | n
   const lines = code.split("\n");
   const definitionsOf = (field: string) => {
     const name = escaped(field);
-    const pattern = new RegExp(`(?<=(?:^|[{,]) *)"?${name}"?(?=[:(,]| }| =|$)|(?<=(?:var|function) )${name}\\b`, "g");
+    const pattern = new RegExp(`(?! )(?<=(?:^|[{,]) *)"?${name}"?(?=[:(,]| }| =|$)|(?<=(?:var|function) )${name}\\b`, "g");
     return lines.flatMap((text, line) =>
       [...text.matchAll(pattern)].flatMap(({ index: column }) => {
         const place = places.at(line + 1, column + 1);

@@ -186,7 +186,7 @@ export function runnable(built: string): string {
   const withPaths = /__(dir|file)name/.test(code) ? (origin?.commonJs ?? []) : [];
   let file = "";
   // The bundler writes the path of each file above its code.
-  const pathOrMeta = /^\/\/ (\S.*)$(?=(\nvar require_\S+ = .*__commonJS)?)|^(\s*(?:var )?import_meta\d* = )\{\};$/gm;
+  const pathOrMeta = /^\/\/ (\S.*)$(?=(\nvar require_\S+ = .*__commonJS)?)|^( *(?:var )?import_meta\d* = )\{\};$/gm;
   return code.replace(/^#!/, "//!").replace(pathOrMeta, (line, path?: string, wrapper?: string, assignment?: string) => {
     file = path ?? file;
     const meta = `bftMeta(${JSON.stringify(file)})`;

@@ -15,7 +15,7 @@ const UNSET = /^(CMT(?!_CONSENSUS_TIMEOUT_)|TM_?HOME$|FAIL_TEST_INDEX$|GRPC_|OTE
 const FAILURES = [
   /CONSENSUS FAILURE|^panic: |^fatal error: |panic in RPC HTTP handler/,
   // An application in Go survives its panic, but closes the connection. CometBFT then ends with exit code 0.
-  /recovered from panic: |\w+ connection terminated\. Did the application crash/,
+  /recovered from panic: |\b\w+ connection terminated\. Did the application crash/,
   // The applications of two nodes have computed different results from the same block.
   /wrong Block\.Header\.(AppHash|LastResultsHash|NextValidatorsHash|ConsensusHash)/,
   // An application has restored something else than the state of its snapshot.

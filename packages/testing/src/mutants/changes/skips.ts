@@ -16,8 +16,8 @@ type Effect = Readonly<{ skipped: readonly NamedWeakening[]; problems: readonly 
 type Scope = (node: Node) => boolean;
 
 /** A comment that is meant for bft, even if it has a slip, or other words before it. */
-const MARK = /^[\s*/]*bft[- ]?mutants?\b|\bbft-mutants:?\s+skip\b/im;
-const SKIP = /^[\s*/]*bft-mutants:?\s+skip\b(.*)/ms;
+const MARK = /^[ \t*/]*bft[- ]?mutants?\b|\bbft-mutants:?\s+skip\b/im;
+const SKIP = /^[ \t*/]*bft-mutants:?\s+skip\b(.*)/ms;
 const KIND = `(?:${KINDS.join("|")})`;
 const IDS = new RegExp(`\\b${KIND}-[\\da-f]{${ID_DIGITS}}\\b`, "g");
 /** An id, also with a misspelt kind. */
@@ -40,8 +40,9 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly NamedW
     }
     const reason = text
       .replace(HEAD, "")
-      .replace(/\s*\n[\s*]*/g, " ")
-      .replace(/^[\s,:;–—-]+|\s+$/g, "");
+      .replace(/(?<!\s)\s*\n[\s*]*/g, " ")
+      .replace(/^[\s,:;–—-]+/, "")
+      .trimEnd();
     const { skipped, problems } = effectOf(text, changes, scopesOf(comment, syntax, source));
     for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
     warnings.push(...problems.map((problem) => `${subject} ${problem}`));
