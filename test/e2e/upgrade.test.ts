@@ -301,6 +301,7 @@ describe("a cluster of an earlier release", () => {
     const needs = [0, 1, 2, 3].map((id) => readSuperblock(join(lab.cluster, `replica-${id}`))?.needs);
     expect(needs).to.deep.equal([undefined, undefined, NEEDED_RELEASE, undefined]);
     expect(readFileSync(file, "utf8")).to.equal(config);
+    expect(await lab.status(2), "commands of release 0.14.0 look for this").to.include({ filtersKindLists: true });
   });
 
   const LATER: Readonly<Record<string, (replica: string, log: string) => Promise<void> | void>> = {

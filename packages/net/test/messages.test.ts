@@ -14,6 +14,13 @@ afterEach(async () => {
 });
 
 describe("host: incoming messages", () => {
+  it("answers the first ping with the revision that a gateway of release 0.14.0 looks for", async () => {
+    const { address } = await startOne(keys);
+    const { raw } = await dialProven(address, keys.keyring(client(0)));
+    raw.send(Uint8Array.of(0xfe));
+    expect([...(await raw.take())]).to.deep.equal([0xff, 1]);
+  });
+
   it("passes a client's message to the state machine and returns the reply", async () => {
     const { host, address, machine } = await startOne(keys);
     const peer = await dialProven(address, keys.keyring(client(0)));

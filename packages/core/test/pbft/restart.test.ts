@@ -1,4 +1,4 @@
-import { encodeWire, NOTHING_SAVED, RecoveryError, type ReplicaConfig, type SeqNum } from "@bft/core";
+import { encodeWire, NewerError, NOTHING_SAVED, RecoveryError, type ReplicaConfig, type SeqNum } from "@bft/core";
 import { type Committed, claimOf } from "@bft/core/pbft";
 import { expect } from "chai";
 import { recordCodec } from "../../src/protocols/pbft/messages.js";
@@ -197,7 +197,6 @@ describe("another checkpoint interval", () => {
 describe("a replica with a damaged disk", () => {
   const records: readonly (readonly [title: string, record: Uint8Array])[] = [
     ["bytes that aren't a record", Uint8Array.of(1, 2, 3)],
-    ["an unknown kind of record", encodeWire([99])],
     ["a truncated record", encodeWire([1])],
     ["a stable checkpoint without its proof", encodeWire([4, []])],
   ];
@@ -205,6 +204,10 @@ describe("a replica with a damaged disk", () => {
     it(`throws a RecoveryError for ${title}`, () => {
       expect(() => new Lone(1, {}, { ...NOTHING_SAVED, records: [record] })).to.throw(RecoveryError, /log/);
     });
+
+  it("takes an unknown kind of record for that of a later release, and not for damage", () => {
+    expect(() => new Lone(1, {}, { ...NOTHING_SAVED, records: [encodeWire([99])] })).to.throw(NewerError);
+  });
 
   it("doesn't start if a record is missing from its log", () => {
     const lone = new Lone(1);
