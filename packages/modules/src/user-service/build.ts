@@ -23,7 +23,8 @@ import { mightUse, refusalOf } from "../user-module/ignored.js";
 import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
 import { noFileText } from "../user-module/package-type.js";
 import { loopCounters, wrappersFor } from "./built-in-loops.js";
-import { type Finding, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
+import { type Finding, findForbidden } from "./find-forbidden.js";
+import { forbiddenSentence, HOST } from "./forbidden.js";
 import { CALL_DEPTH_MAX } from "./meter.js";
 import { LISTED_ONLY, ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
 
