@@ -211,7 +211,7 @@ function laterRelease(to: string): string {
     expect(change(file, /"version": "[\d.]+"/, '"version": "99.0.0"'), file).to.equal(true);
   const scripts = readdirSync(join(to, "bundle", "chunks")).filter((name) => name.endsWith(".js"));
   const speaking = scripts.filter((name) =>
-    change(join("bundle", "chunks", name), /\{lowest:5,\s*highest:6\}/, "{lowest:5,highest:7}"),
+    change(join("bundle", "chunks", name), /\{lowest:6,\s*highest:6\}/, "{lowest:6,highest:7}"),
   );
   expect(speaking).to.have.lengthOf(1);
   writeFileSync(join(to, "load.mjs"), LOAD);
