@@ -8,6 +8,7 @@ import { inRoot, isMain } from "./lib/paths.mjs";
 import { runMain } from "./lib/say.mjs";
 import { commandsPage } from "./reference/commands.mjs";
 import { liesPage, reasonsPage, withCheckersTable } from "./reference/lists.mjs";
+import { withPassTables } from "./reference/passes.mjs";
 import { typesPage } from "./reference/types.mjs";
 
 const NOTICE = "<!-- `npm run reference` writes this page from the code. Don't edit it. -->";
@@ -31,6 +32,8 @@ export async function referencePages() {
   const generated = new Map(
     Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]),
   );
+  const passes = `docs/${pages.passes}`;
+  generated.set(passes, await withPassTables(readFileSync(inRoot(passes), "utf8")));
   const checkers = `docs/${pages.checkers}`;
   return generated.set(checkers, await withCheckersTable(readFileSync(inRoot(checkers), "utf8")));
 }

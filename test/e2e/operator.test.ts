@@ -114,7 +114,7 @@ describe("the operator's folder of a cluster on several machines", () => {
     const paths = new ClusterPaths(operator);
     const judged = () => {
       const trace = new ClusterTrace(operator, cluster.config, traceNow(), { kind: "judged" });
-      const { lines, history, order } = checkTrace(trace, cluster.config, newModel(factsOf(cluster)));
+      const { lines, history, order } = checkTrace(trace, cluster, newModel(factsOf(cluster)));
       const all = [...lines, checkClients(cluster, trace, history, order)];
       const unusual = all.filter(({ verdict }) => verdict !== "holds").map(({ name, why }) => [name, why]);
       return { hasOneClock: trace.hasOneClock, looked: all.map(({ looked }) => looked), unusual };

@@ -2,6 +2,7 @@
 export const PAGES = {
   why: "start/why.md",
   "which-test": "start/which-test.md",
+  passes: "reference/passes.md",
 
   lecture: "learn/lecture.md",
   play: "learn/play.md",

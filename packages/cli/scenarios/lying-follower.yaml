@@ -12,6 +12,7 @@ steps:
   - submit: set x 0
   - byzantine: { pbft: liar double-vote, others: liar forget-vote }
   - partition: old
+    only: [raft]
     say: The leader is cut off.
   - wait until: { primary: changed, on: [other, liar] }
     only: [raft]

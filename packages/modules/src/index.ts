@@ -13,4 +13,4 @@ export type { Exposed } from "./user-module/state/expose.js";
 export { Roots } from "./user-module/state/roots.js";
 export type { Probed, Statement } from "./user-module/statements.js";
 export type { BuiltService } from "./user-service/build.js";
-export { hasWholeScans, ModuleError, UserService, WHOLE_SCANS } from "./user-service/user-service.js";
+export { hasWholeScans, isEngineFailure, ModuleError, UserService, WHOLE_SCANS } from "./user-service/user-service.js";

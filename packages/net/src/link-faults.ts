@@ -76,6 +76,11 @@ export class LinkFaults {
     return { ...(this.#links.get(to)?.counts ?? NO_COUNTS) };
   }
 
+  /** By kind of message, how many frames the faults have lost, delayed, repeated or held back. */
+  affectedOf(to: ReplicaId): Readonly<Record<string, number>> {
+    return Object.fromEntries(this.#links.get(to)?.affected ?? []);
+  }
+
   close(): void {
     this.#closed = true;
     for (const link of this.#links.values()) link.discard();
@@ -93,6 +98,7 @@ interface Held {
 class FaultyLink {
   fault: LinkFault = SOUND_LINK;
   readonly counts = { ...NO_COUNTS };
+  readonly affected = new Map<string, number>();
   readonly #options: Required<LinkFaultsOptions>;
   /** Sorted by due time, then by order of arrival. */
   readonly #held: Held[] = [];
@@ -108,16 +114,25 @@ class FaultyLink {
   }
 
   send(bytes: number, deliver: () => void, kind = ""): void {
+    if (this.#affects(bytes, deliver, kind)) this.affected.set(kind, (this.affected.get(kind) ?? 0) + 1);
+  }
+
+  /** Sends the frame, and returns whether the fault has done anything to it. */
+  #affects(bytes: number, deliver: () => void, kind: string): boolean {
     const { cut, drop, duplicate } = this.fault;
-    if (cut) this.counts.cut++;
-    else if (!affectsKind(this.fault, kind)) deliver();
-    else if (this.#chance(drop)) this.counts.dropped++;
-    else {
-      this.#pass(bytes, deliver);
-      if (!this.#chance(duplicate)) return;
-      this.counts.duplicated++;
-      this.#pass(bytes, deliver);
+    if (!cut && !affectsKind(this.fault, kind)) {
+      deliver();
+      return false;
     }
+    if (cut || this.#chance(drop)) {
+      this.counts[cut ? "cut" : "dropped"]++;
+      return true;
+    }
+    const isHeld = this.#pass(bytes, deliver);
+    if (!this.#chance(duplicate)) return isHeld;
+    this.counts.duplicated++;
+    this.#pass(bytes, deliver);
+    return true;
   }
 
   release(): void {
@@ -129,7 +144,8 @@ class FaultyLink {
     return this.#takeUntil(Number.POSITIVE_INFINITY).length;
   }
 
-  #pass(bytes: number, deliver: () => void): void {
+  /** Returns whether the frame was held back. */
+  #pass(bytes: number, deliver: () => void): boolean {
     const { clock, random, limits } = this.#options;
     const { delayMs, jitterMs, reorder } = this.fault;
     const now = clock.now();
@@ -141,14 +157,18 @@ class FaultyLink {
     const passing: Held = { number: ++this.#numbers, dueAtMs, delayed: lateMs > 0, bytes, deliver };
     const place = this.#held.findLastIndex((held) => held.dueAtMs <= dueAtMs) + 1;
     // If `place` is above 0, another frame is due but still waits for the timer. This frame must not overtake it.
-    if (dueAtMs <= now && place === 0) return this.#deliver(passing);
+    if (dueAtMs <= now && place === 0) {
+      this.#deliver(passing);
+      return false;
+    }
     if (this.#held.length >= limits.framesMax || this.#heldBytes + bytes > limits.bytesMax) {
       this.counts.overflowed++;
-      return;
+      return true;
     }
     this.#held.splice(place, 0, passing);
     this.#heldBytes += bytes;
     if (place === 0) this.#wait();
+    return true;
   }
 
   #wait(): void {

@@ -125,6 +125,7 @@ export * from "./reconfiguration/backup.js";
 export * from "./reconfiguration/change-members.js";
 export { markKind } from "./recording/format.js";
 export * from "./replay/replay.js";
+export { type LoggedProgress, loggedProgress } from "./replica/logged-progress.js";
 export type { Acknowledged } from "./trace/answers.js";
 export { TraceFollower } from "./trace/follower.js";
 export { showsLie, showsLieBefore } from "./trace/lies.js";

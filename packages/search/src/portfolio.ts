@@ -34,6 +34,8 @@ export interface SearchOptions extends SampleOptions {
   readonly aloneMs?: number | undefined;
   /** Set if several portfolios of one thread must know what the others have judged. */
   readonly urgency?: Urgency;
+  /** Set if the exhaustive search shall count as a proof, for which it must probe its assumptions. */
+  readonly probesAssumptions?: boolean;
   /** Whether other threads run the searches that sample. */
   readonly hasHelp?: boolean | undefined;
 }

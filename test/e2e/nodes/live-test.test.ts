@@ -33,7 +33,10 @@ describe("bft test on real processes", function () {
   }
 
   function keep(...steps: readonly string[]): void {
-    write(`${FOLDER}/findings/kept.yaml`, `name: kept\nabout: x\nsteps:\n${steps.map((step) => `  - ${step}\n`).join("")}`);
+    write(
+      `${FOLDER}/findings/kept.yaml`,
+      `# shown in 99 of 99 runs\nname: kept\nabout: x\nsteps:\n${steps.map((step) => `  - ${step}\n`).join("")}`,
+    );
   }
 
   async function test(code: number, ...args: readonly string[]) {
@@ -77,12 +80,13 @@ describe("bft test on real processes", function () {
     expect(live.whyNot["lossy-link"]).to.contain("stream of bytes");
   });
 
-  it("finds a panic after a restart, repeats it, merges it, and never calls it repaired", async () => {
+  it("finds a panic after a restart, repeats it, merges it, and calls it fixed only after enough runs", async () => {
     describeNode('if [ -e started ]; then echo "PANIC: 7 keys are lost"; fi; touch started');
     const [finding] = (await test(1, ...NODE, ...BRIEFLY, "--faults", "restart", "--shard", "1/2")).findings;
     expect(finding.symptom).to.equal("PANIC: N keys are lost");
     expect(finding.live.shownAgain).to.equal(finding.live.repeated).and.be.above(0);
     expect(read(`${FOLDER}/logs/${finding.id}/replica-${/restart: (\d)/.exec(read(finding.file))?.[1]}.log`)).to.contain("PANIC");
+    expect(read(finding.file)).to.contain(`# shown in ${finding.live.repeated} of ${finding.live.repeated} run`);
 
     rmSync(at(finding.file));
     expect((await test(1, "merge", ...NODE)).shards.missing).to.eql([{ shard: 2, why: "no report" }]);
@@ -95,8 +99,8 @@ describe("bft test on real processes", function () {
     expect((await test(0, ...NODE, "--replay-only")).findings[0].known).to.equal("later");
     describeNode();
     const { replays, absent } = await test(0, ...NODE, "--replay-only", "--junit", "report.xml");
-    expect([replays[0].outcome, absent[0].state]).to.eql(["not-shown", "not-seen"]);
-    expect(read("report.xml")).to.contain(`${finding.id}.yaml"><skipped message="did not show in 3 runs`);
+    expect([replays[0].outcome, absent[0].state]).to.eql(["passed", "gone"]);
+    expect(read("report.xml")).to.contain(`${finding.id}.yaml"></testcase>`);
   });
 
   it("counts a wipe after which a replica doesn't start, and names no deleted log", async () => {

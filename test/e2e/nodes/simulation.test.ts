@@ -85,7 +85,7 @@ describe("bft test --app", function () {
     );
     expect(code).to.equal(2);
     expect(obstacles.join("\n")).to.match(
-      /no transaction has succeeded.*\nthe invariant had no verdict.* called block.*\n.*too short/,
+      /too short.*\nthe invariant had no verdict.* called block.*\nno transaction has succeeded/,
     );
     expect(readdirSync(join(lab.dir, "f"))).to.not.include("findings");
   });
@@ -128,7 +128,9 @@ describe("bft test --app", function () {
       ...invariant(),
     );
     expect([code, application?.invariants]).to.deep.equal([2, application?.chains]);
-    expect(obstacles.join()).to.contain("ended after at most 4 blocks: the application has given a third of the power");
+    expect(obstacles.join()).to.contain(
+      `had to cut ${application?.chains} of ${application?.chains} chains short: the application has given a third`,
+    );
   });
 
   it("merges shards", async () => {

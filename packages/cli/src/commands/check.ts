@@ -23,8 +23,8 @@ export default folderCommand({
     "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
     `A search, such as the one for a valid order of the requests, gets the CPU time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
     `For the time before a reconfiguration, the command reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("members")}).`,
-    'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. If power failures have spared files, spared: [{replica, files}] names them. With --history, dir and auth are null, and readAs says how the file was understood.',
-    "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
+    'With --json: {dir, auth, verdict, summary, unmet: [{requirement, text}], liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. If power failures have spared files, spared: [{replica, files}] names them. With --history, dir and auth are null, and readAs says how the file was understood.',
+    "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, as before the first request, or for a usage error.",
   ],
   examples: [
     "bft check",

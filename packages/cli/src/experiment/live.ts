@@ -109,6 +109,7 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
       if (!chosen.ok) return;
       const causedMs = elapsedMs();
       const statuses = await machines();
+      if (observer.faults.needsReading(chosen.value)) observer.faults.read(await faulty.effects());
       await makeFault(faulty, chosen.value, true);
       observer.noteFault(chosen.value, causedMs, statuses);
     }
@@ -120,6 +121,7 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
     }
   };
   await Promise.all([watch(), causeFaults()]);
+  if (observer.faults.needsReading(null)) observer.faults.read(await faulty.effects());
   isOver = true;
   const used = (await statusesOf(cluster)).map((status, id) => usedSince(before[id] ?? null, status));
   await Promise.race([Promise.all(loading), sleep(GRACE_MS)]);

@@ -3,6 +3,7 @@ import path from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { counted, exact } from "@bft/basics/format";
 import { beginsLike, isPresent, takenError } from "@bft/basics/own-files";
+import { exitCodeFrom, unmetJson } from "@bft/basics/pass/judge";
 import { titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import { stringify } from "csv-stringify/sync";
@@ -24,6 +25,7 @@ import {
   pointsOf,
   type Row,
   toleratedBy,
+  unmetOf,
   warningsAbout,
 } from "./summary.js";
 
@@ -93,7 +95,16 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
   orNull(() => rmdirSync(path.join(store.folder, SO_FAR)));
   const limits = limitsOf(experiment, rows.filter(hadItsFaults));
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
-  output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits, warnings });
+  const unmet = unmetOf([...rows, ...live]);
+  output.object({
+    folder: store.folder,
+    files,
+    runs: rows.length,
+    withoutAnswers: silent,
+    limits,
+    warnings,
+    unmet: unmetJson(unmet),
+  });
   output.lines([
     ...linesOf(table),
     [],
@@ -101,7 +112,7 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
     ...warnings.map((warning) => [span(warning, "warn" as const)]),
     ...files.map((file, index) => [span(index === 0 ? "wrote  " : "       ", "dim"), span(file)]),
   ]);
-  return [...rows, ...live].every(hadItsFaults) ? 0 : 2;
+  return exitCodeFrom({ hasFailed: false }, unmet);
 }
 
 interface Table {

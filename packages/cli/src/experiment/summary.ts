@@ -1,5 +1,7 @@
 import { counted } from "@bft/basics/format";
-import { groupBy, listed } from "@bft/core";
+import { type Unmet, unmetIn } from "@bft/basics/pass/judge";
+import type { Observed } from "@bft/basics/pass/requirements";
+import { distinct, groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import {
   type Estimate,
@@ -128,9 +130,41 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;
 }
 
+/** @param hasAnswers whether some run of the same protocol has answered a request */
+function observedIn({ figures }: Row, hasAnswers: boolean): Observed<"experiment"> {
+  const { lies, missed = 0, effects } = figures;
+  // Earlier releases have counted only the lies of all liars together.
+  const ofAllLiars = lies === undefined ? [] : [{ seen: lies, why: "no replica lied, although there was a liar" }];
+  const planned = { seen: Number(missed === 0), why: "there was never such a replica, or the run ended before its time" };
+  return {
+    subject: "experiment",
+    counts: {
+      runs: [{ seen: Number(hasAnswers), why: "no request was answered; lower the load, or raise the duration" }],
+      fault: [planned, ...(effects?.fault ?? [])],
+      lie: effects?.lie ?? ofAllLiars,
+      message: effects?.message ?? [],
+    },
+  };
+}
+
 /** False if a fault of the run never took effect. Its figures are then those of a cluster without that fault. */
-export function hadItsFaults({ figures: { lies, missed = 0 } }: Row): boolean {
-  return lies !== 0 && missed === 0;
+export function hadItsFaults(row: Row): boolean {
+  return unmetIn([observedIn(row, true)]).length === 0;
+}
+
+/** One entry for each requirement that some runs miss. A single run without answers is a result, as under overload. */
+export function unmetOf(rows: readonly Row[]): readonly Unmet[] {
+  const answering = new Set(rows.filter(({ figures }) => sumOf(figures.timeline) > 0).map(({ run }) => run.protocol));
+  const all = rows.flatMap((row) => unmetIn([observedIn(row, answering.has(row.run.protocol))]).map((unmet) => ({ row, unmet })));
+  return [...groupBy(all, ({ unmet }) => unmet.requirement).values()].map((same) => {
+    const [{ unmet }] = same;
+    const such = distinct(same.map(({ row }) => row));
+    return { ...unmet, text: `in ${counted(such.length, "run")} (${namesOf(such)}), ${unmet.text}` };
+  });
+}
+
+function namesOf(rows: readonly Row[]): string {
+  return listed(distinct(rows.map(({ run }) => `${titleOf(run.protocol)} with "${run.faults}"`)));
 }
 
 export function warningsAbout({ load }: Experiment, rows: readonly Row[]): readonly string[] {
@@ -138,18 +172,16 @@ export function warningsAbout({ load }: Experiment, rows: readonly Row[]): reado
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers after the warm-up": (figures) => figures.latencyMs === null && needsAnswers(figures),
-    "no replica lied in RUNS, although there was a liar": ({ lies }) => lies === 0,
-    "a fault did not happen in RUNS, because there was never such a replica": ({ missed = 0 }) => missed > 0,
     "RUNS ended before the others had recovered from a crash, so its whole cost is unknown": ({ unfelt, latencyMs }) =>
       unfelt === true && latencyMs !== null,
     "an earlier release measured RUNS, which might differ from new ones (--out with a new folder repeats all)": ({ model }) =>
       model !== MODEL,
   };
-  return Object.entries(warnings).flatMap(([text, applies]) => {
+  const texts = Object.entries(warnings).flatMap(([text, applies]) => {
     const such = rows.filter(({ figures }) => applies(figures));
-    const which = new Set(such.map(({ run }) => `${titleOf(run.protocol)} with "${run.faults}"`));
-    return such.length === 0 ? [] : `${text.replace("RUNS", counted(such.length, "run"))}: ${listed([...which])}`;
+    return such.length === 0 ? [] : `${text.replace("RUNS", counted(such.length, "run"))}: ${namesOf(such)}`;
   });
+  return [...unmetOf(rows).map(({ text }) => text), ...texts];
 }
 
 function messagesOfWholeRun({ messages, timeline }: Figures): number | undefined {

@@ -1,9 +1,10 @@
+import { TOO_SHORT } from "@bft/basics/pass/requirements";
 import { listed, truthy } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import type { Finding } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import { simulate } from "@bft/sim";
-import { shortfallOf, TOO_SHORT } from "@bft/testing/report/effort";
+import { shortfallOf } from "@bft/testing/report/effort";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { checkedProperties, notTestedOf, untestedText } from "@bft/testing/single-shot/properties";
 import { type SingleShotResult, singleShotEffort, UNCONFIRMED_ATTACK } from "@bft/testing/single-shot/search";

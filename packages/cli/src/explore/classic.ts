@@ -1,9 +1,10 @@
 import { shellWord } from "@bft/basics/errors";
+import { exitCodeFrom, type Unmet, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import { exploreSingleShot, type FirstAttack } from "@bft/testing/explore/single-shot";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
-import { tooFewText, untestedText } from "@bft/testing/single-shot/properties";
+import { observedAttacks, tooFewText, untestedText } from "@bft/testing/single-shot/properties";
 import type { SearchControl } from "@bft/testing/single-shot/search";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
@@ -26,13 +27,26 @@ export function firstAttack(
 export function attackFields(order: SingleShotOptions, result: FirstAttack, transcript: string | null) {
   const { found, coverage, unconfirmed: _, ...times } = result;
   const classic = { replicas: order.replicas, faults: order.faults, ...coverage };
-  return { complete: exitCodeOf(order, result) === 0, violation: found?.violation ?? null, transcript, classic, ...times };
+  return {
+    complete: exitCodeOf(order, result) === 0,
+    violation: found?.violation ?? null,
+    transcript,
+    classic,
+    ...times,
+    unmet: unmetJson(unmetOf(order, result)),
+  };
 }
 
-export function exitCodeOf(order: SingleShotOptions, { found, interrupted, coverage, unconfirmed }: FirstAttack): number {
-  if (found !== null) return 1;
-  if (interrupted) return 130;
-  return coverage.isComplete && unconfirmed.length === 0 && untestedText(order, coverage) === null ? 0 : 2;
+function unmetOf(order: SingleShotOptions, { found, interrupted, coverage, unconfirmed }: FirstAttack): readonly Unmet[] {
+  const exhaustion = [{ seen: Number(coverage.isComplete), why: "not every attack was tried" }];
+  const runs = [{ seen: coverage.states + coverage.samples, why: "nothing was searched" }];
+  const search = { subject: "exploration", counts: { runs, effort: [], verdicts: [], exhaustion, assumptions: [] } } as const;
+  const attacks = observedAttacks(unconfirmed.length, untestedText(order, coverage));
+  return unmetIn([search, attacks], found !== null || interrupted ? "aborted" : "whole");
+}
+
+export function exitCodeOf(order: SingleShotOptions, result: FirstAttack): number {
+  return exitCodeFrom({ hasFailed: result.found !== null, isInterrupted: result.interrupted }, unmetOf(order, result));
 }
 
 type Flags = Readonly<{ budget: SearchBudget; seed: number; out: string }>;

@@ -1,12 +1,14 @@
 import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { compact, counted, timeSpan } from "@bft/basics/format";
+import type { Unmet } from "@bft/basics/pass/judge";
+import { type Requirement, TOO_SHORT } from "@bft/basics/pass/requirements";
 import { listed, truthy } from "@bft/core";
 import { harmOf, invariantIn } from "@bft/observe";
 import { type Finding, FREEDOMS, type Harmful, type Progress, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";
 import type { Exploration } from "@bft/testing/explore/protocol";
-import { type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import { type Shortfall, shortfallOf, shortfallText } from "@bft/testing/report/effort";
 import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { flagOf } from "@bft/testing/runner/budget-text";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
@@ -77,7 +79,9 @@ export function closingLines(searched: Exploration, width = outputWidth(120)): r
   const program = programNamed(searched.plan.protocol);
   const invariants = invariantsOf(searched.plan).flatMap(({ checker }) => invariantIn(checker) ?? []);
   const verdict =
-    tried.length === 0 ? span("nothing was searched", "warn") : span("no violation found", isComplete ? "good" : "warn");
+    tried.length === 0
+      ? span("nothing was searched", "warn")
+      : span("no violation found", isComplete && searched.hasDecided ? "good" : "warn");
   const row = (name: string, text: string, tone: Tone = "plain") =>
     paragraph(text, width, tone, span(`  ${name.padEnd(11)}`, "dim"));
   return [
@@ -102,10 +106,20 @@ export function closingLines(searched: Exploration, width = outputWidth(120)): r
   ];
 }
 
+/** `closingLines` and the command have their own words for these. */
+const SHOWN: readonly Requirement[] = ["runs", "effort", "verdicts", "determinism"];
+
+export function missingLines(unmet: readonly Unmet[], width = outputWidth(120)): readonly Line[] {
+  const texts = unmet.flatMap(({ requirement, text }) => (SHOWN.includes(requirement) ? [] : text));
+  return texts.flatMap((text) => paragraph(text, width, "warn", span("  missing    ", "dim")));
+}
+
 /** If the user has asked only for a bound, and that is done, samples don't matter. */
 export function shortfallIn({ statistics, options, isComplete }: Exploration): Shortfall | null {
-  const { hiddenState } = statistics.complete;
-  return (isComplete || hiddenState !== undefined) && options.aloneMs !== undefined ? null : shortfallOf(effortOf(statistics));
+  const { hiddenState, brokenAssumption } = statistics.complete;
+  return (isComplete || (hiddenState ?? brokenAssumption) !== undefined) && options.aloneMs !== undefined
+    ? null
+    : shortfallOf(effortOf(statistics));
 }
 
 export function hasSearched(searched: Exploration): boolean {
@@ -136,7 +150,7 @@ function orList(items: readonly number[]): string {
   return items.length < 2 ? items.join() : `${items.slice(0, -1).join(", ")} or ${items.at(-1)}`;
 }
 
-/** The exhaustive search checks its other assumption, that a replica's state is on its disk. */
+/** The exhaustive search checks that a replica's state is on its disk, but these it only probes. */
 const ASSUMED = "no rule waits for two kinds of votes at once, needs a vote to be absent, or asks who has voted";
 
 function depthText({ statistics: { complete, viewByView, whyNotComplete }, options, plan }: Exploration): string {
@@ -149,7 +163,7 @@ function depthText({ statistics: { complete, viewByView, whyNotComplete }, optio
   return truthy([
     viewByView !== null && viewByView.views > 0 && `samples of up to ${counted(viewByView.deepest, viewByView.word ?? "view")}`,
     states === 0 || views === 0
-      ? `no proof${complete.hiddenState === undefined ? "" : `, because ${whyNotComplete}`}`
+      ? `no proof${(complete.hiddenState ?? complete.brokenAssumption) === undefined ? "" : `, because ${whyNotComplete}`}`
       : `exhaustive only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
   ]).join("; ");
 }
@@ -176,9 +190,11 @@ function nextTexts(searched: Exploration, hasTried: boolean): readonly string[] 
   const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the exhaustive search of ${counted(views, "view")}`;
   const more = options.aloneMs === undefined ? `a larger ${flagOf(searched.unit)}` : "a search without --views and --timeouts";
   const forProof =
-    statistics.complete.hiddenState === undefined
-      ? `there is no exhaustive search, because ${statistics.whyNotComplete}`
-      : "for a proof, assign all that changes to fields of remember()";
+    statistics.complete.hiddenState !== undefined
+      ? "for a proof, assign all that changes to fields of remember()"
+      : statistics.complete.brokenAssumption !== undefined
+        ? "for a proof, let that rule remember each kind of vote before it waits for the next"
+        : `there is no exhaustive search, because ${statistics.whyNotComplete}`;
   const isEmpty = statistics.complete.views === views && statistics.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,

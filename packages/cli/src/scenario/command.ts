@@ -50,6 +50,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
   const sim = flags.sim || scenario.sim !== undefined;
   if (scenario.sim !== undefined && (keep || node !== undefined))
     throw misuse(`the scenario ${scenario.name} runs only in the simulator; omit ${keep ? "--keep" : "--node"}`);
+  if (sim && flags.load !== undefined) throw misuse("--load needs real processes, so it does nothing in the simulator");
   const isStore = nodes?.isStore === true;
   if (nodes !== undefined) refuseIfNotForNodes(scenario, isStore);
   const { stakes, service } = scenario;
@@ -143,7 +144,7 @@ export async function playScenario(options: PlayOptions): Promise<readonly Outco
 }
 
 export const EXIT_CODES =
-  "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, if a check has no verdict, or if its liar never got a chance to lie; 130 if you interrupted it.";
+  "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, if a check has no verdict, or if one of its faults or lies had no effect; 130 if you interrupted it.";
 
 export const scenarioArg = requiredArg("name from bft scenario list, or a file, such as mine.yaml");
 

@@ -6,7 +6,7 @@ import { titleOf } from "@bft/core/protocols";
 import { type Divergence, type Outcome, operationsText, resultText } from "@bft/sim/scenario";
 import { type Line, paragraph, type Span, span } from "../terminal/line.js";
 import { wrapped } from "../terminal/rows.js";
-import { agreementText, entryLines, outcomeLines, VERDICTS, worstOf } from "./lines.js";
+import { agreementText, entryLines, outcomeLines, shortVerdictOf, VERDICTS, worstOf } from "./lines.js";
 
 export function figuresOf({ requests, cost, violations }: Outcome): Figures {
   const latencies = requests.flatMap(({ answer }) => (answer === null ? [] : [answer.latencyMs]));
@@ -48,7 +48,7 @@ const ROWS: readonly (readonly [label: string, cell: (compared: Column) => Span 
   ["  where they differ", ({ divergence }) => (divergence === null ? NONE : differing(divergence))],
   ["linearizable", ({ linearizable }) => LINEARIZABLE[`${linearizable}`]],
   ["checkers found", ({ found }) => (found.length === 0 ? NOTHING : found.map(({ checker }) => span(checker, "bad")))],
-  ["as expected", ({ verdict }) => span(VERDICTS[verdict].short, VERDICTS[verdict].tone)],
+  ["as expected", (outcome) => span(shortVerdictOf(outcome), VERDICTS[outcome.verdict].tone)],
 ];
 
 function liesText(lies: number): string {

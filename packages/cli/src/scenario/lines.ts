@@ -77,13 +77,15 @@ export function entryLines({ at, step, kind, say, did, verdict, why, rows = [] }
 
 export function outcomeLines(outcome: Outcome, columns: number): readonly Line[] {
   const { protocol, agreement, linearizable, why, cost, liars, verdict, nodes, unknown = nodes?.unknown ?? [] } = outcome;
-  const { tone } = VERDICTS[verdict];
-  const text = verdict === "unknown" && unknown.length > 0 ? "gave no result" : VERDICTS[verdict].text;
+  const { tone, text } = VERDICTS[verdict];
   const fact = (label: string, value: string, look: Tone) =>
     paragraph(value, columns, look, span(`    ${fit(label, LABEL)}`, "dim"));
   const head = [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)];
   const spared = sparedTexts(outcome.spared).flatMap((each) => fact("not tested", each, "warn"));
-  const unjudged = unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn"));
+  const unjudged = [
+    ...unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn")),
+    ...outcome.unmet.flatMap((each) => (each.requirement === "verdicts" ? [] : fact("missing", each.text, "warn"))),
+  ];
   if (nodes !== undefined)
     return [
       head,
@@ -121,9 +123,14 @@ const BROKE = span("broke, as expected", "warn");
 export const VERDICTS = {
   "not-run": { exitCode: 2, tone: "bad", short: "NOT FINISHED", text: "could not finish the scenario" },
   failed: { exitCode: 1, tone: "bad", short: "NO", text: "did NOT behave as expected" },
-  unknown: { exitCode: 2, tone: "warn", short: "UNKNOWN: no lie told", text: "gave no result, because the lie was never told" },
+  unknown: { exitCode: 2, tone: "warn", short: "UNKNOWN", text: "gave no result" },
   held: { exitCode: 0, tone: "good", short: "yes", text: "held, as expected" },
 } as const;
+
+export function shortVerdictOf({ verdict, unmet }: Pick<Outcome, "verdict" | "unmet">): string {
+  const lacksLie = unmet.some(({ requirement }) => requirement === "lie");
+  return VERDICTS[verdict].short + (lacksLie ? ": no lie told" : "");
+}
 
 export function worstOf(outcomes: readonly Outcome[]): Outcome["verdict"] {
   const worstFirst = ["not-run", "failed", "unknown"] as const;

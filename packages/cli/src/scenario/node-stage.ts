@@ -11,7 +11,7 @@ import type { FaultOf } from "@bft/cluster/running/interface";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { checkInvariant } from "@bft/cluster/running/nodes/invariant";
 import { whyNotForNodes } from "@bft/cluster/running/nodes/limits";
-import { truthy } from "@bft/core";
+import { range, sum, truthy } from "@bft/core";
 import { evidenceText, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import type { HistoryOperation } from "@bft/observe";
 import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
@@ -69,7 +69,11 @@ export function nodeStage(
   const refusals = new Map<number, string>();
   let namesLogs = false;
   let latestLies: readonly LieOutcome[] = [];
-  let liesTold = 0;
+  /** By replica, its lies to the application. */
+  const liesTold = range(nodes.quorums.replicas).map(() => 0);
+  const noteLie = (replica: number) => {
+    liesTold[replica] = (liesTold[replica] ?? 0) + 1;
+  };
 
   async function restartAndWarn(fault: FaultOf<"restart">): Promise<void> {
     for (const { replica, recovers } of await nodes.cause(fault))
@@ -82,7 +86,7 @@ export function nodeStage(
     // If no evidence comes, the scenario goes on, because its checks might show why.
     const outcome = await nodes.cause(fault);
     latestLies = outcome !== null && "lies" in outcome ? outcome.lies : [];
-    liesTold += latestLies.filter(({ told }) => told !== null).length;
+    for (const { replica, told } of latestLies) if (told !== null) noteLie(replica);
     if (outcome === null || "lies" in outcome || outcome.whyNot === null) return;
     for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
   }
@@ -131,6 +135,13 @@ export function nodeStage(
         };
       });
     },
+    async effects() {
+      const { nodes: view } = await nodes.look();
+      // A twin has lied once a block has evidence of it, or once the others have forked.
+      const ofTwin = (id: number) =>
+        (view?.evidence ?? []).filter(({ replica }) => replica === id).length + Number(Boolean(view?.fork));
+      return { ...(await nodes.effects()), lies: liesTold.map((told, id) => told + ofTwin(id)) };
+    },
     wait: (ms) => setTimeout(ms),
     async judge() {
       const first = await nodes.check(PROGRESS_MS);
@@ -152,7 +163,7 @@ export function nodeStage(
         linearizable: order === null || order.verdict === "unknown" ? null : order.verdict === "holds",
         events: [],
         cost: { messages: 0, operations: answers.filter(Boolean).length },
-        lies: liesTold + evidence.length + (hasForked ? 1 : 0),
+        lies: sum(liesTold, Number) + evidence.length + (hasForked ? 1 : 0),
         nodes: {
           evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
           unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),

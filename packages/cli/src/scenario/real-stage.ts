@@ -84,6 +84,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       await until(async () => (await countDown()) <= downBefore, ENTER_WITHIN_MS, { pollMs: ENTER_LOOK_MS });
     },
     look,
+    effects: () => replicas.effects(),
     wait: (ms) => setTimeout(ms),
     async judge() {
       const endedAt = traceNow();

@@ -25,6 +25,8 @@ export function loadOptionsIn({ load, clients = CLIENTS }: LoadFlags): LoadOptio
   return { command: load ?? null, clients };
 }
 
+const NO_LOAD_STEP = 'a scenario needs a step such as "load: 1" for the command of --load';
+
 /** Adds the steps `load` and `check`, with which `bft test` writes its findings. */
 export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOptions, invariant?: string): Stage {
   const { cause, judge, close } = stage;
@@ -41,6 +43,10 @@ export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOp
     async load(seed) {
       load.set(seed);
       await load.warmUp(WARM_UP_MS, closing.signal);
+    },
+    loadCounts() {
+      if (load.hasRun) return [{ seen: Number(load.served > 0), of: 1, why: `no request got through: ${load.lastFailure}` }];
+      return options.command === null ? [] : [{ seen: 0, of: 0, why: NO_LOAD_STEP }];
     },
     async check() {
       const run = {

@@ -1,3 +1,4 @@
+import { exitCodeFrom, unmetJson } from "@bft/basics/pass/judge";
 import { truthy } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
@@ -6,6 +7,7 @@ import { type Output, outputWidth } from "../command-line/output.js";
 import { instanceJson, instanceLines } from "../terminal/instance.js";
 import { span } from "../terminal/line.js";
 import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "./outcome.js";
+import { unmetByReplays } from "./replay-verdict.js";
 
 /** Shows the replay of a classic's transcript. Returns the exit code. */
 export function reportInstance(
@@ -18,8 +20,9 @@ export function reportInstance(
   const { plan, violation, undecided, stats } = replay.report;
   const isUnjudged = run.verdict.kind === "assumption-broken";
   const stale = isUnjudged ? null : replay.stale;
+  const unmet = unmetByReplays([{ report: replay.report, stale, transcript: null }], isStrict);
   const judged = { violated: violation?.checker ?? null, violation, undecided, missing: null, ...outcomeFields(replay) };
-  output.object({ kind: "verdict", ...judged, stats, story: null, instance: instanceJson(run) });
+  output.object({ kind: "verdict", ...judged, unmet: unmetJson(unmet), stats, story: null, instance: instanceJson(run) });
   output.lines(
     truthy([
       ...instanceLines(plan.protocol, classic, run, outputWidth(100)),
@@ -29,6 +32,5 @@ export function reportInstance(
     ]),
   );
   if (hasLeftScript(stale)) output.hint(STALE_HINT);
-  if (violation !== null) return 1;
-  return isUnjudged || (isStrict && stale !== null) ? 2 : 0;
+  return exitCodeFrom({ hasFailed: violation !== null }, unmet);
 }

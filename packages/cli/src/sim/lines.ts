@@ -1,9 +1,11 @@
 import { compact, counted, fit, outputLinesOf, printable, shorten, timeSpan } from "@bft/basics/format";
+import type { Unmet } from "@bft/basics/pass/judge";
+import type { Requirement } from "@bft/basics/pass/requirements";
 import { boundText } from "@bft/cluster/folder/stakes";
-import { groupBy, isCustomModule, listed, quorumsIn, truthy, viewName } from "@bft/core";
-import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import { groupBy, listed, quorumsIn, truthy, viewName } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
-import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
+import { type OptionInfo, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
 import { EXCUSED_WAIT } from "@bft/testing/simulated/gaps";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import type { HuntProgress } from "./hunt.js";
@@ -152,20 +154,12 @@ export function violationLines({ seed, violation, different, transcript, replay,
   ]);
 }
 
-/** Returns a warning if a requested event, such as a lie, never happened. The runs then prove nothing. */
-export function neverHappened(pins: Pins, happened: Pick<SimulationStats, "lies" | "clientLies" | "crashes">): string | null {
-  const { protocol = DEFAULT_PROTOCOL, liars, behaviour = ANY, crashes = 0 } = pins;
-  const retry = "try other seeds with --from or --seeds";
-  if (happened.lies === 0 && ((liars ?? 0) > 0 || behaviour !== ANY)) {
-    const what = behaviour === ANY ? "no replica lied" : `no replica told the lie ${behaviour}`;
-    const hasNoLiar = liars === 0 || (liars === undefined && !protocolNamed(protocol).toleratesLies);
-    const look = isCustomModule(behaviour) ? "to see what it gets, add console.log(message) to it; or " : "";
-    return `${what}; ${hasNoLiar ? "add a liar with: --liars 1" : look + retry}`;
-  }
-  const lyingClients = pins["lying-clients"] ?? 0;
-  if (happened.clientLies === 0 && (lyingClients > 0 || (pins["client-behaviour"] ?? ANY) !== ANY))
-    return `no client lied; ${lyingClients > 0 ? retry : "add a lying client with: --set lying-clients=1"}`;
-  return happened.crashes === 0 && crashes > 0 ? `no replica crashed; ${retry}` : null;
+/** The requirements whose misses get no lines of their own. */
+const UNSHOWN: readonly Requirement[] = ["runs", "decision", "fault", "lie", "service"];
+
+/** What the runs lack to prove anything, or null. */
+export function missingIn(unmet: readonly Unmet[]): string | null {
+  return unmet.flatMap(({ requirement, text }) => (UNSHOWN.includes(requirement) ? text : [])).join("; ") || null;
 }
 
 export function excusedWaitLines(hasExcusedWait: boolean): readonly Line[] {

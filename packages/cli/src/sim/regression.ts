@@ -5,15 +5,17 @@ import { bft } from "@bft/basics/commands";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { isLitter } from "@bft/basics/files";
 import { counted, printable } from "@bft/basics/format";
+import { exitCodeFrom, type Unmet, unmetJson } from "@bft/basics/pass/judge";
 import { distinct, mapFields, truthy } from "@bft/core";
 import type { Plan, Transcript } from "@bft/sim";
-import { isUnconfirmedStall, outcomeOf, replayed } from "@bft/testing/simulated/replay";
+import { outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { excusedWaitLines, verdictLine } from "./lines.js";
 import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "./outcome.js";
 import { notTestedField, notTestedLines } from "./program-lines.js";
+import { unmetByReplays } from "./replay-verdict.js";
 import { storyWidth } from "./story.js";
 import { subjectOf } from "./subject.js";
 
@@ -44,7 +46,7 @@ function countsOf({ unconfirmed, ...usual }: FilesByOutcome) {
 export async function replayFolder(folder: string, flags: Flags, output: Output): Promise<number> {
   const files = transcriptsIn(folder).toSorted();
   const outcomes: FilesByOutcome = { passed: [], failed: [], stale: [], unconfirmed: [] };
-  let hasUnconfirmedStall = false;
+  const unmet: Unmet[] = files.length === 0 ? [...unmetByReplays([], flags.strict)] : [];
   const plans: Plan[] = [];
   let outdated = 0;
   for (const file of files) {
@@ -55,7 +57,8 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
     if (outcomeOf(replay) === "stale" && hasLeftScript(replay.stale)) outdated += 1;
-    hasUnconfirmedStall ||= isUnconfirmedStall(transcript as Transcript, replay.report);
+    const lacking = unmetByReplays([{ ...replay, transcript }], flags.strict);
+    unmet.push(...lacking);
     output.object({
       kind: "verdict",
       file,
@@ -63,12 +66,13 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
       violation,
       undecided,
       unconfirmed: replay.report.unconfirmed,
+      unmet: unmetJson(lacking),
       ...outcomeFields(replay),
       ...(program && notTestedField(program)),
       // Scripts expect one line for each file, so the counts get no line of their own.
       ...(file === files.at(-1) && { counts: countsOf(outcomes) }),
     });
-    const verdict = doubtLine(replay.report, replay.stale) ?? verdictLine(violation);
+    const verdict = doubtLine(replay.report, replay.stale) ?? verdictLine(violation, lacking[0]?.text ?? null);
     output.lines(
       truthy([[span(`${printable(file)}: `, "strong"), ...verdict], replay.adapted && [span(`  ${replay.adapted}`, "dim")]]),
     );
@@ -85,14 +89,13 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     stale.length > outdated && `${stale.length - outdated} not judged`,
     unconfirmed.length > 0 && `${unconfirmed.length} unconfirmed`,
   ]);
-  const unharmed = stale.length + unconfirmed.length === 0 ? "good" : "warn";
+  const unharmed = stale.length + unconfirmed.length + unmet.length === 0 ? "good" : "warn";
   const programs = truthy(distinct(plans.map(({ protocol }) => protocol)).map((name) => programNamed(name)));
   output.lines(programs.flatMap((each) => notTestedLines(each, storyWidth())));
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
   if (outdated > 0) output.hint(flags.strict ? `${STALE_HINT}; --no-strict lets such a transcript pass` : STALE_HINT);
-  const hasAllPassed = files.length > 0 && passed.length === files.length;
-  if (first === undefined) return hasUnconfirmedStall || (flags.strict && !hasAllPassed) ? 2 : 0;
+  if (first === undefined) return exitCodeFrom({ hasFailed: false }, unmet);
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the report: ${bft`sim replay ${first}`}${program}`);
   return 1;

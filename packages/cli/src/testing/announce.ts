@@ -1,6 +1,7 @@
 import path from "node:path";
 import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/basics/cli-error";
 import { ensureFolder } from "@bft/basics/files";
+import { EXIT_CODES } from "@bft/basics/pass/judge";
 import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";
@@ -9,8 +10,6 @@ import { junitOf, junitOfError } from "./junit.js";
 import { verdictLines } from "./lines.js";
 
 export const junitFlag = fileFlag("also write the verdict to this file, as JUnit XML");
-
-const EXIT_CODES: Readonly<Record<TestVerdict["outcome"], number>> = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
 
 /** Prints the verdict in each wanted form, and returns the exit code. No error has the code of a finding. */
 export async function announce(

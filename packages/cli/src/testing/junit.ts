@@ -1,9 +1,10 @@
 import path from "node:path";
+import { TOO_SHORT } from "@bft/basics/pass/requirements";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { titleOf } from "@bft/testing/folder/places";
 import { hasTriedAnything } from "@bft/testing/report/coverage";
-import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import { shortfallText } from "@bft/testing/report/effort";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { xmlText } from "../picture/markup.js";
 import { type Line, lineText, span } from "../terminal/line.js";

@@ -2,6 +2,7 @@ import path from "node:path";
 import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { counted, timeSpan } from "@bft/basics/format";
+import { TOO_SHORT } from "@bft/basics/pass/requirements";
 import { distinct, groupBy, listed, truthy, without } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { uncheckedIn } from "@bft/sim";
@@ -9,7 +10,7 @@ import { pathsIn } from "@bft/testing/folder/files";
 import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
 import { ENDINGS } from "@bft/testing/folder/saved";
 import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
-import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import { shortfallText } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
 import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { type AbsentFinding, firstOfEachKind, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
@@ -41,6 +42,8 @@ function absentWord({ state }: AbsentFinding, hasSearched: boolean): string {
 }
 
 const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay prints the report.";
+
+const afterShards = () => `one shard gives no verdict on the test; after the last one: ${bft`test merge`}`;
 
 /** The counterexample of one finding, and how to see more. */
 export function entryLines(verdict: TestVerdict, { id, counterexample, what, file, unshrunk }: ReportedFinding): readonly Line[] {
@@ -150,7 +153,7 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
   // Users of a single-shot protocol expect that every attack was tried.
   const isSample = outcome === "passed" && verdict.singleShot?.isComplete === false;
-  const isUnproven = outcome === "passed" && !hasSearched && replays.some((each) => each.outcome === "not-shown");
+  const isUnproven = outcome === "passed" && replays.some((each) => each.outcome === "not-shown");
   const caveats = truthy([
     unjudgedIn(verdict),
     isUnproven && "a saved finding has not shown, which is no proof of a fix",
@@ -170,7 +173,8 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...rows("problem", without(obstacles, ...caveats), "warn"),
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays, application === undefined ? verdict.format : "finding")]),
-    ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
+    // Unless it is excused, such a finding is among the problems.
+    ...(outcome === "incomplete" ? [] : replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn")),
     ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
     ...replayRows("unconfirmed", ({ file, reason }) => `${file}: ${reason}`, "warn"),
     ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
@@ -196,7 +200,11 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
     ...rows("not tried", truthy([hasSearched && untriedFieldsText(verdict.fields ?? [])])),
     ...rows("not tested", notTested),
-    ...rows("next", [fresh.length > 0 && mark + markAll, unfinishedText(verdict)]),
+    ...rows("next", [
+      fresh.length > 0 && mark + markAll,
+      unfinishedText(verdict),
+      outcome === "passed" && verdict.awaitsMerge && afterShards(),
+    ]),
   ];
 }
 

@@ -15,6 +15,7 @@ export interface TestTarget extends Pick<TestOptions, "budget" | "jobs"> {
 type Flags = Readonly<{
   seed: number | undefined;
   shard: Shard | undefined;
+  budget: number | undefined;
   junit: string | undefined;
   "fail-if-short": boolean;
 }>;
@@ -37,6 +38,7 @@ export function testAndAnnounce(target: TestTarget, flags: Flags, { output, sign
     return await runTest(subject, {
       folder,
       budget: target.budget,
+      typedBudgetMs: flags.budget,
       jobs: target.jobs,
       seed,
       shard,

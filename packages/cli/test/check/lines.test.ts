@@ -60,6 +60,7 @@ describe("the report from bft check", () => {
     expect(reportOf([bad], [2])).to.deep.equal({
       verdict: "violated",
       summary: "violated: order",
+      unmet: [],
       liars: [2],
       checks: [bad],
       since: null,

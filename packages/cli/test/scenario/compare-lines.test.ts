@@ -169,9 +169,10 @@ describe("the comparison of protocols", () => {
       .to.include("  4   0.00 s  NOT AS EXPECTED  agreement held")
       .and.include("              expected agreement broken");
     expect(failed.at(-1)).to.equal("Raft did NOT behave as expected");
-    const unknown = rows([PBFT, { ...PBFT, protocol: "raft", verdict: "unknown" }]);
+    const unmet = [{ requirement: "lie" as const, text: "replica 0 told no lie" }];
+    const unknown = rows([PBFT, { ...PBFT, protocol: "raft", verdict: "unknown", unmet }]);
     expect(unknown).to.include("as expected          yes                           UNKNOWN: no lie told");
-    expect(unknown.at(-1)).to.equal("Raft gave no result, because the lie was never told");
+    expect(unknown.at(-1)).to.equal("Raft gave no result");
     const notRun = rows([PBFT, { ...PBFT, protocol: "multipaxos", verdict: "not-run" }]);
     expect(notRun).to.include("as expected          yes                           NOT FINISHED");
     expect(notRun.at(-1)).to.equal("Multi-Paxos could not finish the scenario");

@@ -6,6 +6,7 @@ export const OUTCOME: Outcome = {
   protocol: "pbft",
   system: { replicas: 4, faults: 1, quorum: 3, weakQuorum: 2 },
   withoutLies: false,
+  unmet: [],
   verdict: "held",
   entries: [],
   requests: [],

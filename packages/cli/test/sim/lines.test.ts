@@ -1,11 +1,12 @@
+import { unmetIn } from "@bft/basics/pass/judge";
 import type { Violation } from "@bft/observe";
-import { drawPlan, PLAN_OPTIONS } from "@bft/sim";
+import { drawPlan, type Pins, PLAN_OPTIONS, type SimulationReport } from "@bft/sim";
 import { sizeText } from "@bft/testing/simulated/shrink";
 import { expect } from "chai";
 import {
   type HuntEnd,
   huntLines,
-  neverHappened,
+  missingIn,
   optionLines,
   planLine,
   progressText,
@@ -13,6 +14,7 @@ import {
   verdictLine,
   violationLines,
 } from "../../src/sim/lines.js";
+import { NamedEffects } from "../../src/sim/observed.js";
 import { lineText } from "../../src/terminal/line.js";
 
 const totals = {
@@ -179,7 +181,13 @@ describe("the simulator's output", () => {
 });
 
 describe("the warning that a requested event did not happen", () => {
-  const nothing = { lies: 0, clientLies: 0, crashes: 0 };
+  const nothing = {};
+  function neverHappened(pins: Pins, caused: SimulationReport["caused"]): string | null {
+    const usual = { runs: [{ seen: 1 }], decision: [{ seen: 1 }], verdicts: [], determinism: [] };
+    return missingIn(
+      unmetIn([{ subject: "seeds", counts: { ...usual, ...new NamedEffects().add({ caused }).countsFor(pins) } }]),
+    );
+  }
 
   it("suggests how to make the event happen", () => {
     const raft = { protocol: "raft", behaviour: "equivocate" } as const;
@@ -191,11 +199,11 @@ describe("the warning that a requested event did not happen", () => {
     expect(neverHappened({ liars: 1 }, nothing)).to.match(/^no replica lied; try other seeds/);
     expect(neverHappened({ "lying-clients": 1 }, nothing)).to.match(/^no client lied; try other seeds/);
     expect(neverHappened({ "client-behaviour": "bad-signatures" }, nothing)).to.match(/--set lying-clients=1$/);
-    expect(neverHappened({ crashes: 3 }, nothing)).to.match(/^no replica crashed/);
+    expect(neverHappened({ crashes: 3 }, nothing)).to.match(/^you asked for the fault crashes, but it never happened/);
   });
 
   it("is omitted if the event happened or was not requested", () => {
-    expect(neverHappened({ liars: 1, behaviour: "silent", crashes: 1 }, { lies: 1, clientLies: 0, crashes: 1 })).to.equal(null);
+    expect(neverHappened({ liars: 1, behaviour: "silent", crashes: 1 }, { liars: 1, crashes: 1 })).to.equal(null);
     expect(neverHappened({ protocol: "raft", liars: 0, behaviour: "any", crashes: 0 }, nothing)).to.equal(null);
   });
 });

@@ -56,7 +56,7 @@ async function checkOnce(
   const missing = await collectParts(cluster, { wanted: ["trace", "log"], onStep });
   onStep("reading the traces");
   const trace = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
-  const { lines, history, order, durability, trace: honest } = checkTrace(trace, cluster.config, first, missing, searchMs);
+  const { lines, history, order, durability, trace: honest } = checkTrace(trace, cluster, first, missing, searchMs);
   const { liars } = trace;
   onStep("checking linearizability");
   const answers = history?.filter(({ kind }) => kind === "answered").length ?? 0;
@@ -80,7 +80,7 @@ async function checkOnce(
   const since = sinceOf(trace);
   const known = withEarlier(remembering(cluster, checks, since?.seq, saved), seenFork(cluster), "found earlier");
   const report = reportOf(known, liars, since, await beforeOf(cluster));
-  const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
+  const but = report.verdict === "holds" ? nothingAnswered(history ?? []) : "";
   return {
     report: { dir: cluster.dir, auth: cluster.config.auth, ...report, summary: `${report.summary}${but}` },
     isJoining: live !== null && awaitsMember(cluster, trace, live.model),
@@ -90,7 +90,7 @@ async function checkOnce(
 /** Judges what is left of the records of a cluster that has ended. */
 function recordsOf(cluster: Cluster, until: number, searchMs: number): readonly CheckLine[] {
   const all = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
-  const { lines, trace, history, order, durability } = checkTrace(all, cluster.config, newModel(factsOf(cluster)), [], searchMs);
+  const { lines, trace, history, order, durability } = checkTrace(all, cluster, newModel(factsOf(cluster)), [], searchMs);
   // Without an execution, nothing shows at which state the remaining requests begin.
   const clients = order.first === null ? [] : [checkClients(cluster, trace, history, order, searchMs)];
   return [...lines, ...clients, durability.ofRecords(all.liars)];
@@ -108,11 +108,9 @@ function sinceOf({ beginning }: ClusterTrace): CheckReport["since"] {
   return { seq: beginning.seq, time: beginning.at === null ? null : new Date(beginning.at).toISOString() };
 }
 
-/** If no request was answered, every rule about requests holds trivially. The summary must say so. */
-function nothingJudged(history: readonly TraceEvent[], executedTo: number): string {
-  if (history.some(({ kind }) => kind === "answered")) return "";
-  if (history.length > 0) return "; no request has been answered yet";
-  return executedTo <= 0 ? "; there has been no request yet" : "";
+/** Replicas can have executed requests whose answers are still missing. The summary must say so. */
+function nothingAnswered(history: readonly TraceEvent[]): string {
+  return history.length > 0 && history.every(({ kind }) => kind !== "answered") ? "; no request has been answered yet" : "";
 }
 
 /** How long a failover that this look shows can prolong the wait for liveness. */

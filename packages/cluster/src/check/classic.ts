@@ -53,11 +53,12 @@ export function reportOn(classic: Classic, runs: readonly InstanceRun[], trace: 
   const judged = runs.filter(isJudged);
   const checks = recall([...linesOn(classic, runs), trace]);
   const report = reportOf(checks, ascending(distinct(runs.flatMap(({ liars }) => liars))));
-  if (report.verdict === "unknown")
-    return { ...report, summary: `unknown: nothing is violated in the ${counted(judged.length, "instance")} that can be judged` };
-  return runs.length > 0 || report.verdict === "violated"
-    ? report
-    : { ...report, summary: `${report.summary}; there has been no instance yet` };
+  if (report.verdict !== "unknown") return report;
+  const judgeable = `nothing is violated in the ${counted(judged.length, "instance")} that can be judged`;
+  return {
+    ...report,
+    summary: `unknown: ${runs.length > 0 ? judgeable : "there has been no instance yet; submit one, and check again"}`,
+  };
 }
 
 function promiseLine(name: string, runs: readonly InstanceRun[]): CheckLine {

@@ -1,3 +1,4 @@
+import { missesFor, type UnmetJson, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import type { SparedFiles } from "@bft/replica";
 import type { Before } from "../folder/cluster.js";
 import { titleOf } from "./rules.js";
@@ -25,6 +26,8 @@ export interface CheckLine {
 export interface CheckReport {
   readonly verdict: CheckVerdict;
   readonly summary: string;
+  /** What keeps the verdict from being "holds", apart from violations. */
+  readonly unmet: readonly UnmetJson[];
   /** Replicas that lied at some point. They are not judged. */
   readonly liars: readonly number[];
   readonly checks: readonly CheckLine[];
@@ -78,17 +81,35 @@ export function reportOf(
 ): CheckReport {
   const named = (word: string) => checks.filter((each) => wordFor(each) === word).map(({ name }) => titleOf(name));
   const list = (word: string) => `${word}: ${named(word).join(", ")}`;
-  const rest = { liars, checks, since, before };
+  const unmet = unmetByChecks(checks, named("violated").length > 0);
+  const rest = { liars, checks, since, before, unmet };
   if (named("violated").length > 0) return { verdict: "violated", summary: list("violated"), ...rest };
   // A check that had nothing to judge doesn't count as one that holds.
   const share = `${named("holds").length} of ${checks.length} checks`;
   if (named("unknown").length > 0)
     return { verdict: "unknown", summary: `${list("unknown")}; nothing is violated, ${share} hold`, ...rest };
+  if (unmet[0] !== undefined) return { verdict: "unknown", summary: `unknown: ${unmet[0].text}`, ...rest };
   const untested = named(NOT_TESTED).length;
   if (untested === 0)
     return { verdict: "holds", summary: checks.length === 1 ? "holds" : `holds: all ${checks.length} checks`, ...rest };
   const others = untested > NAMED_MAX ? `${untested} ${NOT_TESTED}` : list(NOT_TESTED);
   return { verdict: "holds", summary: `holds: ${share}; ${others}`, ...rest };
+}
+
+/** These checks judge what a cluster is for. The others hold even in one that has done nothing. */
+const OF_REQUESTS = ["agreement", "validity", "linearizability", "durability", "termination"];
+const NO_REQUEST = "nothing is violated, but no request has been executed yet; submit one, and check again";
+
+function unmetByChecks(checks: readonly CheckLine[], hasFailed: boolean): readonly UnmetJson[] {
+  const open = checks.filter(({ verdict }) => verdict === "unknown");
+  const missesOf = (some: readonly CheckLine[]) => missesFor(some.map(({ name, why }) => `${titleOf(name)}: ${why}`));
+  const tested = checks.filter(({ name, tested }) => OF_REQUESTS.includes(name) && tested !== false);
+  const counts = {
+    trace: missesOf(open.filter(({ name }) => name === "trace")),
+    verdicts: missesOf(open.filter(({ name }) => name !== "trace")),
+    runs: [{ seen: tested.length, why: NO_REQUEST }],
+  };
+  return unmetJson(unmetIn([{ subject: "check", counts }], hasFailed ? "aborted" : "whole"));
 }
 
 export const NOT_TESTED = "not tested";

@@ -19,10 +19,12 @@ import { protocolNamed, trustsLeader, usesRuntime } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/observe";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
+import type { Cluster } from "../folder/cluster.js";
 import { missingTexts } from "../folder/collect.js";
 import type { ClusterModel } from "../model/model.js";
 import { Durability } from "./durability.js";
 import { searchLimits } from "./limits.js";
+import { LogEnds } from "./log-ends.js";
 import { type CheckLine, doubted, line, orUnknown, unlessEmpty, violated } from "./report.js";
 import { type Suspects, suspectsIn, unlessTheyLie } from "./suspects.js";
 
@@ -99,16 +101,19 @@ function judgedWithout(hosts: readonly number[], trace: ClusterTrace, config: Cl
  */
 export function checkTrace(
   trace: ClusterTrace,
-  config: ClusterConfig,
+  cluster: Cluster,
   status: ClusterModel,
   missing: readonly MissingPart[] = [],
   searchMs?: number,
 ) {
+  const { config } = cluster;
   const tally = new TraceTally();
+  const logEnds = new LogEnds();
   const durability = new Durability(status.facts, trace.histories.acknowledged);
   const all = judgeTrace(trace, config, (event) => {
     tally.observe(event);
     durability.observe(event);
+    logEnds.observe(event);
   });
   const suspects = all.isClean ? null : forgersOf(trace, config, searchMs);
   const honest = suspects !== null && "hosts" in suspects ? judgedWithout(suspects.hosts, trace, config) : all;
@@ -134,7 +139,10 @@ export function checkTrace(
     const rule = unlessTheyLie(timed, suspects);
     return rule.name === "validity" ? orUnknown({ ...rule, looked: rule.looked + elsewhere }, strangers) : rule;
   });
-  const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
+  const gaps =
+    missing.length > 0
+      ? missingTexts(missing).join("; ")
+      : missingIn(summaries, status, (summary) => logEnds.gapOf(cluster, summary));
   // These omit the replicas whose traces might be forged.
   const { trace: trusted, history, order } = honest;
   return {
@@ -173,10 +181,16 @@ function factsOf(trace: ClusterTrace, config: ClusterConfig): ClusterFacts {
   };
 }
 
-function missingIn(summaries: readonly TraceSummary[], { replicas }: ClusterModel): string | null {
-  const gaps = summaries.flatMap(({ replica, events, lastExecuted, damage }) => {
+function missingIn(
+  summaries: readonly TraceSummary[],
+  { replicas }: ClusterModel,
+  gapOfStopped: (summary: TraceSummary) => string | null,
+): string | null {
+  const gaps = summaries.flatMap((summary) => {
+    const { replica, events, lastExecuted, damage, lied } = summary;
     if (damage !== null) return `the trace of replica ${replica} ends early, because ${damage}`;
     if (events === 0) return `replica ${replica} has no trace`;
+    if (replicas[replica]?.process === "down" && !lied) return gapOfStopped(summary) ?? [];
     const said = replicas[replica]?.status?.machine.lastExecuted ?? 0;
     if (said <= lastExecuted) return [];
     return `the trace of replica ${replica} ends at ${lastExecuted}, but the replica has executed ${said}; its log explains why`;

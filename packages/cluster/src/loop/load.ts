@@ -53,6 +53,11 @@ export class Load {
       this.#clients[client] = Promise.resolve(this.#clients[client]).then(() => this.#run(client, seed, signal));
   }
 
+  /** Whether it was ever started. */
+  get hasRun(): boolean {
+    return this.#clients.length > 0;
+  }
+
   /** The function tells whether a later request has got through, or there is no load. */
   servedFromNow(): () => boolean {
     const nowMs = performance.now();

@@ -2,6 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import type { Fault, KillPoint } from "@bft/basics/faults";
+import { effectsOf, FaultWatch } from "@bft/basics/pass/fault-watch";
 import { Random } from "@bft/basics/random";
 import type { ToldLie } from "@bft/nodes";
 import { seriesOf } from "../folder/spared-text.js";
@@ -64,6 +65,8 @@ export class Player {
   readonly liarFailures: string[] = [];
   /** The false proposals that an honest CometBFT has refused before its application saw them. */
   invalidBlocks = 0;
+  /** Each fault of links has its names. */
+  readonly #links = new FaultWatch<readonly FaultName[]>();
   #deck = new LieDeck();
   /** Whether the latest lie has left a cluster in which further faults would only hide the cause. */
   #hasLieHalted = false;
@@ -103,7 +106,18 @@ export class Player {
   get caused(): readonly FaultName[] {
     const isViolated = this.ruling.kind === "violated";
     const powerFailures = this.#idlePowerFailures.flatMap((names) => (isViolated ? names : ["kill" as const]));
-    return [...this.#caused, ...powerFailures, ...(isViolated ? this.#unansweredLies : [])];
+    const ofLinks = this.#links.watched.flatMap((each) => (isViolated || effectsOf(each) > 0 ? each.label : []));
+    return [...this.#caused, ...ofLinks, ...powerFailures, ...(isViolated ? this.#unansweredLies : [])];
+  }
+
+  /** The names of the faults of links that have affected no message. */
+  get idleLinkFaults(): readonly FaultName[] {
+    return this.#links.watched.flatMap((each) => (effectsOf(each) > 0 ? [] : each.label));
+  }
+
+  /** Says which nodes have talked beside the relays while a link was faulty. */
+  get bypass(): string | null {
+    return this.#links.bypass;
   }
 
   /** Once `isOver`, it causes no further fault, but still repairs and checks. It tries to cause at least one. */
@@ -130,7 +144,7 @@ export class Player {
       const steps = await this.#playMove(move);
       // A lie that has had no chance stays too, because its liar goes on trying.
       if (steps.length > 0) played.push(steps);
-      if (this.#hasLieHalted || (isOver() && this.caused.length > 0)) break;
+      if (this.#hasLieHalted || (isOver() && this.caused.length + this.idleLinkFaults.length > 0)) break;
     }
     this.plan.episodes.push({ moves: played, stayDown });
     await this.play(repairsOf(this.inEffect, stayDown, loadSeed));
@@ -324,6 +338,8 @@ export class Player {
     const names = namesOf(fault, this.inEffect, this.#cluster.quorums.replicas);
     try {
       await this.#countToldLies(fault);
+      const isOfLinks = fault.kind === "partition" || fault.kind === "link";
+      if (fault.kind !== "byzantine" && this.#links.needsReading(fault)) this.#links.read(await this.#cluster.effects());
       if (fault.kind === "kill" && fault.powerFailure) {
         for (const { discarded } of await this.#cluster.cause<"kill">(fault)) {
           this.discardedBytes += discarded?.bytes ?? 0;
@@ -342,8 +358,9 @@ export class Player {
         await (this.#cluster.facts.hasNodes ? this.#signTwice(fault) : this.#setLie(fault));
       } else {
         await this.#cluster.cause(fault);
-        this.#caused.push(...names);
+        if (!isOfLinks) this.#caused.push(...names);
       }
+      if (fault.kind !== "byzantine") this.#links.note(fault, names, this.#cluster.quorums.replicas);
       return true;
     } catch (error) {
       if (!(error instanceof ClusterError || error instanceof CliError)) throw error;

@@ -1,4 +1,5 @@
 import type { Fault, KillPoint } from "@bft/basics/faults";
+import type { FaultEffects } from "@bft/basics/pass/fault-watch";
 import type { QuorumSystem } from "@bft/core";
 import type { LieOutcome, Turn, TwinsOutcome } from "@bft/nodes";
 import type { Discarded } from "@bft/nodes/faults";
@@ -35,6 +36,8 @@ export interface RunningCluster<Outcome = OutcomeOf<AnyCluster>> {
   cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options?: CauseOptions): Promise<FaultOutcomes[Kind]>;
   /** Lines and writes that can be expected of the replica soon, judging by what this cluster has done so far. */
   killPoints(replica: number): Promise<readonly KillPoint[]>;
+  /** What the faults of its links, and the lies of our own replicas, have done so far. Ask before a process ends. */
+  effects(): Promise<FaultEffects>;
   /** The files that its power failures have spared so far. */
   spared(): readonly SparedFiles[];
 

@@ -50,6 +50,7 @@ type Use<T> = (module: Module, store: object | null, realm: Realm) => T;
 type Answer = Readonly<{ value: unknown } | { error: unknown }>;
 
 const HOW = "write: export default (store, operation, context) => …";
+const ENGINE_FAILURE = " in the service; see replica.log in the folder of any replica";
 const NO_ERROR = "the service threw something that is not an error";
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,39}$/u;
 const USAGE_LENGTH_MAX = 400;
@@ -159,7 +160,7 @@ export class UserService implements Service {
       if (typeof name !== "string" || typeof message !== "string") return NO_ERROR;
       if (ENGINE_ERROR.test(name)) {
         this.#onEngineError?.(withPlace(`${name}: ${message}`, this.#locate(use)));
-        return `${name} in the service; see replica.log in the folder of any replica`;
+        return name + ENGINE_FAILURE;
       }
       return name === "Error" ? message : `${name}: ${message}`;
     } catch {
@@ -308,4 +309,11 @@ function notAResult(value: unknown): OperationResult {
   return refused(
     `execute returned ${what}, but it must return a string, a number, a boolean, null or { ok, value }; convert other values with JSON.stringify`,
   );
+}
+
+/**
+ * Whether this result of a failed operation stands for an error of JavaScript, and not for one that the service meant.
+ */
+export function isEngineFailure(result: string): boolean {
+  return result.endsWith(ENGINE_FAILURE);
 }

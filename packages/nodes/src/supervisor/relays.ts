@@ -1,4 +1,5 @@
 import { connect, createServer, type Socket } from "node:net";
+import { type FaultEffects, LinkEffects } from "@bft/basics/pass/fault-watch";
 import { SOUND_LINK, sameFault } from "@bft/net";
 import { type LinkChange, LOOPBACK, listening, portBusy } from "@bft/replica";
 import { changedFault } from "@bft/replica/process";
@@ -7,6 +8,7 @@ import type { NodesView } from "../view.js";
 import { Diallers } from "./diallers.js";
 import type { NodeProcess } from "./node-process.js";
 import { pipe } from "./pipe.js";
+import { filesOf, tcpSockets } from "./sockets.js";
 
 const JOIN_EVERY_MS = 250;
 const CONNECTIONS_MAX = 256;
@@ -17,6 +19,8 @@ export type Arrangement = (from: Node, to: Node) => boolean;
 
 type Connection = Readonly<{ ends: readonly NodeProcess[]; flush(): void; close(): void }>;
 
+const ONLY_RELAYS = "switch off the discovery of peers, and let the nodes dial only the relays of portTo()";
+
 export const UNUSED_RELAYS = "no node has used a relay, so link faults have no effect; let them dial portTo()";
 
 /** Carries all bytes between the nodes. A twin has the link faults of its replica, and no link to that replica. */
@@ -25,6 +29,7 @@ export class Relays {
   readonly #connections = new Set<Connection>();
   /** By sender and receiver. */
   readonly #faults;
+  readonly #effects = new LinkEffects();
   #arrangement: Arrangement | null = null;
   /** False as long as no node has used a relay. */
   wasUsed = false;
@@ -38,6 +43,23 @@ export class Relays {
     return this.#faults.flatMap((row, from) =>
       row.flatMap((fault, to) => (sameFault(fault, null) ? [] : { ...fault, from, to })),
     );
+  }
+
+  /** The chunks of bytes that faults have held back. */
+  get effects(): FaultEffects {
+    return { links: this.#effects.all, lies: [], bypass: this.#bypass() };
+  }
+
+  /** Names a connection that no fault can reach. Only Linux tells, and only about connections that are open now. */
+  #bypass(): string | undefined {
+    const peerAt = (port: number) => this.#nodes.find(({ node }) => node.peerPort === port);
+    const toPeers = tcpSockets().filter(({ remotePort }) => peerAt(remotePort) !== undefined);
+    const direct = this.#nodes.flatMap((from) => {
+      const files = toPeers.length > 0 && from.pids.length > 0 ? filesOf(from.pids) : null;
+      const peers = toPeers.flatMap(({ link, remotePort }) => (files?.has(link) ? (peerAt(remotePort) ?? []) : []));
+      return peers.filter((to) => to !== from).map((to) => `${from.name} has dialled ${to.name} directly`);
+    });
+    return direct[0] && `${direct[0]}, so link faults miss that connection; ${ONLY_RELAYS}`;
   }
 
   async open(wiring: NodeSystem["wiring"], { portTo }: Cluster): Promise<void> {
@@ -96,9 +118,16 @@ export class Relays {
     }
   }
 
+  #noteBytes({ node: from }: NodeProcess, { node: to }: NodeProcess): void {
+    const { cut, delayMs, jitterMs } = this.#faults[from.replica]?.[to.replica] ?? SOUND_LINK;
+    if (cut || delayMs + jitterMs > 0) this.#effects.add(from.replica, to.replica, "");
+  }
+
   #connect(a: NodeProcess, one: Socket, b: NodeProcess, other: Socket): Connection {
     const forth = pipe(one, other, () => this.#faultOf(a, b));
     const back = pipe(other, one, () => this.#faultOf(b, a));
+    one.on("data", () => this.#noteBytes(a, b));
+    other.on("data", () => this.#noteBytes(b, a));
     const connection = {
       ends: [a, b],
       flush() {

@@ -25,6 +25,7 @@ function questionsTo(cluster: Supervisor, signal: AbortSignal) {
       return cluster.view;
     },
     warnings: (_: null) => warningsAbout(cluster),
+    effects: (_: null) => cluster.relays.effects,
     toldLies: (_: null) => cluster.appLies.told,
     sample: (_: null) => cluster.sample(),
     operation: ({ replica, turn }: { replica: number; turn: Turn }) => operationFor(cluster, replica, turn),

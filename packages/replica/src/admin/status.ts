@@ -91,6 +91,8 @@ const link = v.object({
   fault,
   /** Removing the fault doesn't reset these counts. */
   faultCounts: v.object(numbers("cut", "dropped", "delayed", "duplicated", "reordered", "overflowed")),
+  /** The frames that a fault has affected, by kind of message. Missing if there are none. */
+  affected: v.exactOptional(counts),
 });
 export type ReplicaLink = v.InferOutput<typeof link>;
 

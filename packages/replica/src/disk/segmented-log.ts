@@ -78,12 +78,8 @@ export class SegmentedLog {
     this.#seq = seq;
   }
 
-  /**
-   * Checks the records since checkpoint `from`, and shows them to `accept`. Only then does it change any file: it
-   * removes torn records and older segments.
-   * @throws DamageError, or whatever `accept` throws
-   */
-  static open(folder: string, from: number, durability: Durability, accept?: (found: FoundLog) => void): OpenedLog {
+  /** Checks the records since checkpoint `from`, and changes no file. @throws DamageError */
+  static examine(folder: string, from: number, durability: Durability) {
     const segments = segmentsIn(folder);
     const last = segments.at(-1);
     if (last === undefined) throw new DamageError("its log is missing");
@@ -106,6 +102,16 @@ export class SegmentedLog {
     const mark = new PowerMark(end.boot, bootId());
     const records = joined(read.map((segment) => segment.records));
     const found = { records, tornBytes: sum(read, ({ tornBytes }) => tornBytes), powerFailed: mark.powerFailed };
+    return { found, read, segments, last, end, mark };
+  }
+
+  /**
+   * Shows the records since checkpoint `from` to `accept`. Only then does it change any file: it removes torn records
+   * and older segments.
+   * @throws DamageError, or whatever `accept` throws
+   */
+  static open(folder: string, from: number, durability: Durability, accept?: (found: FoundLog) => void): OpenedLog {
+    const { found, read, segments, last, end, mark } = SegmentedLog.examine(folder, from, durability);
     accept?.(found);
     for (const segment of read) segment.repair();
     for (const seq of segments) if (seq < from) rmSync(segmentPath(folder, seq));

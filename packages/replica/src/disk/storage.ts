@@ -16,7 +16,7 @@ import {
 import { afterwards, type DurableLog, type Work } from "@bft/net";
 import type { Durability } from "./durable-log.js";
 import { makesRoom } from "./ring.js";
-import { SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.js";
+import { type FoundLog, SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.js";
 import { readOwnState, writeState } from "./state-file.js";
 
 const STATE = "state";
@@ -50,6 +50,18 @@ export interface StorageOptions {
   readonly onSaved?: () => void;
 }
 
+/** The saved state, and the checkpoint `from` which the records follow it. */
+function stateIn({ folder, initial, start, lost }: StorageOptions) {
+  const fetched = fetchedInUse(folder);
+  const state = readOwnState(join(folder, fetched === null ? STATE : `fetched-${fetched}`));
+  const first = existsSync(segmentPath(folder, 0)) ? 0 : start;
+  function savedWith({ records, powerFailed }: FoundLog): SavedState {
+    const begins = state === null ? initial() : { seq: state.seq as SeqNum, root: state.root };
+    return { state: begins, records, lost, powerFailed, session: randomInt(1, 2 ** 48 - 1) as SessionId };
+  }
+  return { fetched, state, from: state?.seq ?? first, savedWith };
+}
+
 /** The folder of a replica's log. Carries out the changes that core/src/runtime/start-up/log.ts describes. */
 export class Storage implements DurableLog {
   readonly #options: StorageOptions;
@@ -69,15 +81,11 @@ export class Storage implements DurableLog {
    * @throws DamageError, a system error, or the errors of `recover`
    */
   static open<Recovered>(options: StorageOptions, recover: (saved: SavedState, records: number) => Recovered) {
-    const { folder, durability, initial, start, lost } = options;
-    const fetched = fetchedInUse(folder);
-    const state = readOwnState(join(folder, fetched === null ? STATE : `fetched-${fetched}`));
-    const first = existsSync(segmentPath(folder, 0)) ? 0 : start;
+    const { folder, durability } = options;
+    const { fetched, state, from, savedWith } = stateIn(options);
     let started!: Readonly<{ saved: SavedState; recovered: Recovered }>;
-    const { log, records, tornBytes } = SegmentedLog.open(folder, state?.seq ?? first, durability, (found) => {
-      const begins = state === null ? initial() : { seq: state.seq as SeqNum, root: state.root };
-      const session = randomInt(1, 2 ** 48 - 1) as SessionId;
-      const saved: SavedState = { state: begins, records: found.records, lost, powerFailed: found.powerFailed, session };
+    const { log, records, tornBytes } = SegmentedLog.open(folder, from, durability, (found) => {
+      const saved = savedWith(found);
       started = { saved, recovered: recover(saved, found.records.count) };
       // The segments before a fetched state go next, so that state must be in its place now.
       finishSaving(folder, fetched);
@@ -86,6 +94,12 @@ export class Storage implements DurableLog {
     // Count the old records too, or the log of a replica that often restarts could grow forever.
     storage.#recordBytes = records.bytes;
     return { storage, ...started, tornBytes };
+  }
+
+  /** What a start would find. It changes no file. @throws DamageError or a system error */
+  static read(options: StorageOptions): SavedState {
+    const { from, savedWith } = stateIn(options);
+    return savedWith(SegmentedLog.examine(options.folder, from, options.durability).found);
   }
 
   private constructor(options: StorageOptions, stateBytes: number, log: SegmentedLog) {

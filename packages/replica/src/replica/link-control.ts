@@ -45,7 +45,9 @@ export class LinkControl extends LinkFaults {
   describe(links: DriverStats["links"]): ReplicaStatus["links"] {
     return links.map((link) => {
       const id = replicaId(link.replica);
-      return { ...link, fault: this.faultOf(id), faultCounts: this.countsOf(id) };
+      const affected = this.affectedOf(id);
+      const faults = { fault: this.faultOf(id), faultCounts: this.countsOf(id) };
+      return { ...link, ...faults, ...(Object.keys(affected).length > 0 && { affected }) };
     });
   }
 }

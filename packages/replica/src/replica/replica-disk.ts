@@ -83,6 +83,19 @@ export class ReplicaDisk implements Disk {
   }
 
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine {
+    const { options, recover } = this.#recoveryOf(log, beginning);
+    const { storage, recovered } = Storage.open(options, recover);
+    void storage.close();
+    return recovered;
+  }
+
+  /** The same, but it repairs nothing, so any process can call it. */
+  read(log: NamedLog, beginning: () => SavedState["state"]): Machine {
+    const { options, recover } = this.#recoveryOf(log, beginning);
+    return recover(Storage.read(options));
+  }
+
+  #recoveryOf(log: NamedLog, beginning: () => SavedState["state"]) {
     const { dir, allEarlier } = this.#paths;
     const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
     // Don't throw a DamageError.
@@ -108,11 +121,9 @@ export class ReplicaDisk implements Disk {
       start: config.start?.seq ?? 0,
       lost: log.lost,
     };
-    const { storage, recovered } = Storage.open(options, (saved) =>
-      protocolNamed(config.protocol).replica(replicaConfigOf(config, this.#id), ports, service, saved),
-    );
-    void storage.close();
-    return recovered;
+    const recover = (saved: SavedState): Machine =>
+      protocolNamed(config.protocol).replica(replicaConfigOf(config, this.#id), ports, service, saved);
+    return { options, recover };
   }
 
   initialState(): SavedState["state"] {

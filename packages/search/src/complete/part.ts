@@ -40,7 +40,8 @@ export class CompleteSearch implements Search {
   next(): Finding | null {
     const found = this.#step();
     const { counts } = this;
-    const { hiddenState } = this.latest;
+    const { hiddenState, brokenAssumption } = this.latest;
+    if (brokenAssumption !== undefined) counts.whyNotComplete = brokenAssumption;
     if (hiddenState !== undefined) counts.whyNotComplete = `the file keeps state outside of remember(), in ${hiddenState}`;
     if (counts.whyNotComplete !== null) counts.complete = { ...counts.complete, views: 0 };
     return found;

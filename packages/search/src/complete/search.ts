@@ -1,6 +1,6 @@
 import { getOrCreate, range, type Signed, type UntimedEvent } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
-import { protocolNamed } from "@bft/core/protocols";
+import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import type { Action, Pins, Plan } from "@bft/sim";
 import type { SampleOptions } from "../driver/options.js";
 import { extend, planFor, withScript } from "../driver/plan.js";
@@ -10,6 +10,7 @@ import { proofsIn, withProofs } from "../replicas/contents.js";
 import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.js";
 import { type Graph, graphOf, holds, type StateClass } from "./graph.js";
 import type { Message } from "./messages.js";
+import { probe } from "./probes.js";
 import { type Bound, incomparableText, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
 
@@ -37,6 +38,8 @@ const DEAD_ENDS_MAX = 500;
 interface RunListener extends Pick<SampleOptions, "onUnconfirmed"> {
   /** Called before each pause in a run that looks like a stall. */
   onStalling?(plan: Plan): void;
+  /** Whether to probe the assumptions of the search in a user's file (probes.ts). */
+  readonly probesAssumptions?: boolean | undefined;
 }
 
 /**
@@ -224,7 +227,9 @@ export function* explore(pins: Pins, bound: Bound, listener: RunListener = {}): 
       deadEnds: 0,
       continued: NO_PROGRESS.continued,
     });
-    for (const _ of findSteps(replicas)) yield Object.assign(progress, { replicaStates: replicas.states.length });
+    const isProbed = listener.probesAssumptions === true && isOfUser(honest.protocol);
+    for (const _ of isProbed ? findAndProbe(replicas, progress) : findSteps(replicas))
+      yield Object.assign(progress, { replicaStates: replicas.states.length });
     const { hidden } = replicas.variables;
     if (hidden !== null) progress.hiddenState = hidden;
     for (const liars of progress.liars) {
@@ -234,6 +239,14 @@ export function* explore(pins: Pins, bound: Bound, listener: RunListener = {}): 
     yield Object.assign(progress, { views });
   }
   return null;
+}
+
+function* findAndProbe(replicas: Replicas, progress: Progress): Generator<void> {
+  const updates = new Map<State, () => void>();
+  yield* findSteps(replicas, updates);
+  const broken = yield* probe(replicas);
+  if (broken !== null) progress.brokenAssumption ??= broken;
+  yield* findSteps(replicas, updates);
 }
 
 /** Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */

@@ -7,9 +7,9 @@ import { isVisible, type Outcome, type Replicas, type State } from "./replicas.j
  * Finds all states and steps of each single replica, as if it could get every message of every run at any time.
  * Many of these steps are impossible in a cluster.
  * But the search can then combine steps without running the real code again.
+ * @param updates lets a second call continue the first
  */
-export function* findSteps(replicas: Replicas): Generator<void> {
-  const updates = new Map<State, () => void>();
+export function* findSteps(replicas: Replicas, updates = new Map<State, () => void>()): Generator<void> {
   for (let known = -1; known < replicas.messages.changes();) {
     known = replicas.messages.changes();
     // The loop also visits the states that it adds.
@@ -61,17 +61,11 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   }
 
   function readableAfter(heard: readonly Message[]): readonly Message[] {
-    const { machine } = replicas.awake(state, [...replicas.requests, ...heard]);
-    return replicas.messages.all.filter((message) => {
-      const { content, signed } = message;
-      const canLie = replicas.bound.liars > 0 && content.isSent;
-      const arrives = !isLie(message) || (canLie && !replicas.isRefused(state, message));
-      return arrives && machine.reasonToDrop(signed.signer, signed.message) === null;
-    });
+    return readableIn(replicas, state, heard);
   }
 
-  function isLie({ receivers }: Message): boolean {
-    return ((receivers >> state.replica) & 1) === 0;
+  function isLie(message: Message): boolean {
+    return isLieTo(state, message);
   }
 
   /**
@@ -156,6 +150,21 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
       });
     });
   }
+}
+
+/** The messages that can reach the replica in this state, and that it doesn't drop once it has `heard` those. */
+export function readableIn(replicas: Replicas, state: State, heard: readonly Message[]): readonly Message[] {
+  const { machine } = replicas.awake(state, [...replicas.requests, ...heard]);
+  return replicas.messages.all.filter((message) => {
+    const { content, signed } = message;
+    const canLie = replicas.bound.liars > 0 && content.isSent;
+    const arrives = !isLieTo(state, message) || (canLie && !replicas.isRefused(state, message));
+    return arrives && machine.reasonToDrop(signed.signer, signed.message) === null;
+  });
+}
+
+export function isLieTo({ replica }: State, { receivers }: Message): boolean {
+  return ((receivers >> replica) & 1) === 0;
 }
 
 function keyOf(heard: readonly Message[]): string {

@@ -9,6 +9,8 @@ export interface Progress {
   views: number;
   /** A variable outside of `remember()`. The search goes on, because its findings are real, but it proves nothing. */
   hiddenState?: string;
+  /** A step that the search doesn't try, as a probe has found. Then it proves nothing either. */
+  brokenAssumption?: string;
   replicaStates: number;
   liars: readonly (readonly number[])[];
   states: number;

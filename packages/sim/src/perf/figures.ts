@@ -1,4 +1,5 @@
 import { type Fault, faultText } from "@bft/basics/faults";
+import { type FaultCounts, FaultWatch } from "@bft/basics/pass/fault-watch";
 import { ascending, clamp, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { followedIn, type Statuses } from "../scenario/selector.js";
@@ -37,6 +38,8 @@ export interface Figures {
    */
   readonly caused?: readonly string[];
   readonly missed?: number;
+  /** What its partitions, faulty links and lies have done. Results of 0.14.0 and earlier lack this. */
+  readonly effects?: FaultCounts;
   /** True if the run ended before the cluster had recovered from a crash. */
   readonly unfelt?: boolean;
   /**
@@ -70,6 +73,8 @@ const GROWTH_MAX = 0.05;
  * It is below 1, because the last requests are always still open.
  */
 const ANSWERED_MIN = 0.8;
+
+const LONGER = "let it last longer, or choose links that carry messages";
 
 function latencyOf(answers: readonly MeasuredAnswer[]): Latency | null {
   const latencies = ascending(answers.map(({ atMs, dueMs }) => atMs - dueMs));
@@ -120,6 +125,7 @@ export function figuresOf(observer: Observer, replicas: readonly Used[], message
     messages,
     ...steadyMessagesOf(answers),
     ...(faults.length > 0 && { caused, missed: faults.length - caused.length, unfelt: !isFelt }),
+    ...(observer.faults.watched.length > 0 && { effects: observer.faults.counts((ms) => `the fault at ${ms} ms`, LONGER) }),
     timeline,
   };
 }
@@ -165,6 +171,8 @@ const CALM_AT_END = 1 / 2;
 export class Observer {
   readonly answers: MeasuredAnswer[] = [];
   readonly caused: string[] = [];
+  /** Each fault has its time. */
+  readonly faults = new FaultWatch<number>();
   readonly setting: Setting;
   endMs = 0;
   readonly #takeTurns: boolean;
@@ -199,6 +207,7 @@ export class Observer {
 
   noteFault(fault: Fault, atMs: number, before: Statuses): void {
     this.caused.push(`${faultText(fault)} @${Math.round(atMs)}ms`);
+    this.faults.note(fault, Math.round(atMs), this.setting.replicas);
     if (fault.kind === "restart" || fault.kind === "resume") for (const id of fault.replicas) this.#awaited.delete(id);
     if (fault.kind !== "kill" && fault.kind !== "pause") return;
     const leader = followedIn(before)?.replica;

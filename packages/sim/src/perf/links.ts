@@ -1,4 +1,5 @@
 import { affectsKind, CUT, kindsOf, type LinkImpairment } from "@bft/basics/faults";
+import { LinkEffects } from "@bft/basics/pass/fault-watch";
 import { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed } from "@bft/core";
 import type { UntimedAction } from "../plan/plan.js";
@@ -26,6 +27,7 @@ export type Network = Pick<Setting, "roundTripMs" | "jitter" | "loss" | "seed">;
 export interface Links {
   /** How many messages were sent so far. */
   readonly messages: number;
+  readonly effects: LinkEffects;
   /**
    * The messages from one computer to another arrive in the order of these calls.
    * But if a fault delays only some kinds of message, the other kinds overtake those.
@@ -50,6 +52,7 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
   const connections = new Map<number, Connection>();
   const parted = new Set<number>();
   const impaired = new Map<number, LinkImpairment | null>();
+  const effects = new LinkEffects();
   let messages = 0;
 
   const linkOf = (from: Computer, to: Computer) => from.hardware.index * computers + to.hardware.index;
@@ -107,6 +110,7 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
   }
 
   return {
+    effects,
     get messages() {
       return messages;
     },
@@ -114,6 +118,7 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
       messages += 1;
       const link = linkOf(from, to);
       const heldMs = heldMsOn(link, kind);
+      if (heldMs !== 0) effects.add(from.hardware.index, to.hardware.index, kind);
       if (heldMs === null) return;
       const isOvertaken = heldMs > 0 && kindsOf(impaired.get(link) ?? {}) !== null;
       if (!isOvertaken) return write(from, to, bytes, notBefore, heldMs, arrive);

@@ -38,10 +38,12 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   cluster.start();
   const statuses = () => replicas.map((replica) => replica.status());
   const liars = new Set<number>();
+  const effects = () => ({ links: links.effects.all, lies: replicas.map(({ lies }) => lies()) });
   const attempt = (fault: TimedFault["fault"]) => {
     const before = statuses();
     const chosen = faultAt(fault, before, liars);
     if (!chosen.ok) return scheduler.after(RETRY_MS, () => attempt(fault));
+    observer.faults.read(effects());
     for (const action of actionsOfFault(chosen.value, n)) cluster.carryOut(action);
     observer.noteFault(chosen.value, scheduler.now, before);
   };
@@ -51,6 +53,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
     scheduler.runTo(atMs);
     if (observer.needsStatuses) observer.look(statuses(), atMs);
   }
+  observer.faults.read(effects());
   const computers = replicas.map((replica) => replica.computer);
   const figures = figuresOf(observer, computers, links.messages);
   const hasLiars = planned.some(({ fault }) => fault.kind === "byzantine" && fault.behaviour !== null);

@@ -1,4 +1,4 @@
-import { distinct, type ExecutedRequest, isCodeOperation, sum, type TraceEvent } from "@bft/core";
+import { distinct, type ExecutedRequest, isCodeOperation, isCustomModule, sum, type TraceEvent } from "@bft/core";
 import {
   answered,
   Checks,
@@ -13,6 +13,7 @@ import { finished, type Pausable } from "../base/pausable.js";
 import { lyingReplicas, type Plan, quietPlan } from "../plan/plan.js";
 import type { ProgramRun, Tested } from "../program/run.js";
 import { simProtocolNamed } from "../protocols/registry.js";
+import type { CausedFaults } from "../world/caused.js";
 import { operated } from "../world/clusters.js";
 import type { Step } from "../world/environment.js";
 import { startGateways } from "../world/gateways.js";
@@ -23,6 +24,7 @@ import { factsOf } from "./facts.js";
 import { FruitlessViews, type LivenessJudge } from "./fruitless-views.js";
 import { InstanceChecks } from "./instance-checks.js";
 import { watchInvariants } from "./invariants.js";
+import { type ServiceAnswer, serviceAnswersIn } from "./service-answers.js";
 import { StallJudge } from "./stalls/judge.js";
 import { Symptoms } from "./symptoms.js";
 
@@ -39,6 +41,9 @@ export interface SimulationReport {
   /** How many views have ended without a decision after the faults, since the last decision. */
   readonly fruitlessViews: number;
   readonly stats: SimulationStats;
+  readonly caused: CausedFaults;
+  /** Only for a user's service. */
+  readonly serviceAnswers?: readonly ServiceAnswer[];
   /** Only for a classic. Its verdict can be a broken assumption, which is no violation and no pass. */
   readonly instance?: InstanceRun;
   /** The situations that the run has covered. */
@@ -180,6 +185,14 @@ export function* simulating(
     ...(symptoms?.hasExcusedWait === true && { hasExcusedWait: true }),
     fruitlessViews: fruitless.count,
     stats,
+    caused: {
+      ...world.caused.counts,
+      liars: stats.lies,
+      "lying-clients": stats.clientLies,
+      crashes: stats.crashes,
+      changes: Number(world.clusters.latest !== world.clusters.first),
+    },
+    ...(isCustomModule(plan.service) && { serviceAnswers: serviceAnswersIn(historyOf(history.clientEvents)) }),
     ...(checks instanceof InstanceChecks && { instance: checks.run() }),
     situations: [...coverage.situations],
     ...(programRun && { programRun }),
@@ -278,6 +291,7 @@ export function historyCheck(plan: Plan) {
   const order = new ExecutedOrder();
   const check = {
     order,
+    clientEvents,
     undecided: false,
     observe(event: TraceEvent): void {
       if ("client" in event && !("replica" in event)) clientEvents.push(event);

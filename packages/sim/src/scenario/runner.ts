@@ -1,4 +1,5 @@
 import { allGroups, faultText, optionWords } from "@bft/basics/faults";
+import { type UnmetJson, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import { ascending, type ByKind, byKind, listed, type QuorumSystem, stakeOf } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";
@@ -14,6 +15,7 @@ import {
   unknownIn,
   type Verdict,
 } from "./play/observations.js";
+import { observedIn } from "./play/observed.js";
 import { mismatchOf, rowsOf, shortened } from "./play/show.js";
 import { type Request, Situation } from "./play/situation.js";
 import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
@@ -46,15 +48,20 @@ export async function runScenario(
   now.lieOmitted = withoutLies && scenario.sim?.lyingClient !== undefined;
   const isFinished = await carryOut(steps, now, report);
   const judgement = await stage.judge();
+  if (isFinished) await now.readEffects(null);
   const liars = withoutLies ? [] : ascending(now.liars);
   const properties = steps.flatMap((step) => (step.kind === "expect" ? PROPERTIES.map((each) => step.expectations[each]) : []));
   if (isFinished) report(END, conclusion(liars, judgement, stage, !withoutLies && properties.includes("broken")));
+  const failure = failureIn(isFinished, entries, judgement);
+  const observed = observedIn({ service: scenario.service, steps, entries, judgement }, now);
+  const unmet = failure === null ? unmetJson(unmetIn([observed])) : [];
   return {
     scenario: name,
     protocol,
     system,
     withoutLies,
-    verdict: verdictOf(isFinished, entries, liars, judgement),
+    verdict: failure ?? (unmet.length > 0 ? "unknown" : "held"),
+    unmet,
     entries,
     requests: now.requests.map((request) => ({ ...request })),
     liars,
@@ -71,14 +78,10 @@ export async function runScenario(
   };
 }
 
-function verdictOf(isFinished: boolean, entries: readonly Entry[], liars: readonly number[], judgement: Judgement) {
-  const { lies, nodes, violations } = judgement;
+function failureIn(isFinished: boolean, entries: readonly Entry[], { nodes, violations }: Judgement) {
   // Nodes that have failed can make the remaining steps impossible.
   if (!isFinished) return nodes !== undefined && violations.length > 0 ? "failed" : "not-run";
-  if (entries.some(({ verdict }) => verdict === "failed")) return "failed";
-  if (violations.length === 0 && unknownIn(judgement).length > 0) return "unknown";
-  // If the liars changed no message, the run proves nothing.
-  return liars.length > 0 && lies === 0 ? "unknown" : "held";
+  return entries.some(({ verdict }) => verdict === "failed") ? "failed" : null;
 }
 
 /** How a scenario went with one protocol. This is plain JSON data, which `--json` prints. */
@@ -88,6 +91,8 @@ export interface Outcome {
   readonly system: QuorumSystem;
   readonly withoutLies: boolean;
   readonly verdict: "held" | "failed" | "unknown" | "not-run";
+  /** Why the verdict is "unknown". */
+  readonly unmet: readonly UnmetJson[];
   readonly entries: readonly Entry[];
   readonly requests: readonly Request[];
   readonly liars: readonly number[];
@@ -112,6 +117,7 @@ type Report = (step: ScenarioStep | typeof START | typeof END, found: Result) =>
 
 async function carryOut(steps: readonly ScenarioStep[], now: Situation, report: Report): Promise<boolean> {
   for (const step of [START, ...steps]) {
+    now.step = step.number ?? 0;
     try {
       if (now.stage.now >= now.deadline)
         throw new RangeError("the scenario takes too long, so the remaining steps are not carried out");

@@ -1,4 +1,6 @@
 import type { Fault } from "@bft/basics/faults";
+import type { FaultEffects } from "@bft/basics/pass/fault-watch";
+import type { Count } from "@bft/basics/pass/requirements";
 import type { MachineStatus, OperationResult, ProtocolName, QuorumSystem, TraceEvent } from "@bft/core";
 import type { Findings } from "../interactive/simulated-cluster.js";
 import type { Change } from "../plan/plan.js";
@@ -126,6 +128,10 @@ export interface Stage {
   load?(seed: number | null): Promise<void>;
   /** Waits until the cluster works, or returns what it has violated. @throws RangeError if neither happens */
   check?(): Promise<string | null>;
+  /** What the faults of links and the lies have done so far. */
+  effects(): Promise<FaultEffects>;
+  /** How the load has fared. Empty unless a step or a flag has asked for one. */
+  loadCounts?(): readonly Count[];
   /** Only the simulator has this. */
   inspect?(): Inspection;
   judge(): Promise<Judgement>;

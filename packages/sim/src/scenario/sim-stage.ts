@@ -6,6 +6,7 @@ import {
   ONLY_NEEDS_NODES,
   type RestartOptions,
 } from "@bft/basics/faults";
+import { type FaultEffects, LinkEffects } from "@bft/basics/pass/fault-watch";
 import {
   getOrCreate,
   type MachineStatus,
@@ -33,6 +34,7 @@ export class SimStage implements Stage {
   readonly #requests: { readonly client: number; timestamp: number | null; invokedAt: number; answer: Answer | null }[] = [];
   readonly #clients = new Map<string | null, number>();
   readonly #sent: SentMessage[] = [];
+  readonly #linkEffects = new LinkEffects();
 
   constructor(options: Parameters<typeof quietPlan>[0], settings: SimSettings = {}, withoutLies = false) {
     const chosen = withoutLies ? { ...settings, lyingClient: undefined } : settings;
@@ -43,6 +45,7 @@ export class SimStage implements Stage {
       sent: ({ sentAt, from, signed }) => this.#sent.push({ at: sentAt, from: principalName(from), kind: kindOf(signed) }),
       detail: true,
     });
+    this.#cluster.world.network.onEffect = (_effect, from, to, kind) => this.#linkEffects.add(from, to, kind);
   }
 
   get system(): QuorumSystem {
@@ -112,6 +115,10 @@ export class SimStage implements Stage {
 
   async wait(ms: number): Promise<void> {
     this.#cluster.runTo(this.now + ms);
+  }
+
+  async effects(): Promise<FaultEffects> {
+    return { links: this.#linkEffects.all, lies: this.#cluster.world.replicas.map(({ lies }) => lies) };
   }
 
   async judge(): Promise<Judgement> {

@@ -57,6 +57,9 @@ const FAST_PACE = 1 / 4;
 
 const happens = ({ random }: Link, probability: number) => probability > 0 && random.chance(probability);
 
+/** What a fault has done to a message. An `impaired` message has met the fault of a `link` order. */
+export type MessageEffect = "cut" | "clogs" | "losses" | "drop" | "duplicate" | "echo" | "late" | "impaired";
+
 /** The links between all simulated processes, and their faults. */
 export interface Network {
   /**
@@ -65,6 +68,8 @@ export interface Network {
   readonly isolations: Map<number, number>;
   readonly holds: Holds;
   readonly passages: Passages;
+  /** Hears of each message that a fault affects. */
+  onEffect?: (effect: MessageEffect, from: number, to: number, kind: string) => void;
   /** Calls `arrive` once for each copy that gets through. */
   send(from: number, to: number, kind: string, arrive: () => void, about?: About): Fate;
   /** The message takes `ms`. Later ones on its link wait for it. */
@@ -113,18 +118,23 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
   }
 
   /** Schedules one copy of a message. */
-  function carry(link: Link, schedule: Schedule, impairment = SOUND): number {
+  function carry(link: Link, schedule: Schedule, impairment = SOUND, note?: (effect: MessageEffect) => void): number {
     if (link.clogged !== null) {
+      note?.("clogs");
       link.clogged.push(schedule);
       return Number.POSITIVE_INFINITY;
     }
     const { delayMsMin, delayMsMax, late, lateMsMax, reorder } = plan;
     const { random } = link;
-    const delay = happens(link, late) ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
+    const isLate = happens(link, late);
+    if (isLate) note?.("late");
+    const delay = isLate ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
     const { delayMs, jitterMs, reorder: overtaken } = impairment;
     const extraMs = delayMs + (jitterMs > 0 ? random.next() * jitterMs : 0);
     const due = scheduler.now + link.pace * delay + extraMs;
-    if (happens(link, overtaken)) {
+    const isOvertaken = happens(link, overtaken);
+    if (extraMs > 0 || isOvertaken) note?.("impaired");
+    if (isOvertaken) {
       schedule(due + OVERTAKEN_MS);
       return due + OVERTAKEN_MS;
     }
@@ -163,7 +173,12 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         if (link.seen.has(about.id())) return "repeated";
         link.seen.add(about.id());
       }
-      if (link.cut || link.parted) return "the link is cut";
+      const note = (effect: MessageEffect) => this.onEffect?.(effect, from, to, name);
+      const lose = (effect: MessageEffect, why: string) => {
+        note(effect);
+        return why;
+      };
+      if (link.cut || link.parted) return lose("cut", "the link is cut");
       const heldMs = about?.place === undefined ? 0 : holds.msFor(from, to, about.place);
       if (heldMs === Number.POSITIVE_INFINITY) return "the link loses it in this round";
       if (heldMs > 0) {
@@ -176,7 +191,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         known.add(about.id());
         return true;
       };
-      if (link.lost.some(isLost)) return `the link loses every ${name}`;
+      if (link.lost.some(isLost)) return lose("losses", `the link loses every ${name}`);
       const scripted = passage && passages.scripted(passage);
       const sentAt = scheduler.now;
       if (scripted) {
@@ -189,7 +204,8 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         scheduler.at(due, run);
       };
       const impairment = affectsKind(link.impairment, name) ? link.impairment : SOUND;
-      if (happens(link, plan.drop) || happens(link, impairment.drop)) return "dropped";
+      if (happens(link, plan.drop)) return lose("drop", "dropped");
+      if (happens(link, impairment.drop)) return lose("impaired", "dropped");
       const { bytes = 0, queueBytesMax = Number.POSITIVE_INFINITY } = about ?? {};
       if (link.queued + bytes > queueBytesMax) return "the link's queue is full";
       link.queued += bytes;
@@ -197,10 +213,15 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         link.queued -= bytes;
         arrive();
       });
-      const arrival = carry(link, first, impairment);
-      if (happens(link, plan.duplicate)) carry(link, copy(arrive), impairment);
-      if (happens(link, plan.echo)) copy(arrive)(sentAt + link.random.next() * ECHO_MS_MAX);
-      if (happens(link, impairment.duplicate)) carry(link, copy(arrive), impairment);
+      const arrival = carry(link, first, impairment, note);
+      const repeats = (effect: MessageEffect, probability: number) => {
+        const isRepeated = happens(link, probability);
+        if (isRepeated) note(effect);
+        return isRepeated;
+      };
+      if (repeats("duplicate", plan.duplicate)) carry(link, copy(arrive), impairment);
+      if (repeats("echo", plan.echo)) copy(arrive)(sentAt + link.random.next() * ECHO_MS_MAX);
+      if (repeats("impaired", impairment.duplicate)) carry(link, copy(arrive), impairment);
       return arrival;
     },
     cut(from: Ids, to: Ids, isPartition = false): void {

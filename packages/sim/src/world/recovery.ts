@@ -69,6 +69,7 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
   if (trial === undefined) return world.end();
   const next = () => tryOn(world, later);
   if (!isPossible(world, trial)) return next();
+  if (trial.kind !== "blackout") world.caused.add("trials");
   const struck = trial.kind === "blackout" ? world.replicas.flatMap(({ id, up }) => (up ? [id] : [])) : [trial.replica];
   for (const replica of struck) {
     if (trial.kind === "blackout") world.carryOut(powerCut(replica, 0, Number.MAX_SAFE_INTEGER));

@@ -40,6 +40,7 @@ import type { ProgramRun } from "../program/run.js";
 import { simProtocolNamed, whyNoMessage } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Adversary } from "./adversary.js";
+import { FaultCounter } from "./caused.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
 import type { Environment, Sender, Step } from "./environment.js";
 import { Gates } from "./gates.js";
@@ -87,6 +88,7 @@ export class World implements Environment {
   readonly network: Network;
   readonly gates: Gates;
   readonly scripted: ScriptedMessages;
+  readonly caused = new FaultCounter();
   delivered = 0;
   /** The highest sequence number that a correct replica has executed. */
   executed = 0;
@@ -153,6 +155,10 @@ export class World implements Environment {
     const firstClient = Math.max(plan.replicas, ...sizes) + plan.twins.length;
     const fast = plan.network.fastLiars ? plan.liars.map(({ replica }) => replica) : [];
     this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler, fast);
+    this.network.onEffect = (effect, from, to) => {
+      // The links of deaf and mute replicas are no fault that an option has asked for.
+      if (!this.#healed) this.caused.noteMessage(effect, Math.max(from, to) >= firstClient);
+    };
     for (const { replica, behaviour } of plan.liars) this.tell({ kind: "behaves", replica, behaviour });
     const members: SimMember[] = [];
     this.clusters = new Clusters(plan, this.protocol.core, members);
@@ -200,6 +206,7 @@ export class World implements Environment {
   reached({ id, isLying }: Pick<Member, "id" | "isLying">, moment: string): void {
     const ambush = this.ambushes.find((each) => each.moment === moment);
     if (ambush === undefined || isLying) return;
+    this.caused.add("ambushes");
     this.ambushes.splice(this.ambushes.indexOf(ambush), 1);
     this.replicas[id]?.crashAtDisk(ambush.changes, ambush.torn);
     this.scheduler.after(ambush.ms, () => this.start(this.replicas[id]));
@@ -270,6 +277,7 @@ export class World implements Environment {
     const name = "replica" in untimed ? `replica ${untimed.replica}` : "";
     const links = "from" in untimed ? `from ${untimed.from.join()} to ${untimed.to.join()}` : "";
     const say = (what: string) => this.#tellFault(what);
+    this.caused.noteAction(untimed);
     switch (untimed.kind) {
       case "submit":
         return client?.submit({ operations: untimed.operations, readOnly: untimed.readOnly });

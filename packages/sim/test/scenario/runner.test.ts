@@ -29,8 +29,8 @@ describe("the scenario runner", () => {
 - submit: [set y 2, get x]
 - restart: down
 - partition: primary
-- heal
 - wait: 1s
+- heal
 - submit: get x
   gives: 1`);
     expect(stage.calls).to.deep.equal([
@@ -48,8 +48,8 @@ describe("the scenario runner", () => {
       ["done", 'the client submits "set y 2" and "get x" and gets "ok" and "1" (sequence number 2, 25 ms)'],
       ["done", "replica 1 is restarted"],
       ["done", "the network is partitioned: {0} | {1, 2, 3}"],
-      ["done", "all links work again"],
       ["done", "1 s passed"],
+      ["done", "all links work again"],
       ["held", 'the client submits "get x" and gets "1" (sequence number 3, 25 ms)'],
     ]);
     expect(outcome).to.deep.include({ verdict: "held", agreement: "held", divergence: null, linearizable: true, liars: [] });

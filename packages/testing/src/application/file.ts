@@ -16,6 +16,12 @@ const fileSchema = v.strictObject({
   symptom: v.string(),
   needs: v.array(v.string()),
   varies: v.boolean(),
+  luck: v.optional(
+    v.pipe(
+      v.strictObject({ runs: natural, shown: natural }),
+      v.check(({ runs, shown }) => shown <= runs, "expected no more sightings than runs"),
+    ),
+  ),
   conditions: conditionsSchema,
   steps: v.pipe(v.array(heightStepSchema), v.maxLength(STEPS_MAX)),
   stakes: v.pipe(v.array(v.pipe(natural, v.minValue(1))), v.nonEmpty()),
@@ -31,11 +37,13 @@ const fileSchema = v.strictObject({
 export type SavedChain = v.InferOutput<typeof fileSchema> & Readonly<{ size: LiveSize }>;
 
 /** JSON with one line for each height. */
-export function chainText({ what, checker, symptom, needs, varies, run }: ChainFinding, stakes: readonly number[]): string {
+export function chainText({ what, checker, symptom, needs, varies, luck, run }: ChainFinding, stakes: readonly number[]): string {
   const { origin, conditions, steps } = run.script;
   const member = ([name, value]: [string, unknown]) => `  "${name}": ${JSON.stringify(value)}`;
   const lines = [
-    ...Object.entries({ format: 1, about: what, check: checker, symptom, needs, varies, conditions }).map(member),
+    ...Object.entries({ format: 1, about: what, check: checker, symptom, needs, varies, ...(luck && { luck }), conditions }).map(
+      member,
+    ),
     `  "steps": [${steps.map((step) => `\n    ${JSON.stringify(step)}`).join(",")}\n  ]`,
     ...Object.entries({ stakes, keys: origin.keys, genesis: origin.genesis }).map(member),
   ];

@@ -3,6 +3,7 @@ import { withoutDetails } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
 import { type Diagnosis, diagnose, type HeightStep } from "@bft/nodes/simulation";
 import { idOf } from "../folder/ids.js";
+import type { Luck } from "../pipeline/luck.js";
 import type { TestFinding } from "../pipeline/subject.js";
 import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.js";
 
@@ -20,6 +21,8 @@ export interface ChainFinding extends TestFinding {
   readonly mightBeSmaller?: boolean;
   /** Whether the same steps don't always fail, so that a replay without a failure proves nothing. */
   readonly varies: boolean;
+  /** Missing until its script was repeated. */
+  readonly luck?: Luck;
 }
 
 /** How a chain has ended, without replicas, heights and bytes. Users keep hashes of this text, so never reword it. */
@@ -101,4 +104,18 @@ export function chainFinding(
   const title = check === "wrong-hash" ? signature.symptom : error === null ? words : `${words}: ${oneLine(error)}`;
   const varies = known.varies === true || needs.includes("non-determinism") || mightNeedTiming(run, needs);
   return { ...signature, id: idOf(signature, check), title, what, format: "chain", run, diagnosis, firstHeights, varies };
+}
+
+/** A rare finding is repeated more often, because each further sighting saves its replays many runs. */
+const REPETITIONS = { shown: 3, runsMax: 30 };
+
+/** Repeats the finding, at least once, to see how often it shows. */
+export async function withLuck(rig: ChainRig, finding: ChainFinding, hasTime: () => boolean): Promise<ChainFinding> {
+  const luck = { runs: 0, shown: 0 };
+  do {
+    const outcome = await replayChain(rig, finding.run.script);
+    luck.runs += 1;
+    if (outcome.kind === "broken" && endAlike(outcome, finding.run)) luck.shown += 1;
+  } while (luck.shown < REPETITIONS.shown && luck.runs < REPETITIONS.runsMax && hasTime());
+  return { ...finding, luck, varies: finding.varies || luck.shown < luck.runs };
 }

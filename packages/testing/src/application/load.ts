@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/cli-error";
+import { timeSpan } from "@bft/basics/format";
 import { Random } from "@bft/basics/random";
 import { drawTurn } from "@bft/cluster/loop/draw";
 import { linesOf } from "@bft/cluster/loop/load-command";
@@ -19,6 +20,8 @@ export function placesOf({ layout: { replicas } }: Testbed): NodePlaces {
 
 interface LoadClient {
   turns: number;
+  /** Whether a chain has gone on without waiting for its present turn, which has given nothing yet. */
+  isOverdue: boolean;
   /** The operations of its present turn. */
   source: AsyncIterator<string> | null;
   ready: string[];
@@ -26,8 +29,12 @@ interface LoadClient {
 }
 
 /** The clients of one simulated chain. They get their operations as those of real nodes do. */
-export class ChainLoad implements Disposable {
+export class ChainLoad {
   lastFailure: string | null = null;
+  /**
+   * A turn is one call of the user's command or of `load()`. It is `fruitful` if it gives operations, and doesn't fail.
+   */
+  readonly turns = { fruitful: 0, failed: 0 };
   readonly #testbed: Testbed;
   readonly #command: string | null;
   readonly #seed: number;
@@ -46,7 +53,13 @@ export class ChainLoad implements Disposable {
   /** Asks these clients for up to `each` operations, and returns all that have come, in the order of the clients. */
   async take(ids: readonly number[], each: number, signal: AbortSignal): Promise<readonly string[]> {
     const started = ids.flatMap((id) => {
-      const client = getOrCreate(this.#clients, id, () => ({ turns: 0, source: null, ready: [], fetching: null }));
+      const client = getOrCreate(this.#clients, id, () => ({
+        turns: 0,
+        isOverdue: false,
+        source: null,
+        ready: [],
+        fetching: null,
+      }));
       if (client.fetching !== null) return [];
       client.fetching = this.#fetch(id, client, each).finally(() => Object.assign(client, { fetching: null }));
       return client.fetching;
@@ -54,13 +67,20 @@ export class ChainLoad implements Disposable {
     if (started.length > 0) {
       const waiting = new AbortController();
       const late = setTimeout(WAIT_MS, null, { signal: AbortSignal.any([signal, waiting.signal]) });
-      await Promise.race([Promise.all(started), late]).finally(() => waiting.abort());
+      const isLate = (await Promise.race([Promise.all(started), late]).finally(() => waiting.abort())) === null;
+      for (const client of isLate ? this.#clients.values() : [])
+        client.isOverdue = client.fetching !== null && client.ready.length === 0;
     }
     return [...this.#clients].sort(([a], [b]) => a - b).flatMap(([, { ready }]) => ready.splice(0));
   }
 
-  [Symbol.dispose](): void {
+  /** Call this before you read `turns`. A turn that is overdue by now has failed. */
+  end(): void {
+    if (this.#ended.signal.aborted) return;
     this.#ended.abort();
+    const overdue = [...this.#clients.values()].filter(({ isOverdue }) => isOverdue).length;
+    this.turns.failed += overdue;
+    if (overdue > 0) this.lastFailure ??= `it has given no operation within ${timeSpan(WAIT_MS)}, nor until its chain ended`;
   }
 
   /** A client begins at most one turn for a block, because it might read its sequence number from a node. */
@@ -69,8 +89,9 @@ export class ChainLoad implements Disposable {
     try {
       for (let left = count; left > 0;) {
         if (client.source === null && !mayBegin && !this.#isInstant) return;
-        client.source ??= this.#turn(id, client.turns++);
+        client.source ??= this.#counted(this.#turn(id, client.turns++));
         const { done, value } = await client.source.next();
+        client.isOverdue = false;
         if (done) client.source = null;
         else {
           client.ready.push(value);
@@ -79,8 +100,25 @@ export class ChainLoad implements Disposable {
         }
       }
     } catch (error) {
-      client.source = null;
+      Object.assign(client, { source: null, isOverdue: false });
       if (!this.#ended.signal.aborted) this.lastFailure = this.#testbed.withoutFolder(reasonOf(error));
+    }
+  }
+
+  async *#counted(turn: AsyncGenerator<string>): AsyncGenerator<string> {
+    let isFruitful = false;
+    try {
+      for await (const operation of turn) {
+        if (!isFruitful) this.turns.fruitful += 1;
+        isFruitful = true;
+        yield operation;
+      }
+    } catch (error) {
+      if (!this.#ended.signal.aborted) {
+        this.turns.fruitful -= Number(isFruitful);
+        this.turns.failed += 1;
+      }
+      throw error;
     }
   }
 

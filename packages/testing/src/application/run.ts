@@ -59,6 +59,8 @@ export class ChainPlayer {
   readonly steps: HeightStep[] = [];
   /** Why a check of the invariant has had no verdict. */
   readonly doubts: string[] = [];
+  /** How often the invariant was run. */
+  checks = 0;
   readonly #rig: ChainRig;
 
   constructor(rig: ChainRig, chain: SimulatedChain) {
@@ -81,6 +83,7 @@ export class ChainPlayer {
     const node = fitting.find(({ id }) => id === wanted) ?? fitting[0];
     if (invariant === undefined || node === undefined) return;
     Object.assign(this.steps.at(-1) ?? {}, { check: node.id });
+    this.checks += 1;
     const { unknownCalls } = testbed;
     const line = judgeInvariant([await runInvariant(invariant, placesOf(testbed), node.id, signal)]);
     await testbed.settled();

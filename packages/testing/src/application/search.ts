@@ -62,10 +62,13 @@ export async function searchChain(search: ChainSearch, seed: number): Promise<Ch
   const outcome = await runChain(rig, { origin, conditions: draw.conditions }, async (player) => {
     if (player.chain.ledger.hasSmallBlocks) tally.noteSmallLimits();
     else if (draw.conditions.smallBlocks) tally.whyNot.set("small-limits", "InitChain sets the limits");
-    using load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
+    const load = new ChainLoad(rig.testbed, rig.options.setup.load.command, seed);
     try {
       await playDrawn(search, { draw, random, load, player });
     } finally {
+      load.end();
+      tally.noteLoad(load);
+      tally.counts.invariants += player.checks;
       tally.doubts.push(...player.doubts);
       // The application itself may call what the RPC lacks, and do without it.
       if (rig.options.setup.load.command !== null || load.lastFailure !== null) tally.whyUnknown ??= whyUnknown(rig.testbed);
@@ -108,7 +111,6 @@ async function playDrawn({ rig, tally, shares, isOver }: ChainSearch, { draw, ra
     isLast = count >= draw.heights || isCostly || bytes > STEP_BYTES_MAX || isOver();
     const isDue = shares.isTimed ? shares.allows("invariant") : count % CHAIN_RATES.work.invariantEvery === 0;
     if (options.setup.invariant === undefined || !(isLast || isDue || !chain.hasQuorum)) continue;
-    tally.counts.invariants += 1;
     const node = count % chain.nodes.length;
     await shares.spend("invariant", () => player.check(node));
   }

@@ -1,14 +1,18 @@
 import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
+import { missesFor } from "@bft/basics/pass/judge";
+import type { Observed } from "@bft/basics/pass/requirements";
 import { objectOf, truthy } from "@bft/core";
 import { type AppLie, bytesOfOperation, type HeightResult, type HeightStep, type SimulatedChain } from "@bft/nodes/simulation";
 import type { ApplicationCoverage } from "../report/application-coverage.js";
+import { anyFaultIn, requestedCounts } from "../report/live-coverage.js";
 import type { Largest } from "./draw.js";
 import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.js";
 import { LieChoice } from "./lie-choice.js";
+import type { ChainLoad } from "./load.js";
 import type { ApplicationOptions } from "./options.js";
-import { CHAIN_RATES } from "./rates.js";
 
+const CUT_ADVICE = "change the genesis or the load so that this doesn't happen, or test real nodes with --node";
 const NO_LIAR = "no validator has less than a third of the power";
 const NO_EXTENSIONS = "the chain has no vote extensions; if your application has them, add --vote-extensions";
 
@@ -27,7 +31,8 @@ export class ChainTally {
   readonly whyNot = new Map<SimulatedFault, string>();
   readonly #options: ApplicationOptions;
   readonly #faults = objectOf(SIMULATED_FAULTS, () => 0) as Record<SimulatedFault, number>;
-  #longestChain = 0;
+  readonly #turns = { fruitful: 0, failed: 0 };
+  #loadFailure: string | null = null;
   #hasExtensions = false;
   #hasLiar = false;
 
@@ -48,7 +53,6 @@ export class ChainTally {
     largest.validators = Math.max(largest.validators, chain.ledger.validators.members.length);
     largest.transaction = txs.reduce((most, tx) => Math.max(most, bytesOfOperation(tx).length), largest.transaction);
     largest.injected = Math.max(largest.injected, result.injectedBytes);
-    this.#longestChain = Math.max(this.#longestChain, chain.ledger.blocks.length);
     this.#hasExtensions ||= chain.hasExtensions;
     this.#hasLiar ||= chain.mayLie;
     if (step.wipe?.syncs && !chain.faults.includes("state-sync"))
@@ -73,25 +77,43 @@ export class ChainTally {
     this.#faults["small-limits"] += 1;
   }
 
-  /** Why the search cannot pass, although it has ended in order. */
-  get obstacles(): readonly string[] {
-    const { blocks, succeeded, invariants, chains } = this.counts;
+  noteLoad({ turns, lastFailure }: ChainLoad): void {
+    this.#turns.fruitful += turns.fruitful;
+    this.#turns.failed += turns.failed;
+    this.#loadFailure = lastFailure ?? this.#loadFailure;
+  }
+
+  get observed(): Observed<"application"> {
+    const { faults, requested, setup } = this.#options;
+    const { coverage, whyUnknown, doubts, cuts } = this;
+    const { succeeded, invariants, chains } = this.counts;
+    const { fruitful, failed } = this.#turns;
     const advice = `give bft transactions that your application accepts, with --load (${manualPage("app-simulation")})`;
-    const doubtful = `the invariant had no verdict in ${this.doubts.length} of ${counted(invariants, "check")}`;
-    return truthy([
-      blocks > 0 &&
-        succeeded === 0 &&
-        `no transaction has succeeded: ${this.whyUnknown ?? this.lastRefusal ?? "none has got into a block"}; ${advice}`,
-      this.doubts.length > 0 && `${doubtful}: ${this.doubts[0]}`,
-      succeeded > 0 && this.doubts.length === 0 && this.whyUnknown,
-      2 * this.cuts.length > chains &&
-        this.#longestChain < Math.min(...CHAIN_RATES.heights) &&
-        `the chains have ended after at most ${counted(this.#longestChain, "block")}: ${this.cuts[0]}`,
-    ]);
+    const refusal = whyUnknown ?? this.lastRefusal ?? "none has got into a block";
+    const doubtful = `the invariant had no verdict in ${doubts.length} of ${counted(invariants, "check")}: ${doubts[0]}`;
+    // A load that has given nothing explains why no transaction has succeeded.
+    const isSilent = fruitful === 0 && failed > 0;
+    return {
+      subject: "application",
+      counts: {
+        verdicts: missesFor([doubts.length > 0 ? doubtful : succeeded > 0 && whyUnknown]),
+        chains: [{ seen: chains - cuts.length, of: chains, why: cuts[0] && `${cuts[0]}; ${CUT_ADVICE}` }],
+        "any-fault": [anyFaultIn(coverage, faults)],
+        fault: requestedCounts(requested, coverage),
+        load: [{ seen: fruitful, of: fruitful + failed, why: whyUnknown ?? this.#loadFailure ?? undefined }],
+        service: isSilent ? [] : [{ seen: succeeded, why: `no transaction has succeeded: ${refusal}; ${advice}` }],
+        invariant:
+          setup.invariant === undefined ? [] : [{ seen: invariants, why: "no chain has reached a check", lacksTime: true }],
+      },
+    };
   }
 
   get notTested(): readonly string[] {
-    return truthy([this.cuts.length > 0 && `the rest of ${counted(this.cuts.length, "chain")}, because ${this.cuts[0]}`]);
+    const { failed, fruitful } = this.#turns;
+    return truthy([
+      this.cuts.length > 0 && `the rest of ${counted(this.cuts.length, "chain")}, because ${this.cuts[0]}`,
+      failed > 0 && failed <= fruitful && `${failed} of ${counted(failed + fruitful, "turn")} of the load: ${this.#loadFailure}`,
+    ]);
   }
 
   get coverage(): ApplicationCoverage {

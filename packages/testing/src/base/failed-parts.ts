@@ -9,7 +9,7 @@ export function isForUser(error: unknown): boolean {
 
 /**
  * The parts of a test that have ended with an error. A finding must never get lost, so the test goes on without such a
- * part. Each of the `texts` then becomes an obstacle, which prevents a pass.
+ * part. Each of the `texts` then prevents a pass.
  */
 export class FailedParts {
   readonly #texts = new Set<string>();

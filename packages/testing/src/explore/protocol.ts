@@ -10,6 +10,7 @@ import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import { runSearch, STUCK } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
 import type { UnconfirmedRun } from "../runner/unconfirmed.js";
+import { hasDecided } from "../simulated/observed.js";
 import {
   type ExplorationProgress,
   type FaultLimits,
@@ -56,6 +57,9 @@ export interface Exploration {
   readonly neverRan: NeverRan | null;
   /** Everything within the bound has been tried. */
   readonly isComplete: boolean;
+  /** Whether a correct replica has executed a batch. With a bound, only the runs within it count. */
+  readonly hasDecided: boolean;
+  readonly fixed: Pins;
   readonly isInterrupted: boolean;
   readonly elapsedMs: number;
   /** The CPU time of all threads together. */
@@ -77,7 +81,7 @@ export async function exploreProtocol(order: ExploreOptions): Promise<Exploratio
   const earlierMs = cpuTimeMs();
   const helpers = bound === null ? range(jobs - 1, 1) : [];
   const aloneMs = bound === null ? undefined : FOR_THE_BOUND * budget.ms;
-  const options = { ...faults, seed, bound: bound ?? USUAL_BOUND, aloneMs, hasHelp: helpers.length > 0 };
+  const options = { ...faults, seed, bound: bound ?? USUAL_BOUND, aloneMs, probesAssumptions: true, hasHelp: helpers.length > 0 };
   const ofHelpers = helpers.map((thread) => ({ ...faults, seed: seed + thread * SEEDS_APART, bound: null }));
   const orders = [options, ...ofHelpers].map((each): ThreadOrder => ({ goal: "first violation", fixed, options: each }));
 
@@ -106,6 +110,8 @@ export async function exploreProtocol(order: ExploreOptions): Promise<Exploratio
     neverRan: own.unusedCode && neverRanIn([own.unusedCode, ...truthy(others.map(({ unusedCode }) => unusedCode))]),
     // A protocol can leave the bound in its first step.
     isComplete: own.exhaustive === null && own.statistics.complete.states > 0,
+    hasDecided: found !== null || (bound === null ? hasDecided(threads, fixed, timetable) : own.statistics.complete.decided > 0),
+    fixed,
     isInterrupted: violation === null && !own.isOver && stopped(),
     elapsedMs: Math.round(elapsedMs()),
     processorMs: Math.round(cpuTimeMs() - earlierMs),

@@ -44,14 +44,12 @@ export function plainMark(mark: string): string {
  * Two bugs can have the same id, so a mark stands for the bug in the transcript that has its name. The mark has lapsed
  * if that transcript no longer fails, or if only later ones with this id are left. A later one, such as `<id>-2.txt`,
  * can show another bug, and so needs a mark with its own name.
- * Scenarios don't count, because real processes can pass by luck.
+ * A finding that depends on luck must show too, even if its replays were too few to call it fixed.
  */
 export function lapsedMarks(known: ReadonlyMap<string, string>, replays: readonly Replayed[]): readonly string[] {
-  const files = replays
-    .filter(({ file }) => !/\.ya?ml$/i.test(file))
-    .map((replay) => ({ ...replay, ...partsOf(path.basename(replay.file)) }));
+  const files = replays.map((replay) => ({ ...replay, ...partsOf(path.basename(replay.file)) }));
   const showsNoBug = ({ outcome, reason }: Replayed) =>
-    outcome === "passed" || (outcome === "stale" && uncheckedIn(reason) === null);
+    outcome === "passed" || outcome === "not-shown" || (outcome === "stale" && uncheckedIn(reason) === null);
   return [...known.keys()].filter((mark) => {
     const { id, number } = partsOf(mark);
     const related = files.filter((file) => file.id === id);

@@ -17,6 +17,9 @@ const LITTER = /^\.[_#]|^\.(?!.*\.txt$)|~$|\.new-[\da-f]+$/;
 /** A comment in the file of a crash, from release 0.8.0 on. */
 export const SYMPTOM_MARK = "# symptom: ";
 
+/** A comment in a scenario, which says how often the finding showed when it was repeated. */
+export const LUCK_MARK = "# shown in ";
+
 /** @param file within the folder of findings */
 export function readSaved(folder: string, file: string): string {
   return readBounded(path.join(pathsIn(folder).findings, file), FILE_BYTES_MAX);

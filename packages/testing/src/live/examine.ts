@@ -21,8 +21,8 @@ export interface Examiner {
  * Drops faults as long as the finding still shows, and then repeats it.
  *
  * Real processes never repeat a run exactly, so a smaller plan that holds might only have been lucky. Each is still
- * tried only once, because it needs a new cluster. The repetitions tell the user how well the scenario shows the bug,
- * so the first one is played even if the time is up.
+ * tried only once, because it needs a new cluster. The repetitions tell how well the scenario shows the bug. Each
+ * one saves every later replay several runs (pipeline/luck.ts), so they are played even if the time is up.
  */
 export async function examine(first: LiveFinding, ms: number, examiner: Examiner): Promise<void> {
   const { id } = first;
@@ -52,10 +52,9 @@ export async function examine(first: LiveFinding, ms: number, examiner: Examiner
     if (showsIt(run)) update({}, run);
   }
 
-  do {
-    const { repeated, shownAgain } = finding.examination;
-    const run = await examiner.play(finding.run.plan, `repeating ${id}`, repeated === 0 ? null : limit);
+  for (let { repeated } = finding.examination; repeated < REPETITIONS; repeated++) {
+    const run = await examiner.play(finding.run.plan, `repeating ${id}`, null);
     if (run === null) return;
-    update({ repeated: repeated + 1, shownAgain: shownAgain + Number(showsIt(run)) });
-  } while (finding.examination.repeated < REPETITIONS && hasTime(1));
+    update({ repeated: repeated + 1, shownAgain: finding.examination.shownAgain + Number(showsIt(run)) });
+  }
 }

@@ -2,7 +2,7 @@ import { counted } from "@bft/basics/format";
 import { sizeOf } from "@bft/cluster/loop/shrink";
 import { distinct, truthy } from "@bft/core";
 import { fateOf, fateText, oneLine, type ToldLie, toldText } from "@bft/nodes";
-import { SYMPTOM_MARK } from "../folder/saved.js";
+import { LUCK_MARK, SYMPTOM_MARK } from "../folder/saved.js";
 import type { TestFinding } from "../pipeline/subject.js";
 import type { CounterexampleLines } from "../report/report.js";
 import { versionHintFor } from "./logs.js";
@@ -43,11 +43,12 @@ export function liveFinding(run: FailedRun, examined: Partial<Examination> = {})
 }
 
 /** The file of a finding. */
-export function scenarioOf({ run }: LiveFinding, setup: ClusterSetup): string {
+export function scenarioOf({ run, examination: { repeated, shownAgain } }: LiveFinding, setup: ClusterSetup): string {
   const about = truthy([run.what, partingText(run) && `The replicas part ${partingText(run)}`]).join(". ");
   // The reader of scenarios counts open brackets, even in comments.
   const mark = run.checker === "broke" ? `${SYMPTOM_MARK}${oneLine(run.symptom).replace(/[[{]/g, "(")}\n` : "";
-  return mark + scenarioText(setup, run.id, about, run.steps);
+  const luck = repeated === 0 ? "" : `${LUCK_MARK}${shownAgain} of ${counted(repeated, "run")}\n`;
+  return mark + luck + scenarioText(setup, run.id, about, run.steps);
 }
 
 /** A single replica can't part from another. */

@@ -4,6 +4,8 @@ import { isCustomModule, stakesField, truthy } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { loadSystem } from "@bft/nodes";
 import { parseScenario, type ScenarioStep, withIds } from "@bft/sim/scenario";
+import { LUCK_MARK } from "../folder/saved.js";
+import { ASSUMED_LUCK, type Luck } from "../pipeline/luck.js";
 import type { ClusterSetup, LiveSize } from "./system.js";
 
 /** Without the user's command, the replay of such a finding would look as if the bug had gone. */
@@ -36,7 +38,7 @@ export function scenarioText({ system, size }: ClusterSetup, name: string, about
 export function readScenario(
   text: string,
   setup: ClusterSetup,
-): Readonly<{ name: string; about: string; size: LiveSize; steps: readonly Step[] }> {
+): Readonly<{ name: string; about: string; size: LiveSize; steps: readonly Step[]; luck: Luck }> {
   const { system } = setup;
   const parsed = parseScenario(text, null, "node" in system ? loadSystem(system.node) : undefined);
   if (!parsed.ok) throw new Error(`line ${parsed.problems[0]?.line}: ${parsed.problems[0]?.message}`);
@@ -51,8 +53,16 @@ export function readScenario(
     name: scenario.name,
     about: scenario.about,
     size,
+    luck: luckIn(text),
     steps: steps.at(-1)?.kind === "check" ? steps : [...steps, { kind: "check" }],
   };
+}
+
+function luckIn(text: string): Luck {
+  const [, shown, runs] = new RegExp(`^${LUCK_MARK}(\\d{1,6}) of (\\d{1,6})\\b`, "m").exec(text) ?? [];
+  if (shown === undefined) return ASSUMED_LUCK.scenario;
+  if (Number(shown) > Number(runs)) throw new Error(`it cannot have shown in ${shown} of ${runs} runs`);
+  return { shown: Number(shown), runs: Number(runs) };
 }
 
 function stepOf(step: ScenarioStep, { system, upgrade, lie }: ClusterSetup): Step {

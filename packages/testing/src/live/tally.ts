@@ -2,11 +2,17 @@ import { counted } from "@bft/basics/format";
 import { sparedText } from "@bft/cluster/folder/spared-text";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { objectOf, truthy } from "@bft/core";
+import { UNUSED_RELAYS } from "@bft/nodes";
 import { addedUp, type LiveCounts } from "../report/live-coverage.js";
 import { versionHintFor, withoutFolder } from "./logs.js";
 import type { ClusterRig } from "./one-run.js";
 
 const OTHER_VERSION = "the cometbft in the PATH might have another version than your chain's go.mod names";
+
+const NO_MESSAGE = "no message has met the faulty links";
+/** Under load, a partition holds back no byte only if it is very brief, or if the nodes talk beside the relays. */
+const IDLE_PARTITIONS_MAX = 3;
+const IDLE_RELAYS = "no partition has held back a byte, so the nodes talk beside the relays; let them dial only portTo()";
 
 /** What the runs of a search have done, including those that are going on. */
 export class FaultTally {
@@ -17,6 +23,8 @@ export class FaultTally {
   readonly #liarFailures: string[] = [];
   readonly #active = new Set<ClusterRig>();
   #invalidBlocks = 0;
+  #idlePartitions = 0;
+  #directConnection: string | null = null;
   #ended = addedUp([]);
 
   async during(rig: ClusterRig, play: () => Promise<void>): Promise<void> {
@@ -28,6 +36,9 @@ export class FaultTally {
       this.#active.delete(rig);
       this.#ended = addedUp([this.#ended, countsOfRig(rig)]);
       for (const [name, why] of rig.player.refusals) this.reasons.set(name, withoutFolder(why, rig.cluster.dir));
+      const idle = rig.player.idleLinkFaults;
+      for (const name of idle) if (!this.reasons.has(name)) this.reasons.set(name, NO_MESSAGE);
+      this.#idlePartitions += idle.filter((name) => name === "partition").length;
       this.noteUntested(rig);
     }
   }
@@ -37,6 +48,14 @@ export class FaultTally {
     for (const file of player.spared) this.#spared.add(file);
     this.#liarFailures.push(...player.liarFailures.map((why) => withoutFolder(why, cluster.dir)));
     this.#invalidBlocks += player.invalidBlocks;
+    this.#directConnection ??= player.bypass;
+  }
+
+  /** Why faults of links can't reach these nodes, or null. */
+  get bypass(): string | null {
+    if ([...this.reasons.values()].some((why) => why.includes(UNUSED_RELAYS))) return UNUSED_RELAYS;
+    const isIdle = this.#idlePartitions >= IDLE_PARTITIONS_MAX && !this.counts.faults["partition"];
+    return this.#directConnection ?? (isIdle ? IDLE_RELAYS : null);
   }
 
   get spared(): readonly string[] {
@@ -73,11 +92,4 @@ function countsOfRig({ player, load }: ClusterRig): LiveCounts {
   const faults = objectOf(FAULT_NAMES, (name) => player.caused.filter((each) => each === name).length);
   const { judged, discardedBytes } = player;
   return { ...judged, discardedBytes, requests: load.served, failedRequests: load.failed, queries: load.queries, faults };
-}
-
-/** Why a search that has ended in order still cannot pass, or null. */
-export function whyNoTest({ episodes, faults }: LiveCounts, unjudged: number): string | null {
-  if (episodes === 0) return "no episode of faults has got a verdict";
-  if (unjudged > episodes) return "most episodes have got no verdict";
-  return Object.values(faults).some((count) => count > 0) ? null : "no fault could be caused";
 }

@@ -1,7 +1,8 @@
 import { counted } from "@bft/basics/format";
+import { missesFor, outcomeFrom, type UnmetJson, unexcused, unmetIn, unmetJson } from "@bft/basics/pass/judge";
+import { TOO_SHORT } from "@bft/basics/pass/requirements";
 import { objectOf, truthy } from "@bft/core";
 import { shardOf } from "../base/shard.js";
-import { TOO_SHORT } from "../report/effort.js";
 import { isBrief, isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.js";
 
 /** The report of one command, or those of all shards as one. */
@@ -28,6 +29,7 @@ export interface MutationVerdict
   /** Why it has failed, and why it is incomplete. */
   readonly failures: readonly string[];
   readonly obstacles: readonly string[];
+  readonly unmet: readonly UnmetJson[];
 }
 
 /** @param minCaught in percent */
@@ -44,21 +46,23 @@ export function mutationVerdictOf(
   const survivors = mutants.filter(isSurvivor);
   const of = caught + survivors.length;
   const brief = survivors.filter(isBrief).length;
-  const obstacles = truthy([
-    ...missing.map((each) => `shard ${each.shard} is missing (${each.why}); run it again`),
-    untested > 0 && `${counted(untested, "mutant was", "mutants were")} not searched`,
-    // A shard leaves this to the merge.
-    failsIfShort && shard === null && brief > 0 && TOO_SHORT,
-    minCaught !== null && of + untested === 0 && "no mutant counts, so there is no share for --min-caught",
-  ]);
+  const seen = {
+    shards: missesFor(missing.map((each) => `shard ${each.shard} is missing (${each.why}); run it again`)),
+    mutants: missesFor([untested > 0 && `${counted(untested, "mutant was", "mutants were")} not searched`]),
+    effort: [{ seen: Number(brief === 0), why: TOO_SHORT, lacksTime: true }],
+    // Without --min-caught, the command only measures.
+    runs: [{ seen: minCaught === null ? 1 : of + untested, why: "no mutant counts, so there is no share for --min-caught" }],
+  };
+  const unmet = unexcused(unmetIn([{ subject: "mutants", counts: seen }], shard === null ? "whole" : "part"), failsIfShort);
+  const obstacles = unmet.map(({ text }) => text);
   const isTooFew = obstacles.length === 0 && !report.isInterrupted && 100 * caught < (minCaught ?? 0) * of;
   const failures = truthy([
     ...baseline.findings.map(({ id, what }) => `the unchanged file has the finding ${id}: ${what}`),
     isTooFew && `${Math.floor((100 * caught) / of)} % are caught, but --min-caught asks for ${minCaught} %`,
   ]);
-  const outcome = outcomeFrom(failures, report.isInterrupted, obstacles);
+  const outcome = outcomeFrom({ hasFailed: failures.length > 0, isInterrupted: report.isInterrupted }, unmet);
   return {
-    outcome,
+    outcome: outcome === "passed" ? "measured" : outcome,
     protocol,
     ...(report.test.workMs !== undefined && { unit: "work" }),
     caught,
@@ -70,18 +74,9 @@ export function mutationVerdictOf(
     notChanged,
     failures,
     obstacles,
+    unmet: unmetJson(unmet),
     seeds,
     shard,
     missing,
   };
-}
-
-function outcomeFrom(
-  failures: readonly string[],
-  isInterrupted: boolean,
-  obstacles: readonly string[],
-): MutationVerdict["outcome"] {
-  if (failures.length > 0) return "failed";
-  if (isInterrupted) return "interrupted";
-  return obstacles.length > 0 ? "incomplete" : "measured";
 }

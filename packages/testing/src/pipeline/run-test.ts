@@ -21,6 +21,7 @@ import type { SearchBudget } from "../runner/clock.js";
 import { GRACE_MS } from "../runner/search.js";
 import { Timetable } from "../runner/timetable.js";
 import { FindingStore } from "./findings.js";
+import { replaysMsFor } from "./luck.js";
 import type { SavingContext, TestContext, TestFinding, TestSubject, TimeToDescribe } from "./subject.js";
 
 /** The folder of a subject, and the reason for each mark in its known.txt. */
@@ -31,11 +32,13 @@ export interface TestOptions {
   readonly folder: TestFolder;
   /** With 0 ms, the test only replays. */
   readonly budget: SearchBudget;
+  /** The value of `--budget`, which also counts in a test that only replays. */
+  readonly typedBudgetMs?: number | undefined;
   readonly jobs: number;
   /** Null for a new one. */
   readonly seed: number | null;
   readonly shard: Shard | null;
-  /** Whether a short search, or a run without a verdict, prevents a pass. A shard leaves both to the merge. */
+  /** Whether a requirement that has only lacked time prevents a pass. A shard leaves that to the merge. */
   readonly failsIfShort: boolean;
   /** The version of `bft`. */
   readonly release: string;
@@ -109,7 +112,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   // 5. Report. One test gets its verdict in the same way as the merged reports of many shards.
   const report = reportOf(head, subject, findings, failedParts, isInterrupted);
   if (shard !== null) saveReport(folder.path, shard, toStored(report));
-  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort && shard === null);
+  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort, shard !== null);
 }
 
 async function replaySaved<F extends TestFinding>(
@@ -149,6 +152,7 @@ function contextOf<F extends TestFinding>(
   return {
     ...saving,
     budget,
+    replaysMs: replaysMsFor(budget, options.typedBudgetMs),
     jobs,
     shardIndex,
     signal,
@@ -205,8 +209,7 @@ function reportOf<F extends TestFinding>(
     coverage: {
       ...coverage,
       unconfirmed: Math.max(coverage.unconfirmed, unconfirmedRuns.length),
-      obstacles: [...errors, ...coverage.obstacles],
-      hasFailed: coverage.hasFailed || errors.length > 0,
+      errors: [...errors, ...coverage.errors],
     },
   };
 }

@@ -1,3 +1,4 @@
+import type { Observed } from "@bft/basics/pass/requirements";
 import type { FailedParts } from "../base/failed-parts.js";
 import type { UnconfirmedFile } from "../folder/files.js";
 import type { FindingSignature } from "../folder/ids.js";
@@ -52,8 +53,11 @@ export interface TestSubject<F extends TestFinding = TestFinding> {
   describe?(finding: F, time: TimeToDescribe): FindingDescription;
 
   /** What the subject has tried so far. A shard also asks in the middle of the test, which counts as interrupted. */
-  coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;
+  coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): SubjectCoverage;
 }
+
+/** A subject needs a row in the table of requirements, and must count all that its row names. */
+export type SubjectCoverage = Partial<Omit<TestCoverage, "observed">> & { readonly observed: readonly [Observed, ...Observed[]] };
 
 /** With `little`, a description leaves out what takes longest. With `seconds`, the process is about to be killed. */
 export type TimeToDescribe = "enough" | "little" | "seconds";
@@ -122,6 +126,8 @@ export interface SavingContext {
 export interface TestContext<F> extends SavingContext {
   /** For the search. Replays and shrinking come on top. */
   readonly budget: SearchBudget;
+  /** How long the replays of one finding that depends on luck may take. */
+  readonly replaysMs: number;
   /** How many threads or clusters may search at a time. */
   readonly jobs: number;
   /** From 1. A test without shards is the first one. */

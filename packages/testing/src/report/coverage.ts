@@ -1,4 +1,5 @@
 import { compact, counted } from "@bft/basics/format";
+import type { StoredObserved } from "@bft/basics/pass/judge";
 import { distinct, sum, truthy } from "@bft/core";
 import { type FieldCount, mergedFields } from "@bft/search/field-counts";
 import type { UnusedCode } from "../user-code/simulated-module.js";
@@ -30,10 +31,10 @@ export interface TestCoverage {
   readonly notTested: readonly string[];
   /** Of each thread. The files are relative to the protocol's folder. */
   readonly unusedCode: readonly UnusedCode[];
-  /** Why this is no whole test. Any obstacle prevents a pass. */
-  readonly obstacles: readonly string[];
-  /** True if an error has got in the way of the search. That error then explains why nothing was tried. */
-  readonly hasFailed: boolean;
+  /** The counts for all that a pass requires of the subject. */
+  readonly observed: readonly StoredObserved[];
+  /** The parts of the test that have ended with an error. */
+  readonly errors: readonly string[];
   /** What the reader should know, although it changes no outcome. */
   readonly notes?: readonly string[] | undefined;
   readonly singleShot?: SingleShotCoverage | undefined;
@@ -48,8 +49,8 @@ export const NO_COVERAGE: TestCoverage = {
   notTried: [],
   notTested: [],
   unusedCode: [],
-  obstacles: [],
-  hasFailed: false,
+  observed: [],
+  errors: [],
 };
 
 export function hasTriedAnything(tried: TriedCounts): boolean {
@@ -75,8 +76,8 @@ export function combinedCoverage(parts: readonly TestCoverage[]): TestCoverage {
     fields: mergedFields(parts.flatMap(({ fields = [] }) => fields)),
     notTested: distinct(parts.flatMap(({ notTested }) => notTested)),
     unusedCode: parts.flatMap(({ unusedCode }) => unusedCode),
-    obstacles: distinct(parts.flatMap(({ obstacles }) => obstacles)),
-    hasFailed: parts.some(({ hasFailed }) => hasFailed),
+    observed: parts.flatMap(({ observed }) => observed),
+    errors: distinct(parts.flatMap(({ errors }) => errors)),
     notes: distinct(parts.flatMap(({ notes = [] }) => notes)),
     singleShot,
     live: combinedLive(truthy(parts.map(({ live }) => live))),

@@ -1,4 +1,5 @@
 import { exact } from "@bft/basics/format";
+import { type Count, TOO_SHORT } from "@bft/basics/pass/requirements";
 import { flagOf } from "../runner/budget-text.js";
 import type { SearchBudget } from "../runner/clock.js";
 
@@ -30,7 +31,10 @@ export function shortfallOf(effort: SearchEffort): Shortfall | null {
   return effort.count < needed ? { ...effort, needed } : null;
 }
 
-export const TOO_SHORT = "the search was too short to mean anything";
+/** For the requirement `effort`. */
+export function effortCounts(shortfall: Shortfall | null): readonly Count[] {
+  return [{ seen: Number(shortfall === null), why: TOO_SHORT, lacksTime: true }];
+}
 
 export function shortfallText({ unit, count, needed }: Shortfall, budgetUnit?: SearchBudget["unit"]): string {
   return `it has tried ${count} of at least ${exact(needed)} ${unit}; raise ${flagOf(budgetUnit)}`;

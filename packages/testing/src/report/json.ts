@@ -1,3 +1,4 @@
+import { unmetJson } from "@bft/basics/pass/judge";
 import type { CounterexampleLines } from "./report.js";
 import { storedCounts } from "./stored.js";
 import type { TestVerdict } from "./verdict.js";
@@ -27,6 +28,7 @@ export function verdictJson(verdict: TestVerdict) {
     unconfirmedRuns: verdict.unconfirmedRuns,
     notes: verdict.notes,
     obstacles: verdict.obstacles,
+    unmet: unmetJson(verdict.unmet),
     processorMs: verdict.cpuMs,
     live: verdict.live,
     application: verdict.application,

@@ -1,3 +1,5 @@
+import type { NamedFault } from "@bft/basics/pass/faults";
+import type { Count } from "@bft/basics/pass/requirements";
 import { distinct, objectOf, sum } from "@bft/core";
 
 export type Tallies = Readonly<Record<string, number>>;
@@ -69,15 +71,20 @@ export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | und
   );
 }
 
-/**
- * Names each fault that a flag has asked for, but that the search has never caused.
- * @param failsIfShort false excuses a fault that only lacked the time to be drawn, unless it is a lie
- */
-export function missedFaults(
-  { requested = [], faults, whyNot }: Pick<LiveCoverage, "requested" | "faults" | "whyNot">,
-  failsIfShort: boolean,
-): readonly string[] {
-  return requested
-    .filter((name) => !faults[name] && (failsIfShort || name in whyNot || name === "lie" || name === "app-lie"))
-    .map((name) => `you asked for the fault ${name}, but it never happened: ${whyNot[name] ?? "the budget was too small"}`);
+/** How often each fault was caused that a flag has asked for. A lie is drawn at once, so it never just lacks time. */
+export function requestedCounts(
+  requested: readonly NamedFault[],
+  { faults, whyNot }: Pick<LiveCoverage, "faults" | "whyNot">,
+): readonly Count<NamedFault>[] {
+  return requested.map((name) => ({
+    name,
+    seen: faults[name] ?? 0,
+    why: whyNot[name] ?? "the budget was too small",
+    lacksTime: !(name in whyNot) && name !== "lie" && name !== "app-lie",
+  }));
+}
+
+/** For the requirement `any-fault`. */
+export function anyFaultIn({ faults, whyNot }: Pick<LiveCoverage, "faults" | "whyNot">, allowed: readonly string[]): Count {
+  return { seen: sum(Object.values(faults), Number), why: allowed.flatMap((name) => whyNot[name] ?? [])[0] };
 }

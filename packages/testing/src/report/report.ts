@@ -42,7 +42,7 @@ export interface ReportedFinding extends FindingSignature {
 /** What has become of a saved finding. */
 export interface ReplayResult {
   readonly file: string;
-  /** A scenario on real processes never passes: if the finding is `not-shown`, that can be luck. */
+  /** A finding that depends on luck is `not-shown` if its runs were too few to call it fixed (pipeline/luck.ts). */
   readonly outcome: "passed" | "not-shown" | "failed" | "stale" | "unconfirmed" | "unreadable";
   readonly reason: string | null;
   /** Set if the replay is `unconfirmed`, and the file is that of a stall. */

@@ -1,9 +1,13 @@
 import { natural } from "@bft/basics/decode";
+import type { NamedFault } from "@bft/basics/pass/faults";
+import { type Observed, SUBJECTS, type Subject } from "@bft/basics/pass/requirements";
+import { truthy } from "@bft/core";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { UNCONFIRMED_NAME } from "../folder/files.js";
 import { APPLICATION_COUNTS } from "./application-coverage.js";
 import type { TestCoverage } from "./coverage.js";
+import { requestedCounts } from "./live-coverage.js";
 import type { ReportedFinding, TestReport } from "./report.js";
 
 // The file of a shard names its counts as a protocol with a log has them. Other subjects use those fields for their own
@@ -83,6 +87,14 @@ const APPLICATION = v.object({
   replayFlags: text,
 });
 
+const COUNT = v.object({
+  ...v.entriesFromList(["name", "at", "why"], v.optional(text)),
+  seen: natural,
+  of: v.optional(natural),
+  lacksTime: v.optional(v.boolean()),
+});
+const OBSERVED = v.object({ subject: v.picklist(Object.keys(SUBJECTS) as Subject[]), counts: v.record(text, list(COUNT)) });
+
 export const STORED_REPORT = v.object({
   test: v.object({
     protocol: text,
@@ -121,7 +133,10 @@ export const STORED_REPORT = v.object({
   fields: v.optional(list(v.object({ kind: text, field: text, changed: natural, received: natural }))),
   notTested: list(text),
   unused: list(v.object({ messages: list(text), stretches: list(boundedStretch), hasExecuted: v.optional(v.boolean()) })),
+  /** The errors. Without `observed`, also all else that the shard has found missing. */
   obstacles: list(text),
+  /** Missing in the reports of 0.14.0 and earlier. */
+  observed: v.optional(v.pipe(v.array(OBSERVED), v.minLength(1), v.readonly())),
   live: v.optional(LIVE),
   application: v.optional(APPLICATION),
 });
@@ -150,7 +165,8 @@ export function toStored(report: TestReport): StoredReport {
     fields: coverage.fields,
     notTested: coverage.notTested,
     unused: coverage.unusedCode,
-    obstacles: coverage.obstacles,
+    obstacles: coverage.errors,
+    observed: coverage.observed as StoredReport["observed"],
     endedAt: report.endedAt,
     processorMs: report.cpuMs,
     classic: coverage.singleShot,
@@ -203,10 +219,10 @@ function coverageIn(stored: StoredReport): TestCoverage {
     notTried,
     ...(stored.fields && { fields: stored.fields }),
     notTested,
-    obstacles,
+    errors: obstacles,
+    observed: stored.observed ?? [observedByEarlierRelease(stored)],
     notes,
     unusedCode: stored.unused,
-    hasFailed: false,
   };
   if (live || application)
     return {
@@ -214,8 +230,14 @@ function coverageIn(stored: StoredReport): TestCoverage {
       tried: { clusters: runs, ...(application && { blocks: views }) },
       live,
       application,
-      hasFailed: obstacles.length > 0,
     };
   if (classic === undefined) return { ...common, tried: { views, runs } };
   return { ...common, tried: { states: views, samples: runs }, singleShot: classic };
+}
+
+/** Such a shard has left only these two requirements to the merge. */
+function observedByEarlierRelease({ live, application, unused }: StoredReport): Observed<"earlier-shard"> {
+  const fault = truthy([live, application]).flatMap((part) => requestedCounts((part.requested ?? []) as NamedFault[], part));
+  const isIdle = unused.length > 0 && unused.every(({ hasExecuted }) => hasExecuted === false);
+  return { subject: "earlier-shard", counts: { fault, decision: [{ seen: Number(!isIdle) }] } };
 }

@@ -1,6 +1,8 @@
 import path from "node:path";
 import { counted } from "@bft/basics/format";
-import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
+import { missesFor, outcomeFrom, type Unmet, unexcused, unmetIn } from "@bft/basics/pass/judge";
+import type { Count, Observed } from "@bft/basics/pass/requirements";
+import { distinct, groupBy, runsOf, sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
@@ -9,8 +11,7 @@ import { ENDINGS } from "../folder/saved.js";
 import { firstDoubts, unjudgedText } from "../runner/unconfirmed.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
 import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.js";
-import { type Shortfall, shortfallOf, TOO_SHORT } from "./effort.js";
-import { missedFaults } from "./live-coverage.js";
+import { effortCounts, type Shortfall, shortfallOf } from "./effort.js";
 import type { MissingShard } from "./matching.js";
 import { type NeverRan, neverRanIn } from "./never-ran.js";
 import type { ReplayResult, ReportedFinding, TestIdentity, TestReport } from "./report.js";
@@ -30,7 +31,7 @@ export type AbsentFinding = Readonly<{ id: string; reason: string; state: "gone"
 /** The result of `bft test`, or of a merge. Its files have whole paths. */
 export interface TestVerdict
   extends Pick<TestReport, "format" | "cpuMs" | "isInterrupted">,
-    Omit<TestCoverage, "effort" | "unusedCode" | "hasFailed"> {
+    Omit<TestCoverage, "effort" | "unusedCode" | "observed" | "errors"> {
   readonly outcome: "passed" | "failed" | "incomplete" | "interrupted";
   /** True if the test has no other flaw than a run without a verdict, which might hold a violation. */
   readonly isInconclusive: boolean;
@@ -44,6 +45,12 @@ export interface TestVerdict
   readonly findings: readonly (ReportedFinding & { readonly known: string | null })[];
   readonly absent: readonly AbsentFinding[];
   readonly replays: readonly ReplayResult[];
+  /** What a pass needs, and the test has not seen. */
+  readonly unmet: readonly Unmet[];
+  /** The same as sentences. */
+  readonly obstacles: readonly string[];
+  /** True for a shard, which leaves most requirements to the merge. */
+  readonly awaitsMerge: boolean;
   readonly neverRan: NeverRan | null;
   /** Null if the search was long enough, or if none was wanted. */
   readonly tooShort: Shortfall | null;
@@ -51,18 +58,19 @@ export interface TestVerdict
   readonly notes: readonly string[];
 }
 
-const NOTHING_EXECUTED = "no run has put agreement to the test, because no replica has executed a batch";
+const NOTHING_TRIED = "nothing was searched, and there is no finding to replay; give the search some time";
 
 /**
  * Judges one report, or those of all shards. A finding that is not known fails the test, whatever else has gone wrong.
- * Without one, the test passes only if it has no obstacle: no finding is no evidence where nobody has looked.
- * @param failsIfShort false if a search that is too short, and a run without a verdict, are no obstacles
+ * Without one, the test passes only if it has seen all that the table of requirements asks of it and of its subject.
+ * @param failsIfShort false if the user excuses what has only lacked time
  */
 export function verdictOf(
   gathered: GatheredReports,
   known: ReadonlyMap<string, string>,
   folder: string,
   failsIfShort = true,
+  awaitsMerge = false,
 ): TestVerdict {
   const { reports, missing, strays = [] } = gathered;
   const [{ test, format }] = reports;
@@ -72,7 +80,7 @@ export function verdictOf(
   const lapsed = lapsedMarks(known, replays);
   const marks = marksInForce(known, lapsed);
   const findings = findingsOf([...reports, ...strays]).map((each) => ({ ...located(each), known: whyKnown(each, marks) }));
-  const { effort, unusedCode, hasFailed, ...coverage } = combinedCoverage(reports.map((report) => report.coverage));
+  const { effort, unusedCode, observed, errors, ...coverage } = combinedCoverage(reports.map((report) => report.coverage));
 
   const hasNewFinding = findings.some((finding) => finding.known === null);
   const isInterrupted = reports.some((report) => report.isInterrupted);
@@ -82,31 +90,33 @@ export function verdictOf(
     file: path.join(paths.unconfirmed, run.file),
   }));
   const unjudged = unjudgedIn({ ...coverage, unconfirmedRuns, replays });
-  const hasOnlyReplayed = !hasTriedAnything(coverage.tried) && missing.length === 0 && !hasFailed;
-  // A test that has failed, or was interrupted, is no pass anyway.
-  const isStrict = failsIfShort && !hasNewFinding && !isInterrupted;
-  const { live, application } = coverage;
-  const gaps = truthy([
-    ...coverage.obstacles,
-    ...(live === undefined || live.episodes === 0 || hasNewFinding ? [] : missedFaults(live, failsIfShort)),
-    ...(application === undefined || application.blocks === 0 || hasNewFinding ? [] : missedFaults(application, failsIfShort)),
-    ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
-    ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
-    ...replays.map(
-      ({ file, wasStall }) => wasStall === true && `the stall in ${file} might still be there, because its replay is unconfirmed`,
-    ),
-    hasOnlyReplayed && !(isInterrupted && replays.length === 0) && whyReplaysAreTooFew(replays),
-    tooShort === null && !hasNewFinding && hasNeverExecuted(unusedCode) && NOTHING_EXECUTED,
-    isStrict && tooShort !== null && TOO_SHORT,
-  ]);
-  const obstacles = truthy([...gaps, isStrict && unjudged]);
+  const hasSearched = hasTriedAnything(coverage.tried);
+  const ofEachTest: Observed<"test"> = {
+    subject: "test",
+    counts: {
+      parts: missesFor(errors),
+      shards: missesFor([...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why))),
+      replays: replayCounts(replays, hasSearched),
+      runs: [{ seen: Number(hasSearched) + replays.length, why: NOTHING_TRIED }],
+      effort: effortCounts(tooShort),
+      verdicts: missesFor([unjudged], true),
+    },
+  };
+  const ending = { hasFailed: hasNewFinding, isInterrupted };
+  const isAborted = hasNewFinding || isInterrupted;
+  const extent = isAborted ? "aborted" : awaitsMerge || test.budgetMs === 0 ? "part" : "whole";
+  const unmet = unexcused(unmetIn([ofEachTest, ...observed], extent), failsIfShort && !isAborted && !awaitsMerge);
 
   const seen = new Set(findings.flatMap(marksOf));
-  const outcome = outcomeFrom(hasNewFinding, isInterrupted, obstacles);
   return {
     ...coverage,
-    outcome,
-    isInconclusive: outcomeFrom(hasNewFinding, isInterrupted, gaps) === "passed" && unjudged !== null,
+    outcome: outcomeFrom(ending, unmet),
+    isInconclusive:
+      outcomeFrom(
+        ending,
+        unmet.filter(({ text }) => text !== unjudged),
+      ) === "passed" && unjudged !== null,
+    awaitsMerge,
     isInterrupted,
     protocol: test.protocol,
     format,
@@ -127,7 +137,8 @@ export function verdictOf(
       ...findings.flatMap((finding) => formerIdNotes(finding, marks)),
       ...findings.flatMap((finding) => (finding.known === null ? lapsedNotes(finding, lapsed) : [])),
     ],
-    obstacles,
+    unmet,
+    obstacles: unmet.map(({ text }) => text),
     cpuMs: sum(reports, ({ cpuMs }) => cpuMs),
   };
 }
@@ -141,22 +152,11 @@ export function unjudgedIn(verdict: Pick<TestVerdict, "unconfirmedRuns" | "repla
   return unjudgedText([...unconfirmedRuns, ...ofReplays]);
 }
 
-function outcomeFrom(hasNewFinding: boolean, isInterrupted: boolean, obstacles: readonly string[]): TestVerdict["outcome"] {
-  if (hasNewFinding) return "failed";
-  if (isInterrupted) return "interrupted";
-  return obstacles.length > 0 ? "incomplete" : "passed";
-}
-
 function shardsOf({ reports, missing }: GatheredReports): TestVerdict["shards"] {
   const [{ shard }] = reports;
   const unfinished = new Set(missing.map((each) => each.shard));
   const done = reports.flatMap((report) => report.shard?.index ?? []).filter((index) => !unfinished.has(index));
   return shard && { of: shard.of, done, missing };
-}
-
-/** Without the checker `liveness`, or with a known stall, a protocol that decides nothing has no new finding. */
-function hasNeverExecuted(threads: readonly UnusedCode[]): boolean {
-  return threads.length > 0 && threads.every(({ hasExecuted }) => hasExecuted === false);
 }
 
 function neverRanOfAll([first, ...others]: readonly UnusedCode[], { protocol }: TestIdentity): NeverRan | null {
@@ -231,16 +231,21 @@ function replaysOf(reports: readonly TestReport[]): readonly ReplayResult[] {
     (same) =>
       same.find(({ outcome }) => outcome === "unconfirmed") ??
       same.find(({ outcome }) => outcome !== "passed" && outcome !== "not-shown") ??
+      same.find(({ outcome }) => outcome === "not-shown") ??
       same[0],
   );
 }
 
-function whyReplaysAreTooFew(replays: readonly ReplayResult[]): string | null {
-  if (replays.length === 0) return "nothing was searched, and there is no finding to replay; give the search some time";
-  const stale = replays.filter(({ outcome }) => outcome === "stale");
-  if (stale.length === 0) return null;
-  const what = stale.every(({ reason }) => uncheckedIn(reason) !== null) ? "was not judged" : "no longer applies";
-  return `nothing was searched, and a saved finding ${what}; give the search some time`;
+/** A search makes up for a stale finding, because it looks for that bug anew. */
+function replayCounts(replays: readonly ReplayResult[], hasSearched: boolean): readonly Count[] {
+  return replays.flatMap(({ file, outcome, reason, wasStall }) => {
+    if (outcome === "unreadable") return missesFor([`${file} cannot be replayed: ${reason}`]);
+    if (outcome === "not-shown") return missesFor([`${file} has no verdict: it ${reason}`], true);
+    if (wasStall === true) return missesFor([`the stall in ${file} might still be there, because its replay is unconfirmed`]);
+    if (outcome !== "stale" || hasSearched) return [];
+    const what = uncheckedIn(reason) === null ? "no longer applies" : "was not judged";
+    return missesFor([`nothing was searched, and a saved finding ${what}; give the search some time`]);
+  });
 }
 
 function absentOf(id: string, reason: string, replays: readonly ReplayResult[]): AbsentFinding {

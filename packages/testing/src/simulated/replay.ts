@@ -38,7 +38,7 @@ export function outcomeOf({
 }
 
 /** Why a replay has no verdict. Null if it has one. */
-export function reasonOfReplay({ report, stale }: TranscriptReplay): string | null {
+export function reasonOfReplay({ report, stale }: Pick<TranscriptReplay, "report" | "stale">): string | null {
   return report.unconfirmed ?? (stale && `from line ${stale.line} on: ${stale.reason}`);
 }
 

@@ -2,8 +2,14 @@ import { getOrCreate } from "@bft/core";
 import type { Finding } from "@bft/search";
 import { hasRandomNetwork, type Plan } from "@bft/sim";
 import { nameInTranscript, placesShortener, titleOf } from "../folder/places.js";
-import type { SavingContext, SubjectReplay, TestContext, TestSubject, TimeToDescribe } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
+import type {
+  SavingContext,
+  SubjectCoverage,
+  SubjectReplay,
+  TestContext,
+  TestSubject,
+  TimeToDescribe,
+} from "../pipeline/subject.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
 import type { UnconfirmedRun } from "../runner/unconfirmed.js";
 import { allowService } from "../user-code/custom-code.js";
@@ -36,7 +42,7 @@ export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> 
   }
 
   abstract search(context: TestContext<SimulatedFinding>): Promise<void>;
-  abstract coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;
+  abstract coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): SubjectCoverage;
 
   /** Gives the violation of a replay its id. Null if that run shall not count. */
   protected abstract identify(run: Finding, context: TestContext<SimulatedFinding>): Promise<SimulatedFinding | null>;

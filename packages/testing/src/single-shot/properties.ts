@@ -1,10 +1,12 @@
 import { counted } from "@bft/basics/format";
+import { missesFor } from "@bft/basics/pass/judge";
+import type { Observed } from "@bft/basics/pass/requirements";
 import { listed, without } from "@bft/core";
 import { promisesOf, replicasFor } from "@bft/core/classics";
 import { type Coverage, gapsOf } from "@bft/search/classics";
 import { shortfallOf } from "../report/effort.js";
 import type { SingleShotOptions } from "./options.js";
-import { singleShotEffort } from "./search.js";
+import { singleShotEffort, UNCONFIRMED_ATTACK } from "./search.js";
 
 /** The properties that a search can show to hold. */
 function wantedProperties({ classic, without: leftOut }: SingleShotOptions, { phases }: Coverage): readonly string[] {
@@ -26,6 +28,12 @@ export function untestedText(order: SingleShotOptions, coverage: Coverage, isStu
   if (untested.length === 0 || (effort !== undefined && shortfallOf(effort) !== null)) return null;
   const bound = coverage.phases === null || isStuck ? "" : ` within ${counted(coverage.phases, "phase")}; raise --phases`;
   return `no run has put ${listed(untested)} to the test, because too few replicas output${bound}`;
+}
+
+/** @param untested from `untestedText` */
+export function observedAttacks(unconfirmed: number, untested: string | null): Observed<"single-shot"> {
+  const property = [{ seen: Number(untested === null), why: untested ?? undefined }];
+  return { subject: "single-shot", counts: { verdicts: missesFor([unconfirmed > 0 && UNCONFIRMED_ATTACK]), property } };
 }
 
 export function notTestedOf(order: SingleShotOptions, coverage: Coverage): readonly string[] {

@@ -1,10 +1,10 @@
+import { unmetIn } from "@bft/basics/pass/judge";
 import { distinct } from "@bft/core";
 import { ONLY_SIMULATED_FAULTS } from "../application/faults.js";
 import type { ChainFinding } from "../application/finding.js";
 import { ENDINGS } from "../folder/saved.js";
 import type { LiveFinding } from "../live/finding.js";
-import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
+import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
 import { clockBudget, stopwatch } from "../runner/clock.js";
 import type { ApplicationSubject } from "./application.js";
 import type { RealClusterSubject } from "./real-cluster.js";
@@ -51,7 +51,7 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
     if (!file.toLowerCase().endsWith(ENDINGS.chain)) return this.#real.replay(file, text, partOf(context));
     const replay = await this.#simulated.replay(file, text, partOf(context));
     if (replay !== null || context.signal.aborted) return replay;
-    throw new Error(this.#simulated.coverage([], true).obstacles?.[0]);
+    throw new Error(this.#simulated.coverage().errors?.[0]);
   }
 
   async search(context: Context): Promise<void> {
@@ -88,19 +88,24 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
     return isOfChain(finding) ? this.#simulated.describe(finding) : { counterexample: finding.details?.counterexample ?? [] };
   }
 
-  coverage(findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
+  coverage(): SubjectCoverage {
     const real = this.#real.coverage();
-    const { tried, unexamined = 0, obstacles = [], application } = this.#simulated.coverage(findings, isInterrupted);
+    const { tried, unexamined = 0, errors = [], observed, application } = this.#simulated.coverage();
     // The real nodes answer for the faults that the flags name, as far as they have them.
     const requested = ONLY_SIMULATED_FAULTS.filter((name) => application?.requested.includes(name));
+    const [{ subject, counts }] = observed;
+    const fault = counts.fault.filter(({ name }) => requested.some((each) => each === name));
+    const simulated = { subject, counts: { ...counts, fault } };
     const isNeeded = requested.length > 0;
-    const gaps = distinct(isNeeded ? [] : obstacles).map((why) => `a part of the simulation, because ${why}`);
+    const misses = application?.chains && errors.length === 0 ? unmetIn([simulated]).map(({ text }) => text) : [];
+    const gaps = distinct(isNeeded ? [] : [...errors, ...misses]).map((why) => `a part of the simulation, because ${why}`);
     return {
       ...real,
       tried: { ...real.tried, ...tried },
       unexamined,
       notTested: [...gaps, ...(real.notTested ?? [])],
-      obstacles: [...(real.obstacles ?? []), ...(isNeeded ? obstacles : [])],
+      errors: [...(real.errors ?? []), ...(isNeeded ? errors : [])],
+      observed: isNeeded ? [...real.observed, simulated] : real.observed,
       application: application && { ...application, requested },
     };
   }

@@ -1,9 +1,10 @@
 import { reasonOf } from "@bft/basics/cli-error";
 import { counted, timeSpan } from "@bft/basics/format";
+import type { Observed } from "@bft/basics/pass/requirements";
 import { clamp, range, truthy, without } from "@bft/core";
 import { type AppLie, Testbed } from "@bft/nodes/simulation";
 import { chainText, readChain, type SavedChain } from "../application/file.js";
-import { type ChainFinding, chainFinding, identify, needsExperiments, symptomOfChain } from "../application/finding.js";
+import { type ChainFinding, chainFinding, identify, needsExperiments, symptomOfChain, withLuck } from "../application/finding.js";
 import { type ApplicationOptions, liesFor } from "../application/options.js";
 import { CHAIN_RATES } from "../application/rates.js";
 import { chainReport } from "../application/report.js";
@@ -13,16 +14,16 @@ import { shrinkChain } from "../application/shrink.js";
 import { ChainTally } from "../application/tally.js";
 import { saveLogs } from "../live/logs.js";
 import { type LiveSize, nameOfSystem } from "../live/system.js";
-import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
+import { ASSUMED_LUCK, type LuckyRun, replayUntilSure } from "../pipeline/luck.js";
+import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
 import { stopwatch } from "../runner/clock.js";
 
 /** A call that takes this long counts as one that never returns. */
 const CALL_MS = 20_000;
 /** The time for shrinking, as a share of the budget. With a budget of work, it is a number of attempts. */
 const SHRINKING = { share: 0.35, msMin: 20_000, msMax: 180_000, attempts: 200 };
-/** An application may have random vote extensions, so even an exact finding gets more than one run. */
-const REPLAYS = { exact: 3, varying: 10 };
+/** After its shrinking, a finding is repeated for at most this long, unless the budget is one of work. */
+const REPEATING_MS = 15_000;
 
 const NOT_TESTED = "power failures, upgrades, the engine's own bugs, and state that neither a hash nor your invariant covers";
 
@@ -63,8 +64,13 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     if (lacking !== null)
       return { outcome: "stale", reason: `here: the finding is about ${lacking}, which this run has not checked` };
     if (this.#errors.length > 0) return null;
-    context.onProgress(() => `replaying ${file}`);
-    return this.#withRig(saved.size, context, (rig) => replaySaved(rig, saved));
+    const luck = saved.luck ?? (saved.varies ? ASSUMED_LUCK.varyingChain : ASSUMED_LUCK.exactChain);
+    return this.#withRig(saved.size, context, (rig) =>
+      replayUntilSure(luck, context.replaysMs, (run, needed) => {
+        context.onProgress(() => `replaying ${file}, run ${run} of ${needed}`);
+        return playSaved(rig, saved, run);
+      }),
+    );
   }
 
   /** A file names a user's lie, but only `--behaviour` lets bft run that code. */
@@ -129,7 +135,12 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
         const untilMs = usedMs() + (allMs - usedMs()) / (waiting.length - index);
         let attempts = 0;
         const hasTime = () => (context.budget.unit === "work" ? attempts++ < SHRINKING.attempts : usedMs() < untilMs);
-        context.findings.replace(await shrinkChain(rig, finding, hasTime));
+        const shrunk = await shrinkChain(rig, finding, hasTime);
+        context.findings.replace(shrunk);
+        context.onProgress(() => `repeating ${finding.id}`);
+        const repeatingMs = stopwatch("clock");
+        const mayRepeat = () => context.budget.unit === "work" || repeatingMs() < REPEATING_MS;
+        context.findings.replace(await withLuck(rig, shrunk, mayRepeat));
       }
     });
   }
@@ -147,21 +158,21 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     return { counterexample: chainReport(finding) };
   }
 
-  coverage(_findings: readonly unknown[], isInterrupted: boolean): Partial<TestCoverage> {
-    const { coverage, notTested, obstacles } = this.#tally;
+  coverage(): SubjectCoverage & { readonly observed: readonly [Observed<"application">] } {
+    const { coverage, notTested, observed } = this.#tally;
     const { blocks, chains } = coverage;
     return {
       tried: { blocks: Math.max(blocks, Math.sign(chains - this.#errors.length)) },
       effort: chains === 0 || this.#errors.length > 0 ? undefined : { unit: "blocks", count: blocks },
       unexamined: this.#unexamined,
       notTested: [...notTested, NOT_TESTED],
-      obstacles: [...this.#errors, ...(isInterrupted ? [] : obstacles)],
-      hasFailed: this.#errors.length > 0,
+      errors: this.#errors,
+      observed: [observed],
       application: coverage,
     };
   }
 
-  /** Null if `work` has failed. That is an obstacle, unless a signal has caused it. */
+  /** Null if `work` has failed. That prevents a pass, unless a signal has caused it. */
   async #withRig<Result>(size: LiveSize, { signal }: Context, work: (rig: ChainRig) => Promise<Result>): Promise<Result | null> {
     const options = this.#options;
     let testbed: Testbed | null = null;
@@ -178,39 +189,24 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
   }
 }
 
-async function replaySaved(rig: ChainRig, saved: SavedChain): Promise<SubjectReplay<ChainFinding>> {
-  const { genesis, keys, steps, needs, varies } = saved;
-  const runs = varies ? REPLAYS.varying : REPLAYS.exact;
-  const cuts: string[] = [];
-  for (const attempt of range(runs)) {
-    // The first run has exactly the saved times. A bug that involves the wall clock needs the present ones.
-    const startMs = attempt % 2 === 1 && saved.conditions.followsClock ? Date.now() : saved.conditions.startMs;
-    const doubts: string[] = [];
-    const outcome = await replayChain(
-      rig,
-      { origin: { genesis, keys }, conditions: { ...saved.conditions, startMs }, steps },
-      doubts,
-    );
-    if (outcome.kind === "cut") {
-      if (cuts.push(outcome.why) === runs) return { outcome: "stale", reason: `here: ${outcome.why}` };
-      continue;
-    }
-    if (outcome.kind === "broken") return { outcome: "failed", reason: null, finding: await findingOf(rig, outcome, saved) };
-    if (saved.check === "invariant" && doubts.length > 0)
-      return {
-        outcome: "stale",
-        reason: `here: the finding is about the invariant (${doubts[0]}), which this run has not checked`,
-      };
-    const [missed] = outcome.chain.attempts.filter(({ told }) => told === null);
-    const hasTold = outcome.chain.attempts.some(({ told }) => told !== null);
-    if (missed !== undefined && !hasTold && needs.some((need) => need.startsWith("a false")))
-      return { outcome: "stale", reason: `here: the lie ${missed.wish.name} has no chance, because ${missed.whyNot}` };
-  }
-  if (!varies) return { outcome: "passed", reason: null };
-  return {
-    outcome: "not-shown",
-    reason: `did not show in ${counted(runs, "run")}; it depends on luck, so the bug can still be there`,
-  };
+async function playSaved(rig: ChainRig, saved: SavedChain, run: number): Promise<LuckyRun<ChainFinding>> {
+  const { genesis, keys, steps, needs } = saved;
+  // The first run has exactly the saved times. A bug that involves the wall clock needs the present ones.
+  const startMs = run % 2 === 0 && saved.conditions.followsClock ? Date.now() : saved.conditions.startMs;
+  const doubts: string[] = [];
+  const outcome = await replayChain(
+    rig,
+    { origin: { genesis, keys }, conditions: { ...saved.conditions, startMs }, steps },
+    doubts,
+  );
+  if (outcome.kind === "cut") return { doubt: outcome.why };
+  if (outcome.kind === "broken") return { finding: await findingOf(rig, outcome, saved) };
+  if (saved.check === "invariant" && doubts.length > 0)
+    return { doubt: `the finding is about the invariant (${doubts[0]}), which this run has not checked` };
+  const [missed] = outcome.chain.attempts.filter(({ told }) => told === null);
+  const hasTold = outcome.chain.attempts.some(({ told }) => told !== null);
+  const lacksLie = missed !== undefined && !hasTold && needs.some((need) => need.startsWith("a false"));
+  return { doubt: lacksLie ? `the lie ${missed.wish.name} has no chance, because ${missed.whyNot}` : null };
 }
 
 /** A wrong hash is examined again, because its report needs the experiments. */

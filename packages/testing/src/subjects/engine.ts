@@ -1,13 +1,14 @@
-import { truthy } from "@bft/core";
+import { missesFor } from "@bft/basics/pass/judge";
 import { DOES_NOT_REPEAT } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
 import type { ProgramProtocol } from "@bft/sim/program";
 import { isAboutToStop } from "../base/signals.js";
-import type { FindingGroup, TestContext } from "../pipeline/subject.js";
+import type { FindingGroup, SubjectCoverage, TestContext } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import type { ReportedFinding } from "../report/report.js";
 import { identified, type SimulatedFinding } from "../simulated/finding.js";
 import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "../simulated/gaps.js";
+import { engineCounts } from "../simulated/observed.js";
 import { type SearchedCluster, statisticsOf } from "../simulated/searches.js";
 import type { CounterexampleWriter } from "../simulated/subject.js";
 import { renewPrograms } from "../user-code/custom-code.js";
@@ -55,12 +56,15 @@ export class EngineSubject extends ProtocolSubject {
     renewPrograms();
   }
 
-  override coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): TestCoverage {
+  override coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): TestCoverage & SubjectCoverage {
     const coverage = super.coverage(findings, isInterrupted);
     const program = this.#program;
-    const tested = statisticsOf(this.threads).program;
+    const statistics = statisticsOf(this.threads);
+    const tested = statistics.program;
     const unusedLies = tested === undefined ? [] : unusedLiesIn(program, tested);
-    const irregularity = this.#unrepeatedCrashes > 0 ? UNREPEATED_CRASH : tested?.different;
+    const { fixed, faults } = this.cluster;
+    const counts = { ...this.observed.counts, ...engineCounts(program, statistics, { ...fixed, ...faults }) };
+    const irregular = this.#unrepeatedCrashes > 0 ? missesFor([UNREPEATED_CRASH]) : counts.determinism;
     const listed = program.declared?.notTested ?? [UNLISTED];
     return {
       ...coverage,
@@ -73,7 +77,7 @@ export class EngineSubject extends ProtocolSubject {
         ...listed,
       ],
       // After a signal, the program is not to blame for acting differently.
-      obstacles: truthy([!isInterrupted && irregularity, ...coverage.obstacles]),
+      observed: [{ subject: "engine", counts: { ...counts, determinism: isInterrupted ? [] : irregular } }],
     };
   }
 }

@@ -1,5 +1,6 @@
 import { asMisuse } from "@bft/basics/cli-error";
 import { counted } from "@bft/basics/format";
+import type { Observed } from "@bft/basics/pass/requirements";
 import { listed, range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
@@ -7,7 +8,7 @@ import { harmOf } from "@bft/observe";
 import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { isAboutToStop } from "../base/signals.js";
-import type { FindingGroup, TestContext, TimeToDescribe } from "../pipeline/subject.js";
+import type { FindingGroup, SubjectCoverage, TestContext, TimeToDescribe } from "../pipeline/subject.js";
 import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { FindingDescription, ReportedFinding } from "../report/report.js";
@@ -19,6 +20,7 @@ import { deadlineAfter } from "../runner/timetable.js";
 import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
 import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.js";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
+import { hasDecided, protocolCounts } from "../simulated/observed.js";
 import {
   type CampaignProgress,
   countsOf,
@@ -51,10 +53,11 @@ export class ProtocolSubject extends SimulatedSubject {
   readonly options: object;
   /** What each thread has done. */
   protected threads: readonly CampaignProgress[] = [];
-  readonly #cluster: SearchedCluster;
+  protected readonly cluster: SearchedCluster;
   /** The smallest cluster of the search, without any fault. */
   readonly #plan: Plan;
   #isStuck = false;
+  #hasDecided = false;
   /** The runs that there was no time for, and that are like a finding. */
   #unexamined = 0;
   /** The ids of the new findings whose shrinking was skipped or cut short. */
@@ -69,7 +72,7 @@ export class ProtocolSubject extends SimulatedSubject {
   constructor(protocol: string, cluster: SearchedCluster, writeCounterexample: CounterexampleWriter) {
     super(protocol, cluster.fixed.without ?? [], writeCounterexample);
     this.options = { ...cluster.typed, ...cluster.faults, protocol: undefined };
-    this.#cluster = cluster;
+    this.cluster = cluster;
     this.#plan = asMisuse(() => planFor(cluster.fixed, []), "the search: ");
   }
 
@@ -127,10 +130,11 @@ export class ProtocolSubject extends SimulatedSubject {
     );
     this.threads = outcome.progress;
     this.#isStuck = outcome.isStuck;
+    if (!outcome.isStuck) this.#hasDecided = hasDecided(this.threads, this.cluster.fixed, timetable);
   }
 
   #orderFor(thread: number, context: Context): ThreadOrder {
-    const { fixed, faults } = this.#cluster;
+    const { fixed, faults } = this.cluster;
     // The exhaustive search would do the same everywhere.
     const bound = context.shardIndex === 1 && thread === 0 ? USUAL_BOUND : null;
     return { goal: "all findings", fixed, stale: this.stale, options: { ...faults, seed: context.seedFor(thread), bound } };
@@ -209,7 +213,7 @@ export class ProtocolSubject extends SimulatedSubject {
     return time === "seconds" ? { counterexample: [] } : super.describe(finding, time);
   }
 
-  coverage(_findings: readonly ReportedFinding[], _isInterrupted: boolean): TestCoverage {
+  coverage(_findings: readonly ReportedFinding[], _isInterrupted: boolean): TestCoverage & SubjectCoverage {
     const { threads } = this;
     const plan = this.#plan;
     const statistics = statisticsOf(threads);
@@ -233,9 +237,13 @@ export class ProtocolSubject extends SimulatedSubject {
       ]),
       unusedCode: threads.flatMap(({ unusedCode }) => (unusedCode === null ? [] : relativeToProtocol(this.name, unusedCode))),
       notes: truthy([this.#unshrunk.size > 0 && unshrunkText([...this.#unshrunk]), hurriedText(threads)]),
-      obstacles: truthy([...errors, this.#isStuck && STUCK]),
-      hasFailed: errors.length > 0,
+      errors: truthy([...errors, this.#isStuck && STUCK]),
+      observed: [this.observed],
     };
+  }
+
+  protected get observed(): Observed<"protocol"> {
+    return { subject: "protocol", counts: protocolCounts(statisticsOf(this.threads), this.cluster.faults, this.#hasDecided) };
   }
 }
 

@@ -1,6 +1,7 @@
 import { reasonOf } from "@bft/basics/cli-error";
 import { counted, timeSpan } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
+import { missesFor } from "@bft/basics/pass/judge";
 import { drawPlan } from "@bft/cluster/loop/draw";
 import { LieDeck } from "@bft/cluster/loop/lie-deck";
 import { drawLongPlan, livesOn, withLieFirst } from "@bft/cluster/loop/lifetime";
@@ -9,7 +10,6 @@ import { sizeOf } from "@bft/cluster/loop/shrink";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
 import { clamp, range, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
-import { UNUSED_RELAYS } from "@bft/nodes";
 import { isAboutToStop } from "../base/signals.js";
 import { choicesFor, type LiveOptions } from "../live/choices.js";
 import { type Examiner, examine } from "../live/examine.js";
@@ -19,22 +19,23 @@ import { saveLogs, withoutFolder } from "../live/logs.js";
 import { type ClusterLauncher, type FailedRun, type LiveRun, runOnce, type UnjudgedRun } from "../live/one-run.js";
 import { readScenario, scenarioText } from "../live/scenario-file.js";
 import { type LiveSize, nameOfSystem, notTestedIn, scenarioFlagsOf } from "../live/system.js";
-import { FaultTally, whyNoTest } from "../live/tally.js";
-import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
+import { FaultTally } from "../live/tally.js";
+import { type LuckyRun, replayUntilSure } from "../pipeline/luck.js";
+import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import { anyFaultIn, requestedCounts } from "../report/live-coverage.js";
 import { stopwatch } from "../runner/clock.js";
 
 /** The time for shrinking and repeating, as a share of the budget. Each attempt needs a new cluster. */
 const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
-const REPLAYS_MAX = 3;
 
 type Context = TestContext<LiveFinding>;
 
 /**
  * Real processes: unchanged nodes, or bft's own replicas. Each run starts a new cluster, and causes random faults under
- * load (docs/adr/0160-live-test.md). Timing varies, so a saved scenario that runs clean has not passed.
+ * load (docs/adr/0160-live-test.md). Timing varies, so a saved scenario must run clean several times
+ * (pipeline/luck.ts).
  *
- * A cluster can fail to start at any time, for example because the disk is full. Such an error becomes an obstacle: it
+ * A cluster can fail to start at any time, for example because the disk is full. Such an error
  * ends the replays and the search, and prevents a pass, but the findings so far are still reported.
  */
 export class RealClusterSubject implements TestSubject<LiveFinding> {
@@ -51,11 +52,12 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   /** Whether the search could draw lies to the application. */
   #hasAppLies = false;
   readonly #formerCrashes: FormerCrash[] = [];
-  readonly #obstacles: string[] = [];
+  readonly #errors: string[] = [];
   /** It prevents a pass, but the search goes on. */
   #downReason: string | null = null;
   /** Episodes without a verdict, of the search and of replays. */
   #unjudged = 0;
+  #unjudgedReplays = 0;
 
   constructor(live: LiveOptions, launch: ClusterLauncher) {
     const { setup, faults, requested } = live;
@@ -69,43 +71,44 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
   }
 
   async replay(file: string, text: string, context: Context): Promise<SubjectReplay<LiveFinding> | null> {
-    if (this.#obstacles.length > 0) return null;
+    if (this.#errors.length > 0) return null;
     const scenario = readScenario(text, this.#live.setup);
     this.#formerCrashes.push(...truthy([formerCrashIn(context.folder, file, { ...scenario, text })]));
-    return this.#guarded(context, () => this.#playSaved(file, scenario.size, scenario.steps, context));
+    const play = (run: number, needed: number) => {
+      context.onProgress(() => `replaying ${file}, run ${run} of ${needed}`);
+      return this.#playSaved(file, scenario.size, scenario.steps, run, context);
+    };
+    return this.#guarded(context, () => replayUntilSure(scenario.luck, context.replaysMs, play));
   }
 
-  async #playSaved(file: string, size: LiveSize, steps: readonly Step[], context: Context): Promise<SubjectReplay<LiveFinding>> {
-    const doubts: string[] = [];
-    for (const attempt of range(REPLAYS_MAX, 1)) {
-      context.onProgress(() => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`);
-      let refusal: string | undefined;
-      const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async (rig) => {
-        await rig.player.play(steps);
-        this.#tally.noteUntested(rig);
-        [refusal] = [...rig.player.refusals.values()].map((why) => withoutFolder(why, rig.cluster.dir));
-      });
-      if (run.kind === "violated") {
-        const finding = liveFinding(run, { repeated: attempt, shownAgain: 1 });
-        return { outcome: "failed", reason: null, finding: this.#withFormerIds(finding, file) };
-      }
-      if (run.kind === "unknown") this.#addUnjudged(run, context);
-      doubts.push(...truthy([run.kind === "unknown" ? run.what : refusal]));
-    }
-    const judged = REPLAYS_MAX - doubts.length;
-    if (judged === 0) return { outcome: "stale", reason: `here: ${doubts[0]}` };
-    const reason = `did not show in ${counted(judged, "run")}; timing varies, so the bug can still be there`;
-    return { outcome: "not-shown", reason };
+  async #playSaved(
+    file: string,
+    size: LiveSize,
+    steps: readonly Step[],
+    attempt: number,
+    context: Context,
+  ): Promise<LuckyRun<LiveFinding>> {
+    let refusal: string | undefined;
+    const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async (rig) => {
+      await rig.player.play(steps);
+      this.#tally.noteUntested(rig);
+      [refusal] = [...rig.player.refusals.values()].map((why) => withoutFolder(why, rig.cluster.dir));
+    });
+    if (run.kind === "violated")
+      return { finding: this.#withFormerIds(liveFinding(run, { repeated: attempt, shownAgain: 1 }), file) };
+    if (run.kind === "holds") return { doubt: refusal ?? null };
+    this.#addUnjudged(run, context);
+    return { doubt: run.what };
   }
 
   async search(context: Context): Promise<void> {
-    if (this.#obstacles.length > 0) return;
-    const { budget, jobs, shardIndex, signal, findings, timetable } = context;
-    const unjudgedReplays = this.#unjudged;
+    if (this.#errors.length > 0) return;
+    const { budget, jobs, shardIndex, findings, timetable } = context;
+    this.#unjudgedReplays = this.#unjudged;
     const usedMs = stopwatch("clock");
     const needsMore = () => context.needsMore({ unit: "episodes", count: this.#tally.counts.episodes });
     const hasTime = () => usedMs() < budget.ms || (usedMs() < timetable.endMs && needsMore());
-    const isOver = () => !hasTime() || this.#obstacles.length > 0;
+    const isOver = () => !hasTime() || this.#errors.length > 0;
     context.onProgress(() => {
       const { episodes, requests } = this.#tally.counts;
       const time = `${timeSpan(usedMs())} of ${timeSpan(usedMs() < budget.ms ? budget.ms : timetable.endMs)}`;
@@ -122,8 +125,6 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       }
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(context, () => work(job))));
-    if (this.#obstacles.length > 0 || signal.aborted) return;
-    this.#obstacles.push(...truthy([whyNoTest(this.#tally.counts, this.#unjudged - unjudgedReplays)]));
   }
 
   async #searchOnce(
@@ -199,25 +200,36 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     saveLogs(folder, run.id, run.logs, run.data);
   }
 
-  coverage(): Partial<TestCoverage> {
+  coverage(): SubjectCoverage {
     const { setup, faults } = this.#live;
+    const isImplied = { "app-lie": setup.lie !== undefined, upgrade: Object.keys(setup.upgrade).length > 0 };
     const requested = faults.filter(
-      (name) => this.#live.requested.includes(name) || (name === "app-lie" && setup.lie !== undefined),
+      (name) => this.#live.requested.includes(name) || (isImplied as Record<string, boolean>)[name],
     );
     const { counts, clusters, notTried, notTested, reasons, spared } = this.#tally;
-    const bypassesRelays = [...reasons.values()].some((why) => why.includes(UNUSED_RELAYS));
-    const obstacles = truthy([...this.#obstacles, this.#downReason, bypassesRelays && UNUSED_RELAYS]);
+    const caused = { faults: counts.faults, whyNot: { ...Object.fromEntries(reasons), ...this.#deck.reasons } };
+    const { episodes, requests } = counts;
+    const seen = {
+      verdicts: missesFor([this.#downReason]),
+      relays: missesFor(["node" in setup.system && this.#tally.bypass]),
+      episodes: [{ seen: episodes, of: episodes + this.#unjudged - this.#unjudgedReplays }],
+      "any-fault": [anyFaultIn(caused, faults)],
+      fault: requestedCounts(requested, caused),
+      service: [{ seen: requests, why: "no request got through" }],
+      // An episode has a verdict only if the invariant has one.
+      invariant: setup.invariant === undefined ? [] : [{ seen: episodes }],
+    };
     return {
       tried: { clusters },
       effort: counts.episodes === 0 ? undefined : { unit: "episodes", count: counts.episodes },
       unconfirmed: this.#unjudged,
       notTried,
       notTested: [...notTested, ...notTestedIn(setup.system)],
-      obstacles,
-      hasFailed: obstacles.length > 0,
+      errors: this.#errors,
+      observed: [{ subject: "processes", counts: seen }],
       live: {
         ...counts,
-        whyNot: { ...Object.fromEntries(reasons), ...this.#deck.reasons },
+        whyNot: caused.whyNot,
         ...(this.#hasAppLies && { lies: this.#deck.counts }),
         ...(requested.length > 0 && { requested }),
         ...(spared.length > 0 && { spared }),
@@ -226,12 +238,12 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     };
   }
 
-  /** Null if `work` has failed. That is no obstacle after a signal, which also ends the clusters. */
+  /** Null if `work` has failed. That is no error after a signal, which also ends the clusters. */
   async #guarded<T>({ signal }: Context, work: () => Promise<T>): Promise<T | null> {
     try {
       return await work();
     } catch (error) {
-      if (!(await isAboutToStop(() => signal.aborted))) this.#obstacles.push(reasonOf(error));
+      if (!(await isAboutToStop(() => signal.aborted))) this.#errors.push(reasonOf(error));
       return null;
     }
   }

@@ -4,15 +4,14 @@ import { signatureOf } from "@bft/counterexamples";
 import type { Finding } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
-import type { TestContext } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
+import type { SubjectCoverage, TestContext } from "../pipeline/subject.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { ReportedFinding } from "../report/report.js";
 import { type SimulatedFinding, simulatedFinding } from "../simulated/finding.js";
 import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
 import type { SingleShotOptions } from "../single-shot/options.js";
-import { checkedProperties, notTestedOf, tooFewText, untestedText } from "../single-shot/properties.js";
-import { type SingleShotResult, searchSingleShot, singleShotEffort, UNCONFIRMED_ATTACK } from "../single-shot/search.js";
+import { checkedProperties, notTestedOf, observedAttacks, tooFewText, untestedText } from "../single-shot/properties.js";
+import { type SingleShotResult, searchSingleShot, singleShotEffort } from "../single-shot/search.js";
 import { latestCrashIn, unusedIn } from "../user-code/custom-code.js";
 
 /**
@@ -58,13 +57,14 @@ export class SingleShotSubject extends SimulatedSubject {
     this.#searched = searched;
   }
 
-  coverage(findings: readonly ReportedFinding[]): Partial<TestCoverage> {
+  coverage(findings: readonly ReportedFinding[]): SubjectCoverage {
     const skipped = this.#skipped;
     const notes = truthy([
       tooFewText(this.#order),
       skipped.length > 0 && `not replayed, because of another size of the cluster: ${listed(skipped)}`,
     ]);
-    if (this.#searched === null) return { notes };
+    if (this.#searched === null)
+      return { notes, observed: [{ subject: "single-shot", counts: { verdicts: [], property: [{ seen: 0 }] } }] };
     const broken = findings.map(({ checker }) => checker);
     return { notes, ...coverageOf(this.#order, this.#searched, broken) };
   }
@@ -92,7 +92,7 @@ function coverageOf(
   order: SingleShotOptions,
   { coverage, unconfirmed }: SingleShotResult,
   broken: readonly string[],
-): Partial<TestCoverage> {
+): SubjectCoverage {
   const { classic, protocol, replicas, faults, mostLiars } = order;
   // The search doesn't follow a run beyond an error of the rules.
   const hasCrashed = broken.includes("broke");
@@ -105,7 +105,7 @@ function coverageOf(
     effort: singleShotEffort(coverage),
     unconfirmed: unconfirmed.length,
     // A finding, such as a replica that never outputs, is a verdict.
-    obstacles: truthy([unconfirmed.length > 0 && UNCONFIRMED_ATTACK, broken.length === 0 && untested]),
+    observed: [observedAttacks(unconfirmed.length, broken.length === 0 ? untested : null)],
     notTested: truthy([broken.length > 0 && untested, ...notTestedOf(order, coverage)]),
     unusedCode: unusedCode === null ? [] : [relativeToProtocol(protocol, unusedCode)],
     singleShot: { replicas, faults, ...coverage, liars: mostLiars, holds, covered: coverageSentences(classic, order, coverage) },

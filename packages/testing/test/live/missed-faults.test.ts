@@ -1,22 +1,24 @@
+import type { NamedFault } from "@bft/basics/pass/faults";
+import { unexcused, unmetIn } from "@bft/basics/pass/judge";
 import { expect } from "chai";
-import { addedUp, combinedLive, type LiveCoverage, missedFaults } from "../../src/report/live-coverage.js";
+import { requestedCounts } from "../../src/report/live-coverage.js";
 
-function shard(requested: string, faults: LiveCoverage["faults"], whyNot = {}): LiveCoverage {
-  return { ...addedUp([]), episodes: 9, faults: { kill: 9, ...faults }, requested: [requested], whyNot, scenarioFlags: "" };
+function shard(requested: NamedFault, faults: Record<string, number>, whyNot = {}) {
+  const fault = requestedCounts([requested], { faults: { kill: 9, ...faults }, whyNot });
+  return { subject: "protocol", counts: { decision: [{ seen: 1 }], fault } } as const;
 }
 
 describe("a fault that a flag has asked for", () => {
   it("prevents a pass if no shard has caused it", () => {
     const without = shard("app-lie", {}, { "app-lie": "it had no chance" });
-    expect(missedFaults(without, true)).to.deep.equal([
+    expect(unmetIn([without]).map(({ text }) => text)).to.deep.equal([
       "you asked for the fault app-lie, but it never happened: it had no chance",
     ]);
-    const merged = combinedLive([without, shard("app-lie", { "app-lie": 1 })]);
-    expect(merged && missedFaults(merged, true)).to.deep.equal([]);
+    expect(unmetIn([without, shard("app-lie", { "app-lie": 1 })])).to.deep.equal([]);
   });
 
   it("is excused by --no-fail-if-short only if it was not drawn, and is no lie", () => {
     const shards = [shard("pause", {}), shard("pause", {}, { pause: "refused" }), shard("app-lie", {})];
-    expect(shards.map((each) => missedFaults(each, false).length)).to.deep.equal([0, 1, 1]);
+    expect(shards.map((each) => unexcused(unmetIn([each]), false).length)).to.deep.equal([0, 1, 1]);
   });
 });

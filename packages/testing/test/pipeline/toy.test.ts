@@ -73,7 +73,8 @@ class Toy implements TestSubject<ToyFinding> {
   }
 
   coverage() {
-    return { tried: { runs: this.#runs }, notTested: ["fractions"] };
+    const observed = [{ subject: "protocol", counts: { decision: [{ seen: this.#runs }], fault: [] } }] as const;
+    return { tried: { runs: this.#runs }, notTested: ["fractions"], observed };
   }
 }
 
@@ -156,9 +157,9 @@ describe("the pipeline of bft test, with a toy as its subject", () => {
   });
 
   it("leaves the length of a shard's search to the merge", async () => {
-    const toy = Object.assign(new Toy(100), {
-      coverage: () => ({ tried: { runs: 4 }, effort: { unit: "runs", count: 4 } }) as const,
-    });
+    const toy = new Toy(100);
+    const usual = toy.coverage.bind(toy);
+    toy.coverage = () => ({ ...usual(), effort: { unit: "runs", count: 4 } });
     const outcome = async (shard: { index: number; of: number } | null) =>
       (await testIn(folder, toy as TestSubject, { failsIfShort: true, shard })).outcome;
     expect([await outcome(null), await outcome({ index: 1, of: 1 }), merged().outcome]).to.deep.equal([

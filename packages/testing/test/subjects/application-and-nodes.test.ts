@@ -4,23 +4,25 @@ import { ApplicationAndNodesSubject } from "../../src/subjects/application-and-n
 import type { RealClusterSubject } from "../../src/subjects/real-cluster.js";
 
 function coverageFor(...requested: string[]) {
-  const simulated = { coverage: () => ({ obstacles: ["it does not start"], application: { requested } }) };
-  const real = { coverage: () => ({ obstacles: [] }) };
+  const observed = [{ subject: "application", counts: { fault: requested.map((name) => ({ name, seen: 0 })) } }];
+  const simulated = { coverage: () => ({ errors: ["it does not start"], observed, application: { requested } }) };
+  const real = { coverage: () => ({ errors: [], observed: [] }) };
   const parts = [simulated as unknown as ApplicationSubject, real as unknown as RealClusterSubject] as const;
-  const { application, obstacles, notTested } = new ApplicationAndNodesSubject(...parts, true).coverage([], false);
-  return { requested: application?.requested, obstacles, notTested };
+  const { application, errors, notTested, ...coverage } = new ApplicationAndNodesSubject(...parts, true).coverage();
+  return { requested: application?.requested, errors, notTested, required: coverage.observed.map(({ counts }) => counts) };
 }
 
 describe("a test of an application in the simulation and on real nodes", () => {
   it("lets the real nodes answer for the faults that they have", () => {
     const notTested = ["a part of the simulation, because it does not start"];
-    expect(coverageFor("kill")).to.deep.equal({ requested: [], obstacles: [], notTested });
+    expect(coverageFor("kill")).to.deep.equal({ requested: [], errors: [], notTested, required: [] });
   });
 
   it("needs the simulation for a named fault that real nodes lack", () => {
     expect(coverageFor("kill", "rounds")).to.deep.equal({
       requested: ["rounds"],
-      obstacles: ["it does not start"],
+      errors: ["it does not start"],
+      required: [{ fault: [{ name: "rounds", seen: 0 }] }],
       notTested: [],
     });
   });

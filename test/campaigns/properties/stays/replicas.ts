@@ -60,7 +60,7 @@ export class ReplicaTraces {
   check(): CheckReport {
     const { dir, config } = this.#cluster;
     const trace = new ClusterTrace(dir, config, this.#at, { kind: "judged" });
-    const { lines } = checkTrace(trace, config, newModel(factsOf(this.#cluster)));
+    const { lines } = checkTrace(trace, this.#cluster, newModel(factsOf(this.#cluster)));
     const judged = lines.filter(({ name }) => ["trace", "agreement", "validity"].includes(name));
     return reportOf(remembering(this.#cluster, judged), trace.liars);
   }

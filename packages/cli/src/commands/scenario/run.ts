@@ -22,7 +22,7 @@ export default command({
   summary: "run a scenario, and explain what happens",
   description: [
     "The scenario runs once for each protocol that it names, each time on a new temporary cluster. At the end, the command compares the result with what the scenario expects. Your own cluster is not affected.",
-    'With --json: {scenario, outcomes: [{protocol, verdict, why, entries, requests, liars, violations, agreement, linearizable, ...}]}. A verdict is "held", "failed", "unknown" or "not-run".',
+    'With --json: {scenario, outcomes: [{protocol, verdict, unmet: [{requirement, text}], why, entries, requests, liars, violations, agreement, linearizable, ...}]}. A verdict is "held", "failed", "unknown" or "not-run".',
     EXIT_CODES,
   ],
   examples: [

@@ -1,6 +1,7 @@
 import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
+import { exitCodeFrom, unmetJson } from "@bft/basics/pass/judge";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
@@ -17,7 +18,8 @@ import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { describeFinding } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
-import { cycleOf, foundText, harmFields, hasSearched, nextSteps, shortfallIn, subjectText } from "../../explore/lines.js";
+import { cycleOf, foundText, harmFields, missingLines, nextSteps, shortfallIn, subjectText } from "../../explore/lines.js";
+import { unmetByExploration } from "../../explore/observed.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
@@ -45,10 +47,10 @@ export default command({
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends at the first that violates a property (${manualPage("classics-search")}).`,
     "With --views or --timeouts, it does the exhaustive search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an invariant, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
-    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], fields: [{kind, field, changed, received}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
+    "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion, unjudged}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], fields: [{kind, field, changed, received}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript, unmet: [{requirement, text}]}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
     "With --json, a program in another language adds program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
     "With --json, for a single-shot protocol: {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.",
-    "Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, if nothing was searched, if the exhaustive search has not finished, if the search was too short, if a program is nondeterministic, or if a run got no verdict; 130 if you interrupted it.",
+    `Exit codes: 0 if nothing was found, and the exhaustive search has finished or the protocol is a program; 1 for a violation, even if only an invariant is broken; 2 for a usage error, or if the search lacks what a pass needs, such as enough runs, a decision within its bound, or a protocol that keeps its assumptions (${manualPage("passes")}); 130 if you interrupted it.`,
   ],
   examples: [
     "bft sim explore --protocol ./mine.js # search your own protocol for five minutes, on all cores",
@@ -103,8 +105,10 @@ export default command({
     const unconfirmedRuns = saveUnconfirmedIn(flags.out, result.unconfirmed);
     const summary = summaryOf(result);
     const tooShort = found === null ? shortfallIn(result) : null;
+    const unmet = unmetByExploration(result, flags["fail-if-short"]);
     output.object({
       ...summary,
+      unmet: unmetJson(unmet),
       unconfirmedRuns,
       tooShort,
       ...(hasPhases && { program: { ...phaseFields(program), ...result.statistics.program } }),
@@ -113,15 +117,14 @@ export default command({
     });
     const unjudged = unjudgedText(unconfirmedRuns);
     if (found === null && unjudged !== null) output.lines([[span(unjudged, "warn")]]);
-    output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json, flags.all));
+    output.lines(
+      file === null
+        ? [...result.closing, ...missingLines(unmet)]
+        : findingLines(result, shellWord(file), !output.json, flags.all),
+    );
     output.lines(unconfirmedTexts(summary.unconfirmed, unconfirmedRuns).map((text) => [span(`unconfirmed: ${text}`, "warn")]));
     output.warn(result.statistics.program?.different ?? null);
-    if (found !== null) return 1;
-    if (result.isInterrupted) return 130;
-    if (result.statistics.program?.different) return 2;
-    if (flags["fail-if-short"] && (tooShort !== null || unjudged !== null)) return 2;
-    // A program has no complete search, so all that it can do is to last for the budget.
-    return result.isComplete || (program !== null && bound === null && hasSearched(result)) ? 0 : 2;
+    return exitCodeFrom({ hasFailed: found !== null, isInterrupted: result.isInterrupted }, unmet);
   },
 });
 

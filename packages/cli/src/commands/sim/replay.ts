@@ -1,5 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { counted, printableLines } from "@bft/basics/format";
+import { exitCodeFrom, unmetJson } from "@bft/basics/pass/judge";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { classicNamed, tellsViews } from "@bft/core/protocols";
 import { explainRecording, RunRecording, verdictOf } from "@bft/counterexamples";
@@ -8,7 +9,7 @@ import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import type { ExchangeListener } from "@bft/sim/program";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
-import { isUnconfirmedStall, outcomeOf, replayed } from "@bft/testing/simulated/replay";
+import { replayed } from "@bft/testing/simulated/replay";
 import { isProgram, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
@@ -18,11 +19,12 @@ import { writeFindingPage } from "../../play/board.js";
 import { roundsPage, writeRunPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { reportInstance } from "../../sim/instance.js";
-import { excusedWaitLines, neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
+import { excusedWaitLines, missingIn, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { logEventLines } from "../../sim/program-log.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
+import { unmetByReplays } from "../../sim/replay-verdict.js";
 import { checkInputsChoice, debugHint, savedInputsFlags, savedInputsRows, saveInputs } from "../../sim/saved-inputs.js";
 import { storyAndLog, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
@@ -35,8 +37,8 @@ export default command({
     "A transcript has one of four outcomes: it fails, because there is a violation; it passes, because its attack was delivered and caused no violation; it is stale, because its script no longer applies from some line on; or it is unconfirmed, because the replicas haven't finished, but waiting longer might help. A fix can make a transcript stale, but so can a change that leaves the bug in.",
     "For a program, the report also quotes what the decisive replica has logged. --save-inputs writes that replica's inputs and answers to a file, for a debugger, go test or cargo test. It replaces only a file that it has written.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested, and with --save-inputs, savedInputs: {file, replica, start, starts, inputs, decisive}. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
-    "Exit codes: 0 if each run has passed; 1 for a violation; 2 for a usage error, if a transcript is stale, if a run is unconfirmed, if a program is nondeterministic, if a folder has no transcripts, if the run of a single-shot protocol breaks an assumption, or if a lie or a crash that you asked for never happened.",
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, unmet, different, stats, story} at the end; a run without a verdict also has unconfirmed, with the reason. For a transcript, the verdict also has outcome ("failed", "passed", "stale" or "unconfirmed"), stale ({line, reason} or null) and adapted. For a program, it has notTested, and with --save-inputs, savedInputs: {file, replica, start, starts, inputs, decisive}. The last verdict of a folder has counts: {passed, failed, stale}, and unconfirmed if there are any.',
+    "Exit codes: 0 if each run has passed; 1 for a violation; 2 for a usage error, if a transcript is stale, if a run is unconfirmed, if a program is nondeterministic, if a folder has no transcripts, if the run of a single-shot protocol breaks an assumption, or if a fault or a lie that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -95,7 +97,8 @@ export default command({
     const { violation, undecided, stats } = report;
     const stale = violation === null ? (first?.stale ?? null) : null;
     const { instance } = report;
-    const missing = violation === null ? neverHappened(pins, stats) : null;
+    const unmet = unmetByReplays([{ report, stale, transcript, pins, different }], flags.strict);
+    const missing = missingIn(unmet);
     const explained = instance ? null : run.report.violation;
     // Beside the events, the verdict keeps their digests and times.
     const isAlone = explained !== null && !flags.events && out === undefined;
@@ -121,6 +124,7 @@ export default command({
       undecided,
       unconfirmed: report.unconfirmed,
       missing,
+      unmet: unmetJson(unmet),
       savedInputs,
       ...(program && notTestedField(program)),
       ...(first && outcomeFields({ ...first, report, stale })),
@@ -146,10 +150,7 @@ export default command({
     output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
     output.warn(first?.ignored ?? null);
     if (hasLeftScript(stale)) output.hint(STALE_HINT);
-    if (violation !== null) return 1;
-    if (flags.strict && (different !== null || outcomeOf({ report, stale }) !== "passed")) return 2;
-    if (transcript !== null && isUnconfirmedStall(transcript, report)) return 2;
-    return missing === null ? 0 : 2;
+    return exitCodeFrom({ hasFailed: violation !== null }, unmet);
   },
 });
 

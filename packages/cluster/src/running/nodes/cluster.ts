@@ -53,6 +53,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
       return faults[kind](checked, options);
     },
     killPoints: (replica) => askNodes(dir, "killPoints", replica),
+    effects: () => askNodes(dir, "effects", null),
     spared: () => sparedIn(cluster),
 
     look,

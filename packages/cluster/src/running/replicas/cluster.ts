@@ -15,6 +15,7 @@ import { withSpared } from "../power-failure.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { clientOnDemand } from "./client.js";
 import { diskTraceOf } from "./disk.js";
+import { ReplicaEffects } from "./effects.js";
 import { replicaFaults } from "./faults.js";
 import { refusalOfReplicas } from "./limits.js";
 import { startAllReplicas } from "./start.js";
@@ -27,6 +28,7 @@ import { streamToReplicas } from "./submit.js";
 export function runningOwnReplicas(cluster: Cluster, command: readonly string[]): RunningCluster<SubmitOutcome> {
   const { dir } = cluster;
   const faults = replicaFaults(cluster, command);
+  const effects = new ReplicaEffects();
   const clients = new Map<string | null, ReturnType<typeof clientOnDemand>>();
   const clientNamed = (name: string | null) => getOrCreate(clients, name, () => clientOnDemand(cluster)).open();
   return {
@@ -56,6 +58,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
       return faults[kind](checked, options);
     },
     killPoints: async (replica) => writePoints(diskTraceOf(cluster, replica)),
+    effects: async () => effects.after(await lookAt(cluster)),
     spared: () => sparedIn(cluster),
 
     look: (patienceMs) => lookAt(cluster, patienceMs),

@@ -1,4 +1,5 @@
 import type { Fault } from "@bft/basics/faults";
+import { FaultWatch } from "@bft/basics/pass/fault-watch";
 import { type Protocol, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import type { Change } from "../../plan/plan.js";
@@ -39,6 +40,10 @@ export class Situation {
   /** The time of the latest `show` step. */
   shownUntil = 0;
   deadline: number;
+  /** The number of the present step. */
+  step = 0;
+  /** Each fault has the number of its step. */
+  readonly faults = new FaultWatch<number>();
 
   constructor(stage: Stage, withoutLies: boolean) {
     this.stage = stage;
@@ -77,14 +82,27 @@ export class Situation {
 
   async change(change: Change): Promise<void> {
     this.primaryBefore = (await this.primaryOf()) ?? this.primaryBefore;
+    await this.readEffects(null);
     await this.stage.change(change);
+    if (change.kind === "replace") this.#note({ kind: "restart", replicas: [change.replica] });
     if (change.kind === "replace") this.#renewed.add(change.replica);
   }
 
   async cause(fault: Fault): Promise<void> {
     this.primaryBefore = (await this.primaryOf()) ?? this.primaryBefore;
     if (fault.kind === "byzantine") for (const id of fault.replicas) this.#renewed.delete(id);
+    await this.readEffects(fault);
     await this.stage.cause(fault);
+    this.#note(fault);
+  }
+
+  #note(fault: Fault): void {
+    this.faults.note(fault, this.step, this.stage.system.replicas);
+  }
+
+  /** @param next the fault that comes next, if any */
+  async readEffects(next: Fault | null): Promise<void> {
+    if (this.faults.needsReading(next)) this.faults.read(await this.stage.effects());
   }
 
   async poll<T>(

@@ -1,4 +1,5 @@
 import { type Fault, faultText } from "@bft/basics/faults";
+import { type FaultEffects, LinkEffects } from "@bft/basics/pass/fault-watch";
 import { byzantineQuorums, type MachineStatus, type OperationResult, type ProtocolName, type QuorumSystem } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import type { Answer, Judgement, Stage } from "@bft/sim/scenario";
@@ -35,6 +36,8 @@ export class TinyStage implements Stage {
   #view = 0;
   #primary = 0;
   #lies = 0;
+  readonly #liesOf = [0, 0, 0, 0];
+  readonly #held = new LinkEffects();
 
   constructor(protocol: ProtocolName = "pbft") {
     this.protocol = protocol;
@@ -85,7 +88,14 @@ export class TinyStage implements Stage {
 
   async wait(ms: number): Promise<void> {
     this.now += ms;
+    // All replicas send heartbeats, which a partition holds back.
+    for (const [from, sender] of this.#replicas.entries())
+      for (const [to, { group }] of this.#replicas.entries()) if (group !== sender.group) this.#held.add(from, to, "heartbeat");
     this.#settle();
+  }
+
+  async effects(): Promise<FaultEffects> {
+    return { links: this.#held.all, lies: this.#liesOf };
   }
 
   async judge(): Promise<Judgement> {
@@ -142,6 +152,7 @@ export class TinyStage implements Stage {
       const isVictim = lies && replica === reached.at(-1);
       replica.log.push({ seq, operation: isVictim ? "another" : operations.join("; ") });
       if (isVictim) this.#lies += 1;
+      if (isVictim) this.#liesOf[this.#primary] += 1;
     }
     this.#answers[request] = { results: operations.map((each) => this.#result(each)), seq, latencyMs: this.now - since };
   }

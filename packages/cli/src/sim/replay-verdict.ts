@@ -1,0 +1,46 @@
+import { missesFor, type Unmet, unexcused, unmetIn } from "@bft/basics/pass/judge";
+import type { Observed } from "@bft/basics/pass/requirements";
+import type { Pins, SimulationReport, Transcript } from "@bft/sim";
+import { isUnconfirmedStall, reasonOfReplay, type StaleScript } from "@bft/testing/simulated/replay";
+import { NamedEffects } from "./observed.js";
+
+/** One run of `bft sim replay`. A seed has `pins`, and no transcript. */
+export interface ReplayedRun {
+  readonly report: SimulationReport;
+  readonly stale: StaleScript | null;
+  readonly transcript: Transcript | null;
+  readonly pins?: Pins;
+  /** What a program did differently in a second run. */
+  readonly different?: string | null;
+}
+
+const NO_TRANSCRIPTS = "there is no transcript (*.txt), so nothing was tested";
+const NOTHING_SCRIPTED = "nothing happens in this script, so nothing was tested; let a client submit a request";
+
+function observedIn({ report, stale, transcript, pins = {}, different }: ReplayedRun): Observed<"replay"> {
+  const { instance, plan, serviceAnswers = [] } = report;
+  const isOpenStall = transcript !== null && isUnconfirmedStall(transcript, report);
+  const isEmpty = instance === undefined && plan.actions.length === 0 && report.stats.executed === 0;
+  const named = serviceAnswers.length > 0 ? { ...pins, service: plan.service } : pins;
+  return {
+    subject: "replay",
+    counts: {
+      runs: [{ seen: Number(!isEmpty), why: NOTHING_SCRIPTED }],
+      verdicts: missesFor([reasonOfReplay({ report, stale })], !isOpenStall),
+      determinism: missesFor([different], true),
+      assumptions: missesFor([instance?.verdict.kind === "assumption-broken" && instance.verdict.sentence]),
+      ...new NamedEffects().add(report).countsFor(named),
+    },
+  };
+}
+
+/** What keeps these runs from passing, apart from violations. `--no-strict` excuses a run that was not judged. */
+export function unmetByReplays(runs: readonly ReplayedRun[], isStrict: boolean): readonly Unmet[] {
+  const none = { runs: [{ seen: 0, why: NO_TRANSCRIPTS }], verdicts: [], determinism: [], assumptions: [] };
+  if (runs.length === 0) return unmetIn([{ subject: "replay", counts: { ...none, fault: [], lie: [], service: [] } }]);
+  const open = runs.filter(({ report }) => report.violation === null);
+  return unexcused(
+    open.flatMap((run) => unmetIn([observedIn(run)])),
+    isStrict,
+  );
+}
