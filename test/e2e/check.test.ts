@@ -106,8 +106,8 @@ describe("bft check", () => {
       const started = (id: number) => readFileSync(traceFile(id), "utf8").includes('"kind":"started"');
       await until("each trace contains a start", () => [0, 1, 2, 3].every(started));
       const checked = await check();
-      expectVerdict(checked, "holds", 0);
-      expect(checked.summary).to.match(/^holds: \d+ of \d+ checks; \d+ not tested; there has been no request yet$/);
+      expectVerdict(checked, "unknown", 2);
+      expect(checked.summary).to.match(/^unknown: nothing is violated, but no request has been executed yet; /);
       expect(named(checked, "monotone").looked).to.match(/^4 starts, /);
       expect(named(checked, "linearizability").looked).to.equal("0 requests from 0 clients");
     });

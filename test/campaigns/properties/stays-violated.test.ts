@@ -123,6 +123,7 @@ describe(`the laws of verdicts on generated records`, () => {
         const traces = new ReplicaTraces(newCluster());
         for (const id of liars) traces.behave(id, "collude");
         traces.rollOver();
+        traces.execute();
         expect(traces.check().verdict).to.equal(liars.length > 1 ? "unknown" : "holds");
       });
       await fc.assert(law, { numRuns });
@@ -160,8 +161,8 @@ describe(`the laws of verdicts on generated records`, () => {
   });
 
   describe("no empty pass", () => {
-    function expectTested(report: CheckReport, promises: Readonly<Record<string, boolean>>): void {
-      expect(report.verdict).to.equal("holds");
+    function expectTested(report: CheckReport, isEmpty: boolean, promises: Readonly<Record<string, boolean>>): void {
+      expect(report.verdict).to.equal(isEmpty ? "unknown" : "holds");
       for (const [name, isTested] of Object.entries(promises))
         expect(wordOf(report, name), name).to.equal(isTested ? "holds" : "not tested");
       if (Object.values(promises).includes(false)) expect(report.summary).to.not.contain("all");
@@ -171,7 +172,7 @@ describe(`the laws of verdicts on generated records`, () => {
       const law = fc.property(fc.nat(2), (batches) => {
         const traces = new ReplicaTraces(newCluster());
         for (const _ of range(batches)) traces.execute();
-        expectTested(traces.check(), { agreement: batches > 0, validity: false });
+        expectTested(traces.check(), batches === 0, { agreement: batches > 0, validity: false });
       });
       await fc.assert(law, { numRuns });
     });
@@ -182,7 +183,7 @@ describe(`the laws of verdicts on generated records`, () => {
         for (const sender of senders)
           broadcasts.run({ outputOf: () => (sender === "silent" ? null : 1), liars: sender === "correct" ? [] : [0] });
         const hasOutputs = senders.some((sender) => sender !== "silent");
-        expectTested(broadcasts.check(), {
+        expectTested(broadcasts.check(), !hasOutputs, {
           agreement: hasOutputs,
           totality: hasOutputs,
           validity: senders.includes("correct"),
@@ -195,7 +196,7 @@ describe(`the laws of verdicts on generated records`, () => {
       const law = fc.property(fc.nat(2), fc.boolean(), (requests, areListed) => {
         const chain = new Chain();
         chain.grow(requests, () => (areListed ? {} : { operations: undefined }));
-        expectTested(chain.check(), { durability: requests > 0 && areListed, evidence: false });
+        expectTested(chain.check(), false, { durability: requests > 0 && areListed, evidence: false });
       });
       await fc.assert(law, { numRuns });
     });
@@ -241,6 +242,7 @@ describe("the laws of verdicts on real clusters", function () {
     for (const folder of [paths.history, ...range(3).map(paths.trace)]) rmSync(folder, { recursive: true, force: true });
     expect(await checked("linearizability")).to.equal("violated");
     await lab.ok("up", "--detach", "--fresh");
+    await lab.submit("set x 1");
     await lab.ok("check");
   });
 

@@ -54,11 +54,10 @@ export function reportOn(classic: Classic, runs: readonly InstanceRun[], trace: 
   const checks = recall([...linesOn(classic, runs), trace]);
   const report = reportOf(checks, ascending(distinct(runs.flatMap(({ liars }) => liars))));
   if (report.verdict !== "unknown") return report;
-  const judgeable = `nothing is violated in the ${counted(judged.length, "instance")} that can be judged`;
-  return {
-    ...report,
-    summary: `unknown: ${runs.length > 0 ? judgeable : "there has been no instance yet; submit one, and check again"}`,
-  };
+  const why = checks.some(({ verdict }) => verdict === "unknown")
+    ? `nothing is violated in the ${counted(judged.length, "instance")} that can be judged`
+    : `${runs.length > 0 ? "no instance has had an output" : "there has been no instance"} yet; submit one, and check again`;
+  return { ...report, summary: `unknown: ${why}` };
 }
 
 function promiseLine(name: string, runs: readonly InstanceRun[]): CheckLine {
