@@ -12,6 +12,9 @@ import { inProject } from "../support/project.js";
 /** For each earlier release, named by its file format, this contains what people wrote for it (see also upgrade.test.ts). */
 const RELEASES = inProject("test", "releases");
 
+/** With PBFT, these steps end before a message meets their partition. So all steps hold, but there is no pass. */
+const IDLE_PARTITIONS: Readonly<Record<string, readonly number[]>> = { "every-fault.yaml": [12, 14], "lying-follower.yaml": [4] };
+
 describe("what people wrote for an earlier release", () => {
   for (const release of readdirSync(RELEASES).filter((name) => /^\d+$/.test(name))) {
     const folder = join(RELEASES, release);
@@ -25,8 +28,10 @@ describe("what people wrote for an earlier release", () => {
         expect(scenario.plays).to.not.be.empty;
         for (const { protocol } of scenario.plays) {
           const stage = new SimStage({ protocol, faults, service, seed: 1 });
-          const { verdict, entries } = await runScenario(scenario, stage, false, () => undefined);
-          expect(verdict, `${protocol}\n${JSON.stringify(entries, null, 1)}`).to.equal("held");
+          const { verdict, entries, unmet } = await runScenario(scenario, stage, false, () => undefined);
+          const idle = protocol === "pbft" ? (IDLE_PARTITIONS[file] ?? []) : [];
+          expect(verdict, `${protocol}\n${JSON.stringify(entries, null, 1)}`).to.equal(idle.length > 0 ? "unknown" : "held");
+          expect(unmet.map(({ text }) => Number(/step (\d+) \(partition /.exec(text)?.[1]))).to.eql(idle);
         }
       });
   }

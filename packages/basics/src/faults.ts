@@ -24,7 +24,7 @@ export {
   restartOptionsOf,
 } from "./process-faults.js";
 
-const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
+export const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
 export interface LinkImpairment extends Readonly<Record<(typeof LINK_FIELDS)[number], number>> {

@@ -20,8 +20,8 @@ function scenario(lab: Lab, steps: readonly string[], head = "protocols: [pbft]\
   return ["scenario", "run", write(lab, "mine.yaml", text)];
 }
 
-function experiment(lab: Lab, faults: readonly string[], protocol = "pbft"): readonly string[] {
-  const head = `name: mine\nprotocols: [${protocol}]\nreplicas: [4]\nload: { rate: [50] }\nduration: 2s\nseeds: 1\n`;
+function experiment(lab: Lab, faults: readonly string[], protocol = "pbft", service = "kv"): readonly string[] {
+  const head = `name: mine\nprotocols: [${protocol}]\nservice: ${service}\nreplicas: [4]\nload: { rate: [50] }\nduration: 2s\nseeds: 1\n`;
   return ["experiment", "run", write(lab, "mine.yaml", `${head}faults:\n  mine: ${JSON.stringify(faults)}\n`), "--jobs", "1"];
 }
 
@@ -100,6 +100,7 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
       ...["sim", "replay"],
       write(lab, "empty.txt", "protocol: pbft\nscript:\n  0 ms  end of faults; none must finish\n"),
     ],
+    "a seed has no request": () => ["sim", "replay", "--seed", "3", "--set", "requests=0", "--set", "healed=idle"],
     "no request of an experiment is answered": (lab) =>
       experiment(lab, ["kill 3 @1s"], protocol(lab, "tendermint", "advance() {", "advance() { if (replica.id >= 0) return;")),
     async "a cluster has had no request"(lab) {
@@ -156,7 +157,9 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
     "a partition of real replicas cuts off one that is down": (lab) => scenario(lab, ["kill: 3", 'partition: "3"', SUBMIT]),
     "a link drops nothing": (lab) => [...scenario(lab, ["link: 0 1 --drop 0", SUBMIT]), "--sim"],
     "an experiment heals its partition at once": (lab) => experiment(lab, ["partition 3 @1s", "heal @1s"]),
-    "no replica may be clogged": () => [...FEW_SEEDS, "--set", "clogs=2", "--set", "mode=twins"],
+    "an experiment resumes a replica that runs": (lab) => experiment(lab, ["resume 1 @1s"]),
+    "an experiment kills a replica twice": (lab) => experiment(lab, ["kill 1 @500ms", "kill 1 @1s"]),
+    "no disk may be lost beside the liar": () => [...FEW_SEEDS, "--set", "wipes=1", "--liars", "1", "--f", "1"],
     "no replica may stop beside the liar": () => [
       "test",
       "tendermint",
@@ -175,6 +178,15 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
       ...scenario(lab, ["byzantine: 3 silent", SUBMIT, "byzantine: 3 equivocate"]),
       "--sim",
     ],
+    "a lying client has no earlier request to replay": (lab) => [
+      ...scenario(lab, [SUBMIT], "protocols: [pbft]\nsim: { lying client: replay-requests }\n"),
+      "--sim",
+    ],
+    "a mode of lies has no liar": () => [...FEW_SEEDS, "--set", "mode=fuzz-any", "--liars", "0"],
+    "the second half of a lie changes nothing": (lab) => {
+      const lie = 'export default { proposal: (txs) => [...txs, "a=1"], extension: (honest) => honest };';
+      return application("", "--behaviour", write(lab, "lie.mjs", lie));
+    },
     "a lie changes nothing": (lab) => [
       ...FEW_SEEDS,
       "--liars",
@@ -213,6 +225,8 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
       ...scenario(lab, ["submit: a"], `protocols: [pbft]\nservice: ${write(lab, "s.js", THROWS)}\n`),
       "--sim",
     ],
+    "the built-in service refuses each operation of a scenario": (lab) => [...scenario(lab, ["submit: st x 1"]), "--sim"],
+    "the service of an experiment always throws": (lab) => experiment(lab, [], "pbft", write(lab, "s.js", THROWS)),
     "an application refuses each transaction": () => application("", "--load", "echo junk"),
   },
   invariant: { "the invariant of real nodes never has a verdict": withoutVerdictOfInvariant },

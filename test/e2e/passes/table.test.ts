@@ -1,6 +1,7 @@
 import { REQUIREMENTS } from "@bft/basics/pass/requirements";
 import { expect } from "chai";
 import { Lab } from "../../support/lab.js";
+import { toyApplication } from "../nodes/support.js";
 import { SABOTAGES } from "./cases.js";
 
 describe("each row of the table of what a pass needs", function () {
@@ -16,6 +17,15 @@ describe("each row of the table of what a pass needs", function () {
   it("has a case that breaks it", () => {
     const rows = Object.entries(SABOTAGES).filter(([, cases]) => Object.keys(cases).length > 0);
     expect(rows.map(([requirement]) => requirement)).to.have.members(Object.keys(REQUIREMENTS));
+  });
+
+  it("refuses an option that the mode would ignore", async () => {
+    const { code, stderr } = await lab.run("sim", "run", "--seeds", "1", "--set", "mode=twins", "--f", "2");
+    expect([code, stderr]).to.eql([2, "error: mode=twins plays fixed scenarios, and would ignore f; omit one of them\n"]);
+  });
+
+  it("is met by a correct application with --work 10", async () => {
+    await lab.ok("test", "--app", toyApplication(""), "--work", "10", "--jobs", "1", "--seed", "3");
   });
 
   for (const [requirement, cases] of Object.entries(SABOTAGES))

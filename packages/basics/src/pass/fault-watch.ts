@@ -1,5 +1,5 @@
 import { getOrCreate, sum } from "@bft/core";
-import { allGroups, type Fault, faultText, kindsOf } from "../faults.js";
+import { allGroups, type Fault, faultText, kindsOf, LINK_FIELDS } from "../faults.js";
 import type { NamedFault } from "./faults.js";
 import type { Count } from "./requirements.js";
 
@@ -117,7 +117,8 @@ export class FaultWatch<Label> {
       if (fault.kind === "byzantine") counts.lie.push({ at, seen, why: `the lie of ${at} was never told; ${LIE_ADVICE}` });
       if (fault.kind !== "partition" && fault.kind !== "link") continue;
       const kinds = kindsIn(fault);
-      const missed = (what: string) => `${at} has affected no ${what}; ${kinds.length > 0 ? "check the kind, or " : ""}${advice}`;
+      const help = isHarmless(fault) ? HARMLESS_ADVICE : `${kinds.length > 0 ? "check the kind, or " : ""}${advice}`;
+      const missed = (what: string) => `${at} has affected no ${what}; ${help}`;
       counts.fault.push({ name: fault.kind, at, seen, why: missed("message") });
       if (seen > 0) counts.message.push(...kinds.map((name) => ({ name, at, seen: effects.get(name) ?? 0, why: missed(name) })));
     }
@@ -125,7 +126,8 @@ export class FaultWatch<Label> {
   }
 }
 
-const LIE_ADVICE = "give its liar an occasion, such as a request, or choose another replica";
+const LIE_ADVICE = "give its liar an occasion, such as a request, or choose a lie that changes what this replica sends";
+const HARMLESS_ADVICE = "give it a delay or a share above 0";
 
 /** The counts for three rows of requirements.ts. */
 export type FaultCounts = Readonly<{ fault: readonly Count<NamedFault>[]; lie: readonly Count[]; message: readonly Count[] }>;
@@ -138,6 +140,10 @@ export function effectsOf({ effects }: WatchedFault<unknown>): number {
 export function isTrap(fault: Fault): boolean {
   if (fault.kind === "link") return fault.impairment !== null;
   return fault.kind === "partition" || (fault.kind === "byzantine" && fault.behaviour !== null);
+}
+
+function isHarmless(fault: Fault): boolean {
+  return fault.kind === "link" && LINK_FIELDS.every((field) => fault.impairment?.[field] === 0);
 }
 
 function kindsIn(fault: Fault): readonly string[] {

@@ -107,7 +107,7 @@ export const SUBJECTS = {
   },
   application: {
     title: "`bft test --app`",
-    requires: ["verdicts", "chains", "any-fault", "fault", "load", "service", "invariant"],
+    requires: ["verdicts", "chains", "any-fault", "fault", "lie", "load", "service", "invariant"],
   },
   /** The shard has judged all else by the rules of its release. */
   "earlier-shard": { title: "a shard of 0.14.0 or earlier", requires: ["decision", "fault"] },
@@ -119,7 +119,7 @@ export const SUBJECTS = {
     title: "a scenario",
     requires: ["verdicts", "runs", "relays", "fault", "lie", "message", "load", "service"],
   },
-  experiment: { title: "an experiment", requires: ["runs", "fault", "lie", "message"] },
+  experiment: { title: "an experiment", requires: ["runs", "fault", "lie", "message", "service"] },
   check: { title: "`bft check`", requires: ["trace", "verdicts", "runs"] },
   evidence: { title: "`bft evidence`", requires: ["recordings"] },
 } as const satisfies Record<string, { readonly title: string; readonly requires: readonly Requirement[] }>;

@@ -92,8 +92,8 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
   let isOver = false;
   const loading = clients.map((client) => {
     const region = client.id % setting.roundTripMs.length;
-    const onAnswered = (answer: Answered) => {
-      if (answer.refused !== null && !isOver) observer.noteAnswer({ ...answer, region });
+    const onAnswered = ({ refused, ...answer }: Answered) => {
+      if (refused !== null && !isOver) observer.noteAnswer({ ...answer, refused, region });
     };
     return submitRequests(client, setting.load, { next, onAnswered, ended: () => isOver, now: elapsedMs });
   });

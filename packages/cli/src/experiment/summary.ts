@@ -132,10 +132,10 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
 
 /** @param hasAnswers whether some run of the same protocol has answered a request */
 function observedIn({ figures }: Row, hasAnswers: boolean): Observed<"experiment"> {
-  const { lies, missed = 0, effects } = figures;
+  const { lies, missed = 0, effects, isAllRefused } = figures;
   // Earlier releases have counted only the lies of all liars together.
   const ofAllLiars = lies === undefined ? [] : [{ seen: lies, why: "no replica lied, although there was a liar" }];
-  const planned = { seen: Number(missed === 0), why: "there was never such a replica, or the run ended before its time" };
+  const planned = { seen: Number(missed === 0), why: "no replica was in a state to have it, or the run ended before its time" };
   return {
     subject: "experiment",
     counts: {
@@ -143,6 +143,7 @@ function observedIn({ figures }: Row, hasAnswers: boolean): Observed<"experiment
       fault: [planned, ...(effects?.fault ?? [])],
       lie: effects?.lie ?? ofAllLiars,
       message: effects?.message ?? [],
+      service: [{ seen: Number(!isAllRefused), why: "the service has refused each operation; fix it, or name other operations" }],
     },
   };
 }

@@ -15,17 +15,19 @@ export interface ReplayedRun {
 }
 
 const NO_TRANSCRIPTS = "there is no transcript (*.txt), so nothing was tested";
+const NOTHING_EXECUTED = "no replica has executed a batch, so nothing was tested; try more requests or fewer faults";
 const NOTHING_SCRIPTED = "nothing happens in this script, so nothing was tested; let a client submit a request";
 
 function observedIn({ report, stale, transcript, pins = {}, different }: ReplayedRun): Observed<"replay"> {
   const { instance, plan, serviceAnswers = [] } = report;
   const isOpenStall = transcript !== null && isUnconfirmedStall(transcript, report);
-  const isEmpty = instance === undefined && plan.actions.length === 0 && report.stats.executed === 0;
+  // A script can end before any execution, because the fix has made the replicas refuse its attack.
+  const isEmpty = instance === undefined && report.stats.executed === 0 && (transcript === null || plan.actions.length === 0);
   const named = serviceAnswers.length > 0 ? { ...pins, service: plan.service } : pins;
   return {
     subject: "replay",
     counts: {
-      runs: [{ seen: Number(!isEmpty), why: NOTHING_SCRIPTED }],
+      runs: [{ seen: Number(!isEmpty), why: transcript === null ? NOTHING_EXECUTED : NOTHING_SCRIPTED }],
       verdicts: missesFor([reasonOfReplay({ report, stale })], !isOpenStall),
       determinism: missesFor([different], true),
       assumptions: missesFor([instance?.verdict.kind === "assumption-broken" && instance.verdict.sentence]),

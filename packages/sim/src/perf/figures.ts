@@ -34,12 +34,14 @@ export interface Figures {
   readonly lies?: number;
   /**
    * The faults that happened, such as `kill 2 @3500ms`.
-   * `missed` counts planned faults that did not, because no replica matched.
+   * `missed` counts planned faults that did not, because no replica matched or was in a state to have them.
    */
   readonly caused?: readonly string[];
   readonly missed?: number;
   /** What its partitions, faulty links and lies have done. Results of 0.14.0 and earlier lack this. */
   readonly effects?: FaultCounts;
+  /** True if there were answers, and the service has refused each operation. */
+  readonly isAllRefused?: true;
   /** True if the run ended before the cluster had recovered from a crash. */
   readonly unfelt?: boolean;
   /**
@@ -54,7 +56,7 @@ export type Latency = Readonly<Record<"mean" | "p50" | "p99", number>>;
 type Used = Pick<Computer, "busyUs" | "helpersUs" | "bytesOut">;
 
 /** `messages` is how many were sent until this answer. Only the simulator knows that. */
-type MeasuredAnswer = Readonly<{ dueMs: number; atMs: number; operations: number; region: number; messages?: number }>;
+type MeasuredAnswer = Readonly<Record<"dueMs" | "atMs" | "operations" | "refused" | "region", number> & { messages?: number }>;
 
 /** Raise this number if the same setting gives other figures than in the last release. */
 export const MODEL = 3;
@@ -126,6 +128,7 @@ export function figuresOf(observer: Observer, replicas: readonly Used[], message
     ...steadyMessagesOf(answers),
     ...(faults.length > 0 && { caused, missed: faults.length - caused.length, unfelt: !isFelt }),
     ...(observer.faults.watched.length > 0 && { effects: observer.faults.counts((ms) => `the fault at ${ms} ms`, LONGER) }),
+    ...(answered > 0 && answers.every(({ operations, refused }) => refused === operations) && { isAllRefused: true }),
     timeline,
   };
 }
@@ -162,6 +165,15 @@ const LONGEST_TURN = 1 / 8;
 const LONGEST_TAKEOVER = 5;
 const CALM_AT_END = 1 / 2;
 
+type ProcessState = "running" | "paused" | "down";
+
+const PROCESS_CHANGES = {
+  kill: { from: ["running", "paused"], to: "down" },
+  restart: { from: ["down"], to: "running" },
+  pause: { from: ["running"], to: "paused" },
+  resume: { from: ["paused"], to: "running" },
+} as const;
+
 /**
  * Collects a run's answers and faults. Extends the run until the cluster has recovered from each crash.
  * If the leader crashes, the run lasts until the replicas follow a new leader.
@@ -181,6 +193,7 @@ export class Observer {
    * With rotating leaders: a running replica (`another`), then the dead one (`itself`), then a running one again.
    */
   readonly #awaited = new Map<number, ("itself" | "another")[]>();
+  readonly #processes = new Map<number, ProcessState>();
   #newestMs = Number.NEGATIVE_INFINITY;
   #recoveredMs = Number.NEGATIVE_INFINITY;
 
@@ -206,6 +219,7 @@ export class Observer {
   }
 
   noteFault(fault: Fault, atMs: number, before: Statuses): void {
+    if (!this.#changesAnything(fault)) return;
     this.caused.push(`${faultText(fault)} @${Math.round(atMs)}ms`);
     this.faults.note(fault, Math.round(atMs), this.setting.replicas);
     if (fault.kind === "restart" || fault.kind === "resume") for (const id of fault.replicas) this.#awaited.delete(id);
@@ -215,6 +229,14 @@ export class Observer {
       if (this.#takeTurns) this.#awaited.set(id, ["another", "itself", "another"]);
       else if (id === leader) this.#awaited.set(id, ["another"]);
     }
+  }
+
+  #changesAnything(fault: Fault): boolean {
+    if (fault.kind !== "kill" && fault.kind !== "restart" && fault.kind !== "pause" && fault.kind !== "resume") return true;
+    const { from, to } = PROCESS_CHANGES[fault.kind];
+    const changed = fault.replicas.filter((id) => from.some((state) => state === (this.#processes.get(id) ?? "running")));
+    for (const id of changed) this.#processes.set(id, to);
+    return changed.length > 0;
   }
 
   /**

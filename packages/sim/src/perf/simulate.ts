@@ -79,7 +79,7 @@ function* dueTimes(rate: number, random: Random): Generator<number, never> {
   for (let second = 0; ; second++) yield* Float64Array.from({ length: rate }, () => 1000 * (second + random.next())).sort();
 }
 
-type Answer = Readonly<{ dueMs: number; operations: number }>;
+type Answer = Readonly<{ dueMs: number; operations: number; refused: number }>;
 
 /**
  * Each call of `request` makes a request due. This program doesn't pace itself, because an experiment
@@ -99,10 +99,10 @@ function loadProgram(cluster: MeasuredCluster, id: number, next: () => readonly 
       onSent(request) {
         openMax = fairRequests(cluster.config, request);
       },
-      onAnswer() {
+      onAnswer({ results }) {
         open -= 1;
         if (due.length > 0 && open + 1 >= openMax) client.wake();
-        onAnswer({ dueMs, operations: operations.length });
+        onAnswer({ dueMs, operations: operations.length, refused: results.filter(({ ok }) => !ok).length });
       },
     };
   });

@@ -164,6 +164,8 @@ export interface Judgement extends Findings {
   readonly events: readonly TraceEvent[];
   readonly cost: { readonly messages: number; readonly operations: number };
   readonly lies: number;
+  /** Only if the scenario has a lying client. */
+  readonly clientLies?: number;
   /** The checks of our own replicas that lack their evidence. Without the `trace`, all do. */
   readonly unknown?: NodeFindings["unknown"];
   readonly nodes?: NodeFindings;

@@ -125,7 +125,8 @@ export class SimStage implements Stage {
     const { events, world } = this.#cluster;
     const operations = sum(this.#requests, ({ answer }) => answer?.results.length ?? 0);
     const lies = sum(world.replicas, (replica) => replica.lies);
-    return { ...this.#cluster.judge(), events: [...events], cost: { messages: world.sent, operations }, lies };
+    const ofClients = world.plan.lyingClients.length > 0 && { clientLies: sum(world.clients, (client) => client.lies) };
+    return { ...this.#cluster.judge(), events: [...events], cost: { messages: world.sent, operations }, lies, ...ofClients };
   }
 
   async close(): Promise<void> {

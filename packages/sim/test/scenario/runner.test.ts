@@ -142,12 +142,7 @@ describe("the scenario runner", () => {
       /^no replica has a sequence number for the request yet$/,
     ],
     ["a missing view change", "- expect: { primary: changed }", 1, /^replica 0 is the primary of view 0$/],
-    [
-      "an expectation for a replica that is down",
-      "- kill: 3\n- expect: { executed: 0, on: 3 }",
-      2,
-      /^all of these replicas are down$/,
-    ],
+    ["an expectation for a replica that is down", "- kill: 3\n- expect: { executed: 0, on: 3 }", 2, /^no such replica is up$/],
     ["a missing violation of agreement", "- expect: { agreement: broken }", 1, /^expected agreement broken; agreement held$/],
     [
       "missing evidence",

@@ -1,7 +1,7 @@
 import { counted } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { missesFor } from "@bft/basics/pass/judge";
-import type { Observed } from "@bft/basics/pass/requirements";
+import type { Count, Observed } from "@bft/basics/pass/requirements";
 import { objectOf, truthy } from "@bft/core";
 import { type AppLie, bytesOfOperation, type HeightResult, type HeightStep, type SimulatedChain } from "@bft/nodes/simulation";
 import type { ApplicationCoverage } from "../report/application-coverage.js";
@@ -32,6 +32,9 @@ export class ChainTally {
   readonly #options: ApplicationOptions;
   readonly #faults = objectOf(SIMULATED_FAULTS, () => 0) as Record<SimulatedFault, number>;
   readonly #turns = { fruitful: 0, failed: 0 };
+  /** The lie of `--behaviour`, if it has a proposal and an extension. It has a verdict even with its proposal alone. */
+  readonly #lieOfBoth: AppLie | undefined;
+  #falseExtensions = 0;
   #loadFailure: string | null = null;
   #hasExtensions = false;
   #hasLiar = false;
@@ -39,6 +42,7 @@ export class ChainTally {
   constructor(options: ApplicationOptions, lies: readonly AppLie[]) {
     const { lie: only } = options.setup;
     this.#options = options;
+    this.#lieOfBoth = lies.find(({ name, proposal, extension }) => name === only && proposal && extension);
     this.lies = new LieChoice(
       options.faults.includes("app-lie") ? lies.filter(({ name }) => only === undefined || name === only) : [],
     );
@@ -66,6 +70,7 @@ export class ChainTally {
   noteFaults(faults: SimulatedChain["faults"], attempts: SimulatedChain["attempts"]): void {
     for (const fault of faults) this.#faults[fault] += 1;
     for (const attempt of attempts) this.lies.note(attempt);
+    this.#falseExtensions += attempts.filter(({ told }) => told?.part === "extension").length;
     this.#faults["app-lie"] += attempts.filter(({ told }) => told !== null).length;
   }
 
@@ -100,12 +105,19 @@ export class ChainTally {
         chains: [{ seen: chains - cuts.length, of: chains, why: cuts[0] && `${cuts[0]}; ${CUT_ADVICE}` }],
         "any-fault": [anyFaultIn(coverage, faults)],
         fault: requestedCounts(requested, coverage),
+        lie: this.#extensionCounts(),
         load: [{ seen: fruitful, of: fruitful + failed, why: whyUnknown ?? this.#loadFailure ?? undefined }],
         service: isSilent ? [] : [{ seen: succeeded, why: `no transaction has succeeded: ${refusal}; ${advice}` }],
         invariant:
           setup.invariant === undefined ? [] : [{ seen: invariants, why: "no chain has reached a check", lacksTime: true }],
       },
     };
+  }
+
+  #extensionCounts(): readonly Count[] {
+    if (this.#lieOfBoth === undefined) return [];
+    const why = this.#hasExtensions ? "it has changed no extension" : NO_EXTENSIONS;
+    return [{ seen: this.#falseExtensions, why: `the extension of ${this.#lieOfBoth.name} was never told: ${why}` }];
   }
 
   get notTested(): readonly string[] {

@@ -88,7 +88,8 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     const { counts } = tally;
     const isTimed = budget.unit !== "work";
     const clockMs = stopwatch("clock");
-    const usedMs = () => (isTimed ? clockMs() : ((counts.blocks + counts.chains) * CHAIN_RATES.work.msPerHeight) / jobs);
+    // Chains count too, because each of them might end before its first block.
+    const usedMs = () => (isTimed ? clockMs() : (Math.max(counts.blocks, counts.chains) * CHAIN_RATES.work.msPerHeight) / jobs);
     const needsMore = () => context.needsMore({ unit: "blocks", count: counts.blocks });
     const isOver = () => this.#errors.length > 0 || (usedMs() >= budget.ms && !(usedMs() < timetable.endMs && needsMore()));
     context.onProgress(() => {

@@ -36,7 +36,7 @@ function answerTo(name: string, { requests }: Situation): Answer | null {
   return requests.find((request) => request.name === name)?.answer ?? null;
 }
 
-const ALL_DOWN: Observation = { holds: false, saw: "all of these replicas are down" };
+const ALL_DOWN: Observation = { holds: false, saw: "no such replica is up" };
 
 async function observeExecuted(upTo: string | number, wanted: boolean, on: Selector, situation: Situation): Promise<Observation> {
   const seq = typeof upTo === "number" ? upTo : answerTo(upTo, situation)?.seq;

@@ -9,6 +9,7 @@ import type { Situation } from "./situation.js";
 
 const NOTHING_HAPPENED = "no replica has executed a request, and no step has expected anything else; add a step such as submit";
 const MORE_TRAFFIC = "submit a request, or wait, while the fault is in force";
+const NO_CLIENT_LIE = "the lying client has never lied; let the first client submit more requests";
 const PAST_THE_RELAYS =
   "no node has sent anything to a relay meanwhile, so let the nodes dial only portTo(), or give them traffic";
 
@@ -25,13 +26,16 @@ export function observedIn(played: PlayedScenario, now: Situation): Observed<"sc
   const { stage, faults } = now;
   // A violation is a verdict, whatever other checks lack.
   const open = judgement.violations.length > 0 ? [] : unknownIn(judgement);
+  const counts = faults.counts((step) => `step ${step}`, stage.hasNodes ? PAST_THE_RELAYS : MORE_TRAFFIC);
+  const ofClient = judgement.clientLies === undefined ? [] : [{ seen: judgement.clientLies, why: NO_CLIENT_LIE }];
   return {
     subject: "scenario",
     counts: {
       verdicts: missesFor(open.map(({ checker, why }) => `${checker}: ${why}`)),
       runs: [{ seen: Number(hasTestedAnything(played)), why: NOTHING_HAPPENED }],
       relays: missesFor([faults.bypass]),
-      ...faults.counts((step) => `step ${step}`, stage.hasNodes ? PAST_THE_RELAYS : MORE_TRAFFIC),
+      ...counts,
+      lie: [...counts.lie, ...ofClient],
       load: stage.loadCounts?.() ?? [],
       service: serviceCounts(played, now),
     },
@@ -45,11 +49,11 @@ function hasTestedAnything({ steps, entries, judgement }: PlayedScenario): boole
   return held.some((step) => step.kind !== "expect" || without<string>(Object.keys(step.expectations), ...PROPERTIES).length > 0);
 }
 
-/** Only for a user's service, and for the application of nodes. A load counts its own requests. */
+/** A built-in service needs a success only if it was asked. A load counts its own requests. */
 function serviceCounts({ service, steps }: PlayedScenario, { requests, stage }: Situation): readonly Count[] {
   if (steps.some(({ kind }) => kind === "load")) return [];
   const answers = serviceAnswersIn(requests.map(({ operations, answer }) => ({ operations, results: answer?.results ?? null })));
-  if (!isCustomModule(service) && !(stage.hasNodes && answers.length > 0)) return [];
+  if (!isCustomModule(service) && answers.length === 0) return [];
   const [first] = answers;
   const cause = first === undefined ? "none was answered" : `the first has failed with: ${first.error}`;
   const why = `no operation of ${stage.hasNodes ? "the application" : service} has succeeded; ${cause}`;
