@@ -16,12 +16,10 @@ describe("calls that share a request, while a replica is down", () => {
     lab = await Lab.open();
     await lab.upTuned({}, { reads: "fast" }, { viewChangeMs: PATIENCE_MS });
     // A replica that is killed at once leaves no trace, and bft check then has no verdict.
-    await until("each replica has a trace", () =>
-      lab.ok("check").then(
-        () => true,
-        () => false,
-      ),
-    );
+    await until("each replica has a trace", async () => {
+      const { checks } = JSON.parse((await lab.run("check", "--json")).stdout);
+      return checks.some(({ name, verdict }: Record<string, string>) => name === "trace" && verdict === "holds");
+    });
     await lab.kill(3);
     cluster = await connect({ dir: lab.cluster, timeoutMs: PATIENCE_MS });
   });

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { answerTimeoutOf, loadCluster, type SubmitOutcome } from "@bft/replica";
+import type { Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 import { matrix } from "../support/profile.js";
@@ -48,8 +49,17 @@ describe("the flags for a lecture", () => {
         { submit: "set x 2", answer: "none", within: "1s" },
       ];
       writeFileSync(join(lab.dir, "s.yaml"), JSON.stringify({ name: "s", about: "No votes.", protocols: [protocol], steps }));
-      await lab.ok("scenario", "run", "./s.yaml", "--sim");
-      await lab.ok("scenario", "run", "./s.yaml");
+      for (const place of [["--sim"], []]) {
+        const { stdout } = await lab.run("scenario", "run", "./s.yaml", ...place, "--json");
+        const [{ entries, unmet }]: [Outcome] = JSON.parse(stdout.trimEnd().split("\n").at(-1) ?? "").outcomes;
+        expect(entries.find(({ step }) => step === 6)?.verdict).to.equal("held");
+        // Nobody sends a successor here, so these faults must let all else pass.
+        expect(unmet.map(({ text }) => /step (\d) .* has affected no (\w+)/.exec(text)?.slice(1).join(" "))).to.eql([
+          "2 message",
+          "3 message",
+          "5 successor",
+        ]);
+      }
     });
 
   it("a link that drops one kind is named with that kind, and is no cut", async () => {

@@ -70,7 +70,7 @@ describe("bft test in a job of CI", function () {
     job.write("replica", singleReplica(once("os.kill(os.getpid(), signal.SIGKILL)")));
     const { findings, unconfirmedRuns, obstacles } = await job.test(2, "./replica", "--replay-only");
     expect(findings).to.deep.equal([]);
-    expect(obstacles[0]).to.include("not when its run was repeated");
+    expect(obstacles.join()).to.include("not when its run was repeated");
     await job.run(0, "sim", "replay", `${unconfirmedRuns[0]?.file}`, "--protocol", "./replica");
   });
 

@@ -128,9 +128,8 @@ describe("bft test --app", function () {
       ...invariant(),
     );
     expect([code, application?.invariants]).to.deep.equal([2, application?.chains]);
-    expect(obstacles.join()).to.contain(
-      `had to cut ${application?.chains} of ${application?.chains} chains short: the application has given a third`,
-    );
+    // The work is done before the last chain ends.
+    expect(obstacles.join()).to.contain("had to cut 3 of 4 chains short: the application has given a third");
   });
 
   it("merges shards", async () => {

@@ -48,6 +48,20 @@ function application(mistake: string, ...flags: readonly string[]): readonly str
   ];
 }
 
+const SOME_BLOCKS = ["--seed", "1", "--jobs", "1", "--work", "3"];
+
+/** Finds the first mistake with these flags, and then replays that finding with the second. */
+async function replayAfterChange(
+  lab: Lab,
+  before: string,
+  after: string,
+  ...flags: readonly string[]
+): Promise<readonly string[]> {
+  const test = (mistake: string) => ["test", "--app", toyApplication(mistake), "--folder", "f"];
+  expect((await lab.run(...test(before), ...SOME_BLOCKS, ...flags)).code).to.equal(1);
+  return [...test(after), "--replay-only"];
+}
+
 /** @param peers the code of the ports that a node dials */
 function toyNodes(lab: Lab, peers = "others.map((peer) => portTo(node, peer))"): readonly string[] {
   const toy = JSON.stringify(fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url)));
@@ -110,6 +124,10 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
   },
   effort: { "a search has no time": () => ["test", "pbft", "--budget", "1ms", "--jobs", "1"] },
   replays: {
+    "an application no longer has the snapshot that its finding needs": (lab) =>
+      replayAfterChange(lab, "lossy-snapshot", "hides-snapshots", "--faults", "state-sync"),
+    "an application now refuses the transactions of its finding": (lab) =>
+      replayAfterChange(lab, "panics-at-garbage", "refuses-all", "--behaviour", "tx-mutate"),
     async "a saved finding is damaged"(lab) {
       const { findings } = JSON.parse((await lab.run("test", "phase-king", "--replicas", "3", "--f", "1", "--json")).stdout);
       for (const { file } of findings) write(lab, file, "?");
@@ -129,6 +147,7 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
     "the bound ends before the first decision": () => ["sim", "explore", "--protocol", "hotstuff", "--views", "1"],
   },
   property: {
+    "each property is left out": () => ["test", "phase-king", "--without", "agreement,validity,termination", "--work", "1"],
     "no replica outputs": (lab) => ["test", protocol(lab, "phase-king", "replica.output(", "void ("), "--without", "termination"],
   },
   exhaustion: { "the bound is too large": () => ["sim", "explore", "--views", "3", "--work", "1"] },
@@ -227,6 +246,10 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
     ],
     "the built-in service refuses each operation of a scenario": (lab) => [...scenario(lab, ["submit: st x 1"]), "--sim"],
     "the service of an experiment always throws": (lab) => experiment(lab, [], "pbft", write(lab, "s.js", THROWS)),
+    "only a liar puts transactions into blocks": (lab) => {
+      const lie = 'export default { proposal: (txs) => [...txs, "a=1"] };';
+      return ["test", "--app", toyApplication("proposes-nothing"), "--behaviour", write(lab, "lie.mjs", lie), ...SOME_BLOCKS];
+    },
     "an application refuses each transaction": () => application("", "--load", "echo junk"),
   },
   invariant: { "the invariant of real nodes never has a verdict": withoutVerdictOfInvariant },

@@ -18,7 +18,7 @@ export const CLASSIC_REPLICAS_MAX = 11;
 /** The flags that narrow a search. */
 export const clusterFlags = {
   liars: numberFlag(
-    "number of replicas that lie (default, if the protocol tolerates lies: up to f, but 1 in the exhaustive search of views)",
+    "number of replicas that lie (default, if the protocol tolerates lies: up to f, but 1 if f is 0, and in the exhaustive search of views)",
     0,
     3,
   ),

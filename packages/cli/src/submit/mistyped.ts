@@ -81,7 +81,8 @@ function insteadOf(cluster: Cluster, operation: string): SuggestedCommand | null
   const meant = SERVICES.get(name)?.usage === usage ? asKnown(operation, forms) : operation;
   if (meant !== operation) return submitCommand(cluster, [meant]);
   const isRight = forms.has(wordOf(operation)) && isComplete(operation, forms);
-  return isRight || exampleOperations(cluster).length === 0 ? null : submitToTry(cluster);
+  const [example = operation] = exampleOperations(cluster);
+  return isRight || example === operation ? null : submitToTry(cluster);
 }
 
 function wordOf(operation: string): string {

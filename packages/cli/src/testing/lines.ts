@@ -43,7 +43,8 @@ function absentWord({ state }: AbsentFinding, hasSearched: boolean): string {
 
 const NOT_DESCRIBED = "The test has not explained this finding; bft sim replay prints the report.";
 
-const afterShards = () => `one shard gives no verdict on the test; after the last one: ${bft`test merge`}`;
+const afterShards = () =>
+  `one shard gives no verdict on the test; after the last one, name its subject and folder in: ${bft`test merge`}`;
 
 /** The counterexample of one finding, and how to see more. */
 export function entryLines(verdict: TestVerdict, { id, counterexample, what, file, unshrunk }: ReportedFinding): readonly Line[] {

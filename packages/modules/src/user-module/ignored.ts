@@ -10,10 +10,11 @@ export function refuseIgnoredFields(name: string, built: string, declared: unkno
 
 /** Why `bft` refuses the `rules` that `start` has returned. Null if it calls all that look like rules. */
 export function whyIgnoredRules(name: string, built: string, declared: unknown, rules: object): string | null {
+  const isCode = (field: string, value: unknown) => typeof value === "function" || field === "invariants";
   const functions = [rules, Object.getPrototypeOf(rules)]
     .filter((owner) => owner !== null && owner !== Object.prototype)
     .flatMap((owner) => Object.entries(Object.getOwnPropertyDescriptors(owner)))
-    .flatMap(([field, { value }]) => (typeof value === "function" && !mightUse(built, field) ? field : []));
+    .flatMap(([field, { value }]) => (isCode(field, value) && !mightUse(built, field) ? field : []));
   const ignored = ignoredRuleOf(declared as CustomProtocol, functions);
   return ignored && refusalOf(name, built, ignored);
 }

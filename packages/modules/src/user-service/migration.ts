@@ -1,3 +1,4 @@
+import { getOrCreate } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { type AnyNode, type BlockStatement, type Identifier, parse } from "acorn";
 import { findNodeAround, findNodeAt, full, fullAncestor, simple } from "acorn-walk";
@@ -20,7 +21,7 @@ export function migrationOf(built: string): Migration | null {
 }
 
 /**
- * The declarations that the function names, directly or through others, and the top-level statements that name these.
+ * The declarations that the function names, directly or through others, and the top-level code that can change these.
  * If the function can reach code without naming it, every part of the module counts. A needless difference only makes
  * `bft service upgrade` ask, whereas a missed one would skip a new migration.
  */
@@ -30,17 +31,49 @@ function helpersOf(text: string, code: string): string {
   const textOf = ({ start, end }: AnyNode) => code.slice(start, end);
   if (usesThis(text) || !isWrittenAtTopLevel(module, (node) => textOf(node) === text)) return textOf(module);
   const declarations = declarationsIn(module);
-  const others = module.body.filter(({ type }) => !type.endsWith("Declaration") && type !== "ReturnStatement").map(textOf);
+  const statements = module.body.filter(({ type }) => !type.endsWith("Declaration") && type !== "ReturnStatement");
+  const users = usersOf(declarations, statements);
   const used = new Set([text]);
+  const reaching = new Set<AnyNode>();
   for (const each of used)
     for (const name of namesIn(each)) {
       const declaration = declarations.get(name);
       if (declaration === undefined) continue;
       used.add(textOf(declaration));
-      for (const other of others) if (namesIn(other).includes(name)) used.add(other);
+      // A value can also be changed through a helper, as by `addStep(…)`, or through another name.
+      const isValue = declaration.type !== "FunctionDeclaration";
+      const parts = new Set(users.get(declaration));
+      for (const part of parts) {
+        if (actsAtLoad(part)) used.add(textOf(part));
+        if (!isValue || reaching.has(part)) continue;
+        reaching.add(part);
+        for (const user of users.get(part) ?? []) parts.add(user);
+      }
     }
   const [, ...helpers] = used;
   return helpers.join("\n");
+}
+
+/** For each declaration, the top-level declarations and statements that name it. */
+function usersOf(declarations: ReadonlyMap<string, AnyNode>, statements: readonly AnyNode[]): ReadonlyMap<AnyNode, AnyNode[]> {
+  const users = new Map<AnyNode, AnyNode[]>();
+  for (const part of new Set([...declarations.values(), ...statements]))
+    for (const { node } of variablesIn(part)) {
+      const declaration = declarations.get(node.name);
+      if (declaration !== undefined) getOrCreate(users, declaration, () => []).push(part);
+    }
+  return users;
+}
+
+const ACTIONS = /^(?:Call|New|Assignment|Update|TaggedTemplate)Expression$|Statement$/;
+
+/** Whether this part of the top level can change anything while the module loads. */
+function actsAtLoad(part: AnyNode): boolean {
+  let acts = false;
+  fullAncestor(part, ({ type }, _, ancestors) => {
+    acts ||= ACTIONS.test(type) && !ancestors.some((each) => each.type.includes("Function"));
+  });
+  return acts;
 }
 
 function usesThis(text: string): boolean {

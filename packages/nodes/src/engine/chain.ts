@@ -58,6 +58,8 @@ export class SimulatedChain {
   readonly nodes: readonly SimulatedNode[];
   /** The latest transaction of a client that the application has refused, and where. */
   lastRefusal: string | null = null;
+  /** Whether CheckTx has accepted any transaction of a client. */
+  hasAccepted = false;
   /** The faults that the latest step has really caused, also if it has ended the chain. */
   faults: readonly ChainFault[] = [];
   readonly #options: ChainOptions;
@@ -166,6 +168,7 @@ export class SimulatedChain {
   *#submit(node: SimulatedNode, txs: readonly Buffer[]): EngineTask {
     for (const tx of txs) {
       const isAccepted = yield* node.submit(tx);
+      this.hasAccepted ||= isAccepted === true;
       if (isAccepted === false) this.lastRefusal = `CheckTx has refused ${excerptOf(tx, 0)}`;
       if (isAccepted !== null && node === this.#liar?.node) this.#liar.memory.noteCheck(tx, !isAccepted);
     }

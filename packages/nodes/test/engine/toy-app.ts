@@ -34,11 +34,14 @@ export type Mistake =
   | "loses-chunks"
   | "huge-chunks"
   | "huge-extensions"
-  // These are no mistakes.
+  // These break no check.
   | "refuses-queries"
   | "needs-checked"
   | "sets-limits"
   | "needs-room"
+  | "proposes-nothing"
+  | "refuses-all"
+  | "hides-snapshots"
   | "allows-evidence"
   | "hands-over";
 
@@ -130,7 +133,7 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
       const tx = abci.checkedTransactionIn(request);
       stray("check-writes");
       memory.checked += 1;
-      return encodeMessage({ 1: Number(!isPair(tx) || saved.state.executed.includes(tx.toString())) });
+      return encodeMessage({ 1: Number(does("refuses-all") || !isPair(tx) || saved.state.executed.includes(tx.toString())) });
     },
     PrepareProposal(request) {
       const { height, mempool, commit, bytesMax } = abci.readPrepareProposal(request);
@@ -140,7 +143,8 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
         .filter(({ flag }) => flag === "commit")
         .map(({ extension }) => Buffer.from(extension).toString());
       const quotes = Buffer.from(MARK + JSON.stringify(prices.filter((price) => does("trusts-late-votes") || isPrice(price))));
-      const txs = height === 1 ? [...mempool] : [quotes, ...mempool];
+      const chosen = does("proposes-nothing") ? [] : mempool;
+      const txs = height === 1 ? [...chosen] : [quotes, ...chosen];
       while (!does("ignores-max-bytes") && abci.sizeOfProposal(txs) > bytesMax) txs.pop();
       return encodeMessage({ 1: txs });
     },
@@ -168,7 +172,10 @@ export function toyApp(disk: ToyDisk, mistake?: Mistake): ToyApp {
       save();
       return encodeMessage({ 3: does("prunes-unsaved") ? pending.height : 0 });
     },
-    ListSnapshots: () => encodeMessage({ 1: saved.snapshot ? [encodeMessage({ 1: saved.snapshot.height, 2: 1, 3: 1 })] : [] }),
+    ListSnapshots: () =>
+      encodeMessage({
+        1: saved.snapshot && !does("hides-snapshots") ? [encodeMessage({ 1: saved.snapshot.height, 2: 1, 3: 1 })] : [],
+      }),
     LoadSnapshotChunk: () =>
       encodeMessage({ 1: does("loses-chunks") ? "" : JSON.stringify(saved.snapshot).padEnd(does("huge-chunks") ? 16e6 + 1 : 0) }),
     OfferSnapshot: () => encodeMessage({ 1: does("refuses-snapshot") ? 3 : 1 }),

@@ -61,6 +61,10 @@ describe("a service's migration", () => {
     "a bound argument": "function by(f, store) { store.put('a', f); } export const migrate = by.bind(null, '100');",
     "a later assignment": "let f; f = '100'; export function migrate(store) { store.put('a', f); }",
     "a list that the module fills": "const f = []; f.push('100'); export function migrate(store) { store.put('a', f[0]); }",
+    "a list that a helper fills":
+      "const f = []; function add(x) { f.push(x); } add('100'); export function migrate(store) { store.put('a', f[0]); }",
+    "a list that a declaration fills by another name":
+      "const f = []; const g = f; export const n = g.push('100'); export function migrate(store) { store.put('a', f[0]); }",
     "a field of its object": "export default { execute() {}, f: '100', migrate(store) { store.put('a', this.f); } };",
   };
   for (const [what, part] of Object.entries(FACTORS))

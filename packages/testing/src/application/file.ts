@@ -22,6 +22,8 @@ const fileSchema = v.strictObject({
       v.check(({ runs, shown }) => shown <= runs, "expected no more sightings than runs"),
     ),
   ),
+  /** Whether CheckTx has accepted any of its transactions. */
+  accepted: v.optional(v.boolean()),
   conditions: conditionsSchema,
   steps: v.pipe(v.array(heightStepSchema), v.maxLength(STEPS_MAX)),
   stakes: v.pipe(v.array(v.pipe(natural, v.minValue(1))), v.nonEmpty()),
@@ -40,10 +42,9 @@ export type SavedChain = v.InferOutput<typeof fileSchema> & Readonly<{ size: Liv
 export function chainText({ what, checker, symptom, needs, varies, luck, run }: ChainFinding, stakes: readonly number[]): string {
   const { origin, conditions, steps } = run.script;
   const member = ([name, value]: [string, unknown]) => `  "${name}": ${JSON.stringify(value)}`;
+  const head = { format: 1, about: what, check: checker, symptom, needs, varies, ...(luck && { luck }) };
   const lines = [
-    ...Object.entries({ format: 1, about: what, check: checker, symptom, needs, varies, ...(luck && { luck }), conditions }).map(
-      member,
-    ),
+    ...Object.entries({ ...head, accepted: run.chain.hasAccepted, conditions }).map(member),
     `  "steps": [${steps.map((step) => `\n    ${JSON.stringify(step)}`).join(",")}\n  ]`,
     ...Object.entries({ stakes, keys: origin.keys, genesis: origin.genesis }).map(member),
   ];

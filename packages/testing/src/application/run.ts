@@ -49,7 +49,7 @@ export interface BrokenChain {
 
 /** How the life of one chain has ended. A chain is `cut` if it could not go on, for no fault of the application. */
 export type ChainOutcome =
-  | Readonly<{ kind: "holds"; chain: SimulatedChain }>
+  | Readonly<{ kind: "holds"; chain: SimulatedChain; caused: ReadonlySet<string> }>
   | Readonly<{ kind: "cut"; why: string }>
   | (BrokenChain & Readonly<{ kind: "broken" }>);
 
@@ -57,6 +57,8 @@ export type ChainOutcome =
 export class ChainPlayer {
   readonly chain: SimulatedChain;
   readonly steps: HeightStep[] = [];
+  /** The faults that these steps have really caused. */
+  readonly caused = new Set<string>();
   /** Why a check of the invariant has had no verdict. */
   readonly doubts: string[] = [];
   /** How often the invariant was run. */
@@ -69,9 +71,11 @@ export class ChainPlayer {
   }
 
   /** @param asked the queries that have already come over RPC. A replay makes them at the beginning of this step */
-  play(step: HeightStep, asked: HeightStep["queries"] = []): Promise<HeightResult> {
+  async play(step: HeightStep, asked: HeightStep["queries"] = []): Promise<HeightResult> {
     this.steps.push({ ...(asked.length > 0 && { queries: asked }), ...step });
-    return this.#rig.testbed.run(this.chain.play(step));
+    const result = await this.#rig.testbed.run(this.chain.play(step));
+    for (const fault of this.chain.faults) this.caused.add(fault);
+    return result;
   }
 
   /** Checks the invariant for this node or, if that is behind or lies, for another. */
@@ -117,7 +121,7 @@ export async function runChain(
     await testbed.run(chain.boot());
     await play(player);
     await testbed.settled();
-    return { kind: "holds", chain };
+    return { kind: "holds", chain, caused: player.caused };
   } catch (error) {
     if (error instanceof ChainEnd) return { kind: "cut", why: error.message };
     if (!(error instanceof Breach)) throw error;

@@ -13,6 +13,9 @@ import type { ChainLoad } from "./load.js";
 import type { ApplicationOptions } from "./options.js";
 
 const CUT_ADVICE = "change the genesis or the load so that this doesn't happen, or test real nodes with --node";
+/** A lie waits for a height with transactions, so in a short test the liar can get nearly all of them. */
+const HONEST_TURNS_MIN = 5;
+const ONLY_LIARS = "transactions have succeeded only in the blocks of a liar; check that PrepareProposal keeps them";
 const NO_LIAR = "no validator has less than a third of the power";
 const NO_EXTENSIONS = "the chain has no vote extensions; if your application has them, add --vote-extensions";
 
@@ -35,6 +38,8 @@ export class ChainTally {
   /** The lie of `--behaviour`, if it has a proposal and an extension. It has a verdict even with its proposal alone. */
   readonly #lieOfBoth: AppLie | undefined;
   #falseExtensions = 0;
+  /** The heights with new transactions and no false proposal, and what has succeeded without such a proposal. */
+  readonly #honest = { turns: 0, succeeded: 0 };
   #loadFailure: string | null = null;
   #hasExtensions = false;
   #hasLiar = false;
@@ -54,6 +59,10 @@ export class ChainTally {
     counts.blocks += 1;
     counts.sent += txs.length;
     counts.succeeded += result.succeeded;
+    if (step.proposal === undefined) {
+      this.#honest.turns += Math.sign(txs.length);
+      this.#honest.succeeded += result.succeeded;
+    }
     largest.validators = Math.max(largest.validators, chain.ledger.validators.members.length);
     largest.transaction = txs.reduce((most, tx) => Math.max(most, bytesOfOperation(tx).length), largest.transaction);
     largest.injected = Math.max(largest.injected, result.injectedBytes);
@@ -95,6 +104,8 @@ export class ChainTally {
     const { fruitful, failed } = this.#turns;
     const advice = `give bft transactions that your application accepts, with --load (${manualPage("app-simulation")})`;
     const refusal = whyUnknown ?? this.lastRefusal ?? "none has got into a block";
+    const served = this.#honest.turns < HONEST_TURNS_MIN ? succeeded : this.#honest.succeeded;
+    const unserved = succeeded > 0 ? ONLY_LIARS : `no transaction has succeeded: ${refusal}; ${advice}`;
     const doubtful = `the invariant had no verdict in ${doubts.length} of ${counted(invariants, "check")}: ${doubts[0]}`;
     // A load that has given nothing explains why no transaction has succeeded.
     const isSilent = fruitful === 0 && failed > 0;
@@ -107,7 +118,7 @@ export class ChainTally {
         fault: requestedCounts(requested, coverage),
         lie: this.#extensionCounts(),
         load: [{ seen: fruitful, of: fruitful + failed, why: whyUnknown ?? this.#loadFailure ?? undefined }],
-        service: isSilent ? [] : [{ seen: succeeded, why: `no transaction has succeeded: ${refusal}; ${advice}` }],
+        service: isSilent ? [] : [{ seen: served, why: unserved }],
         invariant:
           setup.invariant === undefined ? [] : [{ seen: invariants, why: "no chain has reached a check", lacksTime: true }],
       },

@@ -112,7 +112,7 @@ export async function runTest<F extends TestFinding>(subject: TestSubject<F>, op
   // 5. Report. One test gets its verdict in the same way as the merged reports of many shards.
   const report = reportOf(head, subject, findings, failedParts, isInterrupted);
   if (shard !== null) saveReport(folder.path, shard, toStored(report));
-  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort, shard !== null);
+  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort, (shard?.of ?? 1) > 1);
 }
 
 async function replaySaved<F extends TestFinding>(

@@ -23,7 +23,9 @@ export function checkedProperties(order: SingleShotOptions, coverage: Coverage):
  * @param isStuck true if a run has broken termination, which more phases would not fix
  */
 export function untestedText(order: SingleShotOptions, coverage: Coverage, isStuck = false): string | null {
-  const untested = wantedProperties(order, coverage).filter((property) => coverage.untested.includes(property));
+  const wanted = wantedProperties(order, coverage);
+  if (wanted.length === 0) return "no property is left to test; name fewer with --without";
+  const untested = wanted.filter((property) => coverage.untested.includes(property));
   const effort = singleShotEffort(coverage);
   if (untested.length === 0 || (effort !== undefined && shortfallOf(effort) !== null)) return null;
   const bound = coverage.phases === null || isStuck ? "" : ` within ${counted(coverage.phases, "phase")}; raise --phases`;

@@ -1,12 +1,13 @@
 import { reasonOf } from "@bft/basics/cli-error";
-import { counted, timeSpan } from "@bft/basics/format";
+import { counted } from "@bft/basics/format";
 import type { Observed } from "@bft/basics/pass/requirements";
-import { clamp, range, truthy, without } from "@bft/core";
+import { clamp, range, sum, truthy, without } from "@bft/core";
 import { type AppLie, Testbed } from "@bft/nodes/simulation";
 import { chainText, readChain, type SavedChain } from "../application/file.js";
 import { type ChainFinding, chainFinding, identify, needsExperiments, symptomOfChain, withLuck } from "../application/finding.js";
 import { type ApplicationOptions, liesFor } from "../application/options.js";
 import { CHAIN_RATES } from "../application/rates.js";
+import { whyNotRepeated } from "../application/repeated.js";
 import { chainReport } from "../application/report.js";
 import { type BrokenChain, type ChainRig, replayChain } from "../application/run.js";
 import { searchChain, TimeShares } from "../application/search.js";
@@ -16,6 +17,7 @@ import { saveLogs } from "../live/logs.js";
 import { type LiveSize, nameOfSystem } from "../live/system.js";
 import { ASSUMED_LUCK, type LuckyRun, replayUntilSure } from "../pipeline/luck.js";
 import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import { usedText } from "../runner/budget-text.js";
 import { stopwatch } from "../runner/clock.js";
 
 /** A call that takes this long counts as one that never returns. */
@@ -47,6 +49,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
   /** By symptom, how many chains have ended with it. */
   readonly #seen = new Map<string, number>();
   #unexamined = 0;
+  #endedByKnown = 0;
 
   constructor(options: ApplicationOptions) {
     const { setup, faults, allowsRepeats } = options;
@@ -94,7 +97,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     const isOver = () => this.#errors.length > 0 || (usedMs() >= budget.ms && !(usedMs() < timetable.endMs && needsMore()));
     context.onProgress(() => {
       const lies = tally.coverage.faults["app-lie"] ?? 0;
-      const time = `${timeSpan(usedMs())} of ${timeSpan(usedMs() < budget.ms ? budget.ms : timetable.endMs)}`;
+      const time = usedText(usedMs(), budget);
       return [time, findings.countsText(), `${counted(counts.blocks, "simulated block")}, ${counted(lies, "lie")}`].join(" · ");
     });
     const work = async (rig: ChainRig, job: number) => {
@@ -107,6 +110,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     };
     if (this.#errors.length > 0) return;
     await Promise.all(range(jobs).map((job) => this.#withRig(this.#options.setup.size, context, (rig) => work(rig, job))));
+    if (findings.searched.every(({ isKnown }) => isKnown)) this.#endedByKnown = sum(this.#seen.values(), Number);
   }
 
   /**
@@ -162,11 +166,12 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
   coverage(): SubjectCoverage & { readonly observed: readonly [Observed<"application">] } {
     const { coverage, notTested, observed } = this.#tally;
     const { blocks, chains } = coverage;
+    const hidden = `the rest of ${this.#endedByKnown} of ${counted(chains, "chain")}, which have ended with a saved finding`;
     return {
       tried: { blocks: Math.max(blocks, Math.sign(chains - this.#errors.length)) },
       effort: chains === 0 || this.#errors.length > 0 ? undefined : { unit: "blocks", count: blocks },
       unexamined: this.#unexamined,
-      notTested: [...notTested, NOT_TESTED],
+      notTested: [...notTested, ...(this.#endedByKnown > 0 ? [hidden] : []), NOT_TESTED],
       errors: this.#errors,
       observed: [observed],
       application: coverage,
@@ -191,7 +196,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
 }
 
 async function playSaved(rig: ChainRig, saved: SavedChain, run: number): Promise<LuckyRun<ChainFinding>> {
-  const { genesis, keys, steps, needs } = saved;
+  const { genesis, keys, steps } = saved;
   // The first run has exactly the saved times. A bug that involves the wall clock needs the present ones.
   const startMs = run % 2 === 0 && saved.conditions.followsClock ? Date.now() : saved.conditions.startMs;
   const doubts: string[] = [];
@@ -204,10 +209,7 @@ async function playSaved(rig: ChainRig, saved: SavedChain, run: number): Promise
   if (outcome.kind === "broken") return { finding: await findingOf(rig, outcome, saved) };
   if (saved.check === "invariant" && doubts.length > 0)
     return { doubt: `the finding is about the invariant (${doubts[0]}), which this run has not checked` };
-  const [missed] = outcome.chain.attempts.filter(({ told }) => told === null);
-  const hasTold = outcome.chain.attempts.some(({ told }) => told !== null);
-  const lacksLie = missed !== undefined && !hasTold && needs.some((need) => need.startsWith("a false"));
-  return { doubt: lacksLie ? `the lie ${missed.wish.name} has no chance, because ${missed.whyNot}` : null };
+  return { doubt: whyNotRepeated(saved, outcome) };
 }
 
 /** A wrong hash is examined again, because its report needs the experiments. */

@@ -51,6 +51,7 @@ describe("what bft would ignore in a module", () => {
     }
     expect(whyWith("acepts")).to.match(/mine\.js:3:3: .*did you mean "accepts"/);
     expect(whyWith("onTick")).to.include('never calls the rule "onTick"');
+    expect(whyWith("invariants")).to.include('never checks the "invariants" that start() returns');
     expect([whyWith("accepts"), whyWith("accept", "this.accept();")]).to.deep.equal([null, null]);
   });
 

@@ -103,6 +103,8 @@ export const RULE_NAMES = {
 
 /** Of the functions that `start` returns and that the module never calls itself, the first that is meant as a rule. */
 export function ignoredRuleOf(own: Protocol, uncalled: readonly string[]): IgnoredField | null {
+  if (uncalled.includes("invariants"))
+    return { path: ["invariants"], why: 'bft never checks the "invariants" that start() returns; put them beside "start"' };
   const ofLog = own.certificates === undefined ? RULE_NAMES.withoutCertificates : RULE_NAMES.withCertificates;
   const called: readonly string[] = isClassic(own) ? RULE_NAMES.singleShot : ofLog;
   const all = Object.values(RULE_NAMES).flat();
