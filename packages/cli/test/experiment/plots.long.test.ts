@@ -158,8 +158,8 @@ describe("The summary of an experiment", () => {
       return { run, figures: { ...figures, lies } };
     }) as [Row, Row];
     expect(warningsAbout(experimentWith("clients: 1"), [row(4, 100, 20), lying])).to.deep.equal([]);
-    expect(warningsAbout(experimentWith("clients: 1"), [honest, honest, lying])).to.deep.equal([
-      'no replica lied in 2 runs, although there was a liar: PBFT with "lie"',
+    expect(warningsAbout(experimentWith("clients: 1"), [honest, { ...honest }, lying])).to.deep.equal([
+      'in 2 runs (PBFT with "lie"), no replica lied, although there was a liar',
     ]);
     expect([[honest], [lying]].map((rows) => tableOf(experimentWith("clients: 1"), rows).rows.length)).to.deep.equal([0, 1]);
   });
