@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Requirement } from "@bft/basics/pass/requirements";
@@ -15,9 +15,12 @@ function write(lab: Lab, file: string, text: string): string {
   return `./${file}`;
 }
 
+function scenarioText(steps: readonly string[], head: string): string {
+  return `name: mine\nabout: A test.\n${head}steps:\n${steps.map((step) => `  - ${step}\n`).join("")}`;
+}
+
 function scenario(lab: Lab, steps: readonly string[], head = "protocols: [pbft]\n"): readonly string[] {
-  const text = `name: mine\nabout: A test.\n${head}steps:\n${steps.map((step) => `  - ${step}\n`).join("")}`;
-  return ["scenario", "run", write(lab, "mine.yaml", text)];
+  return ["scenario", "run", write(lab, "mine.yaml", scenarioText(steps, head))];
 }
 
 function experiment(lab: Lab, faults: readonly string[], protocol = "pbft", service = "kv"): readonly string[] {
@@ -128,6 +131,12 @@ export const SABOTAGES: Record<Requirement, Readonly<Record<string, Sabotage>>> 
       replayAfterChange(lab, "lossy-snapshot", "hides-snapshots", "--faults", "state-sync"),
     "an application now refuses the transactions of its finding": (lab) =>
       replayAfterChange(lab, "panics-at-garbage", "refuses-all", "--behaviour", "tx-mutate"),
+    "a node no longer prints the line at which its finding kills it"(lab) {
+      const steps = ["load: 1", "kill: 2 --at-log gone --within 100ms --anyway", "restart: 2", "check"];
+      mkdirSync(join(lab.dir, "f", "findings"), { recursive: true });
+      write(lab, "f/findings/kept.yaml", scenarioText(steps, ""));
+      return ["test", ...toyNodes(lab), "--folder", "f", "--replay-only"];
+    },
     async "a saved finding is damaged"(lab) {
       const { findings } = JSON.parse((await lab.run("test", "phase-king", "--replicas", "3", "--f", "1", "--json")).stdout);
       for (const { file } of findings) write(lab, file, "?");

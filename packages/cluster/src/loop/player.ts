@@ -52,6 +52,8 @@ export class Player {
   readonly refusals = new Map<FaultName, string>();
   /** The episodes that were judged, and those of them in which replicas stayed down. */
   readonly judged = { episodes: 0, withDown: 0 };
+  /** The kills that have waited for a height, a line or a write. After a miss, the kill has come anyway. */
+  readonly moments = { hit: 0, missed: 0 };
   /** That of the latest check. No step follows one that doesn't hold. */
   ruling: Ruling = { kind: "holds" };
   inEffect = NOTHING;
@@ -351,6 +353,7 @@ export class Player {
         } else this.#caused.push(...names);
       } else if (fault.kind === "kill" && fault.at !== undefined) {
         const hasHit = (await this.#cluster.cause<"kill">(fault)).some(({ moment }) => moment !== null);
+        this.moments[hasHit ? "hit" : "missed"] += 1;
         this.#caused.push(...(hasHit || fault.only !== undefined ? names : ["kill" as const]));
       } else if (fault.kind === "byzantine" && names.includes("app-lie")) {
         await this.#tellLie(fault);

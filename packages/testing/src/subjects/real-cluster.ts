@@ -93,6 +93,8 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
       await rig.player.play(steps);
       this.#tally.noteUntested(rig);
       [refusal] = [...rig.player.refusals.values()].map((why) => withoutFolder(why, rig.cluster.dir));
+      const { hit, missed } = rig.player.moments;
+      if (hit === 0 && missed > 0) refusal ??= "the moment of its kill has not come; search again";
     });
     if (run.kind === "violated")
       return { finding: this.#withFormerIds(liveFinding(run, { repeated: attempt, shownAgain: 1 }), file) };
