@@ -25,7 +25,8 @@ const inPackages = (/** @type {string[]} */ ...names) =>
 /** @type {Product} */
 export const program = {
   sources: [
-    ...["package.json", "pnpm-lock.yaml", "tsconfig.base.json", "biome.json", "scripts/build.mjs", "scripts/lib", "adapters"],
+    ...["package.json", "pnpm-lock.yaml", "tsconfig.base.json", "tsconfig.page.json", "biome.json"],
+    ...["scripts/build.mjs", "scripts/lib", "adapters"],
     ...inPackages("src", "package.json", "tsconfig.json"),
   ],
   needs: ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.cjs", "node_modules/esbuild"],

@@ -30,7 +30,7 @@ async function inCopy<T>(sources: Sources, use: (dir: string) => Promise<T>): Pr
   const dir = await realpath(await mkdtemp(path.join(tmpdir(), "bft-architecture-")));
   try {
     const manifests = packages.flatMap((name) => [`packages/${name}/package.json`, `packages/${name}/tsconfig.json`]);
-    for (const file of ["biome.json", "package.json", "tsconfig.base.json", "scripts/lint", ...manifests]) {
+    for (const file of ["biome.json", "package.json", "tsconfig.base.json", "tsconfig.page.json", "scripts/lint", ...manifests]) {
       await cp(inProject(file), path.join(dir, file), { recursive: true });
     }
     for (const modules of ["node_modules", ...packages.map((name) => `packages/${name}/node_modules`)]) {
