@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { build, keepThisBuild } from "./build.mjs";
 import { exitCodeOf } from "./lib/child.mjs";
-import { HARNESSES, namesText } from "./lib/harnesses.mjs";
+import { HARNESSES, helpText, namesText } from "./lib/harnesses.mjs";
 import { compiledPath } from "./lib/paths.mjs";
 import { runMain, UserError } from "./lib/say.mjs";
 
@@ -19,6 +19,10 @@ await runMain(async () => {
     if (!["--list", "--help", "-h"].includes(name))
       throw new UserError(`there is no ${script} "${name}"; choose from: ${Object.keys(named).join(", ")}`);
     console.log(`usage: npm run ${script} -- <name> [arguments]\n\n${namesText(script)}`);
+    return 0;
+  }
+  if (isNamed && typed.some((arg) => arg === "--help" || arg === "-h")) {
+    console.log(helpText(script, name));
     return 0;
   }
   await build();

@@ -1,7 +1,9 @@
 // @ts-check
 // What the bundler changes in our dependencies, and what it leaves out.
-import { readFileSync } from "node:fs";
+import { patching } from "./patching.mjs";
 import { inRoot } from "./paths.mjs";
+
+const UNSET = "({}).unset";
 
 /** Most replicas never need these modules. The keys are the names of their files in the bundle. */
 export const rarelyNeeded = {
@@ -26,16 +28,13 @@ export const rarelyNeededApart = (folder) => ({
 /**
  * Ink, yaml and oclif print stack traces or tokens if variables with these common names are set. Users set them for other programs, and their own
  * code must still see them. `define` doesn't reach the variables, because the libraries import `process`.
- * @type {import("esbuild").Plugin}
  */
-export const withoutDebugSwitches = {
-  name: "without-debug-switches",
-  setup(build) {
-    const filter = /node_modules.(debug.src.node|ink.build.(ink|reconciler)|yaml.dist.(parse.parser|compose.composer))\.js$/;
-    const variables = /\w+\.env(\['DEV'\]|\.LOG_TOKENS|\.LOG_STREAM|\.DEBUG\b)/g;
-    build.onLoad({ filter }, ({ path }) => ({ contents: readFileSync(path, "utf8").replace(variables, "({}).unset") }));
-  },
-};
+export const withoutDebugSwitches = patching("without-debug-switches", [
+  [/node_modules.debug.src.node\.js$/, /\w+\.env\.DEBUG\b/g, UNSET],
+  [/node_modules.ink.build.(ink|reconciler)\.js$/, /\w+\.env\['DEV'\]/g, UNSET],
+  [/node_modules.yaml.dist.parse.parser\.js$/, /\w+\.env\.LOG_TOKENS/g, UNSET],
+  [/node_modules.yaml.dist.compose.composer\.js$/, /\w+\.env\.LOG_STREAM/g, UNSET],
+]);
 
 /**
  * Ink measures each row of each frame several times. `string-width` segments a row into graphemes as soon as it has one
@@ -54,41 +53,26 @@ export const quickWidths = {
 /**
  * Ink limits its frames with a throttle that reads the wall clock. If that clock were set back by an hour, the dashboard
  * would freeze for an hour.
- * @type {import("esbuild").Plugin}
  */
-export const steadyThrottle = {
-  name: "steady-throttle",
-  setup(build) {
-    build.onLoad({ filter: /es-toolkit.dist.compat.function.debounce\.mjs$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replaceAll("Date.now()", "performance.now()"),
-    }));
-  },
-};
+export const steadyThrottle = patching("steady-throttle", [
+  [/es-toolkit.dist.compat.function.debounce\.mjs$/, /Date\.now\(\)/g, "performance.now()"],
+]);
 
-/**
- * Spares each command the work that oclif does at its start, and that bft doesn't need.
- * @type {import("esbuild").Plugin}
- */
-export const leanOclif = {
-  name: "lean-oclif",
-  setup(build) {
-    /** @type {readonly (readonly [string | RegExp, string])[]} */
-    const changes = [
-      // The first `localeCompare` takes 10 ms. Our ids have only small letters and colons, so the order stays.
-      ["a.id.localeCompare(b.id)", "(a.id < b.id ? -1 : 1)"],
-      // bin/bft.js has checked the version.
-      ["checkNodeVersion();", ""],
-      // Libraries for templates, spinners, plugins and oclif's own help are loaded at their first use.
-      [
-        /^const (\w+) = (.*require\("(?:ejs|cli-spinners|minimatch|tinyglobby|wrap-ansi|string-width|widest-line)"\).*);$/gm,
-        "const $1 = new Proxy({}, { get: (_, name) => $2[name] });",
-      ],
-    ];
-    build.onLoad({ filter: /@oclif.core.lib.*\.js$/ }, ({ path }) => ({
-      contents: changes.reduce((text, [from, to]) => text.replace(from, to), readFileSync(path, "utf8")),
-    }));
-  },
-};
+const OCLIF = /@oclif.core.lib.*\.js$/;
+
+/** Spares each command the work that oclif does at its start, and that bft doesn't need. */
+export const leanOclif = patching("lean-oclif", [
+  // The first `localeCompare` takes 10 ms. Our ids have only small letters and colons, so the order stays.
+  [OCLIF, "a.id.localeCompare(b.id)", "(a.id < b.id ? -1 : 1)"],
+  // bin/bft.js has checked the version.
+  [OCLIF, "checkNodeVersion();", ""],
+  // Libraries for templates, spinners, plugins and oclif's own help are loaded at their first use.
+  [
+    OCLIF,
+    /^const (\w+) = (.*require\("(?:ejs|cli-spinners|minimatch|tinyglobby|wrap-ansi|string-width|widest-line)"\).*);$/gm,
+    "const $1 = new Proxy({}, { get: (_, name) => $2[name] });",
+  ],
+]);
 
 /**
  * The quick commands never check a cluster or build a service. A single `import()` of that code would make the bundler keep and

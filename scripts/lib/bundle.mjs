@@ -16,6 +16,7 @@ import {
 } from "./bundle-plugins.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { bundlePage } from "./page.mjs";
+import { requireMatches } from "./patching.mjs";
 import { filesIn, inRoot } from "./paths.mjs";
 import { protocolFiles } from "./protocol-files.mjs";
 import { UserError } from "./say.mjs";
@@ -203,6 +204,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
       define: production,
     }),
   ]);
+  requireMatches([withoutDebugSwitches, leanOclif, steadyThrottle]);
   // Without this one character in a regular expression, V8 can keep the text with one byte for each character.
   for (const file of filesIn(path.join(outdir, "quick")).filter((name) => name.endsWith(".cjs"))) {
     const program = path.join(outdir, "quick", file);

@@ -1,6 +1,9 @@
 // @ts-check
 // The programs behind `npm run campaign`, `npm run bench` and `npm run examples`. scripts/launch.mjs starts them.
 
+import { readFileSync } from "node:fs";
+import { filesIn, inRoot } from "./paths.mjs";
+
 /** @typedef {{ file: string, about: string, nodeOptions: readonly string[] }} Harness */
 
 /** @type {(file: string, about: string, ...nodeOptions: string[]) => Harness} */
@@ -61,4 +64,21 @@ export const HARNESSES = {
 export function namesText(script) {
   const named = Object.entries(HARNESSES[script]?.named ?? {});
   return named.map(([name, { about }]) => `  ${name.padEnd(13)} ${about}`).join("\n");
+}
+
+/**
+ * What a program is for, and its commands in the manual.
+ * @param {string} script
+ * @param {string} name
+ */
+export function helpText(script, name) {
+  const { about, file } = HARNESSES[script]?.named[name] ?? {};
+  const command = new RegExp(`npm run ${script} -- ${name}(?![\\w-])[^\`\n]*`, "g");
+  const examples = filesIn(inRoot("docs"))
+    .filter((page) => page.endsWith(".md"))
+    .flatMap((page) => {
+      const found = new Set(readFileSync(inRoot("docs", page), "utf8").match(command));
+      return found.size === 0 ? [] : [`docs/${page}:`, ...Array.from(found, (line) => `  ${line}`)];
+    });
+  return [`${name}: ${about}`, "", ...examples, `${file} reads the arguments.`].join("\n");
 }

@@ -13,7 +13,11 @@ const offences = [
   { title: "a timer", source: "export const used = setTimeout(() => undefined, 1);\n", rule: "TS2304" },
   { title: "`console`", source: 'console.log("prepared");\nexport {};\n', rule: "TS2584" },
   { title: "the browser's document", source: "export const used = document.title;\n", rule: "TS2584" },
-  { title: "`Map.groupBy`, which older browsers lack", source: "export const used = Map.groupBy([1], String);\n", rule: "TS2550" },
+  {
+    title: "`Map.groupBy`, which older browsers lack",
+    source: "export const used = Map.groupBy([1], String);\n",
+    rule: "TS2550",
+  },
   { title: "an iterator helper, which they lack too", source: "export const used = [1].values().toArray();\n", rule: "TS2339" },
   { title: "`fetch`", source: 'export const used = fetch("x");\n', rule: "TS2304" },
 ] as const;

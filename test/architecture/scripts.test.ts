@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
+import { build } from "esbuild";
 import { inProject } from "../support/project.js";
 
 const { HARNESSES } = await import(inProject("scripts/lib/harnesses.mjs"));
@@ -20,6 +21,28 @@ describe("the scripts of npm", () => {
     const text = pages.map((page) => readFileSync(inProject(page), "utf8")).join("\n");
     expect(Object.keys(scripts)).to.include.members(text.match(/(?<=npm run )[a-z][\w:-]*/g) as string[]);
     expect(Object.keys(HARNESSES.campaign.named)).to.include.members(text.match(/(?<=run campaign -- )[a-z]+/g) as string[]);
+  });
+
+  it("answer --help after a name with the commands of the manual", () => {
+    const { status, stdout } = launch("bench", "search", "--help");
+    expect([status, stdout.includes("\n  npm run bench -- search --quick")]).to.deep.equal([0, true]);
+  });
+
+  it("run a tier with one job", async () => {
+    const { select } = await import(inProject("scripts/lib/selection.mjs"));
+    const isSerial = (...args: string[]) => select(args).mochaArgs.includes("--no-parallel");
+    expect([isSerial("--jobs", "1"), isSerial("-j1"), isSerial("--jobs=12"), isSerial()]).to.eql([true, true, false, false]);
+  });
+
+  it("fail the build if a replacement in a dependency matches nothing", async () => {
+    const { patching, requireMatches } = await import(inProject("scripts/lib/patching.mjs"));
+    const [matching, stale] = ["Uint8Array", "no such text"].map((from) =>
+      patching(from, [[/ed25519.index\.js$/, from, "Array"]]),
+    );
+    const entryPoints = [inProject("packages/net/node_modules/@noble/ed25519/index.js")];
+    for (const plugin of [matching, stale]) await build({ entryPoints, plugins: [plugin], write: false });
+    requireMatches([matching]);
+    expect(() => requireMatches([matching, stale])).to.throw("no such text");
   });
 
   for (const script of ["campaign", "bench"])
