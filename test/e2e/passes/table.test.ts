@@ -22,6 +22,7 @@ describe("each row of the table of what a pass needs", function () {
   it("refuses an option that the mode would ignore", async () => {
     const { code, stderr } = await lab.run("sim", "run", "--seeds", "1", "--set", "mode=twins", "--f", "2");
     expect([code, stderr]).to.eql([2, "error: mode=twins plays fixed scenarios, and would ignore f; omit one of them\n"]);
+    await lab.ok("sim", "run", "--seeds", "1", "--set", "mode=twins", "--liars", "1");
   });
 
   it("is met by a correct application with --work 10", async () => {

@@ -72,7 +72,8 @@ export class NamedEffects {
 /** What to say if no replica lies. Null unless the user has asked for that. */
 function whyNoLie({ protocol = DEFAULT_PROTOCOL, liars, behaviour = ANY, mode, scene }: Pins): string | null {
   const isAboutLies = mode === "fuzz-small" || mode === "fuzz-any" || scene === "starvation" || scene === "old-values";
-  if ((liars ?? 0) === 0 && behaviour === ANY && !isAboutLies) return null;
+  // A twin is a liar without changing any message.
+  if (behaviour === ANY && (mode === "twins" || ((liars ?? 0) === 0 && !isAboutLies))) return null;
   const what = behaviour === ANY ? "no replica lied" : `no replica told the lie ${behaviour}`;
   const hasNoLiar = liars === 0 || (liars === undefined && !protocolNamed(protocol).toleratesLies);
   const look = isCustomModule(behaviour) ? "to see what it gets, add console.log(message) to it; or " : "";

@@ -1,7 +1,7 @@
-import { faultlessPlans } from "@bft/testing/mutants/faultless";
 import { combined, type MutantResult, type MutantState, type MutationReport, STATES } from "@bft/testing/mutants/report";
 import { fillingJobs, laterPassMs, scheduleFor } from "@bft/testing/mutants/schedule";
 import { mutationVerdictOf } from "@bft/testing/mutants/verdict";
+import { faultlessPlans } from "@bft/testing/simulated/faultless";
 import { expect } from "chai";
 import { verdictLines } from "../../src/mutants/lines.js";
 import { progressText } from "../../src/mutants/progress.js";

@@ -162,11 +162,9 @@ describe("the pipeline of bft test, with a toy as its subject", () => {
     toy.coverage = () => ({ ...usual(), effort: { unit: "runs", count: 4 } });
     const outcome = async (shard: { index: number; of: number } | null) =>
       (await testIn(folder, toy as TestSubject, { failsIfShort: true, shard })).outcome;
-    expect([await outcome(null), await outcome({ index: 1, of: 1 }), merged().outcome]).to.deep.equal([
-      "incomplete",
-      "passed",
-      "incomplete",
-    ]);
+    expect([await outcome(null), await outcome({ index: 1, of: 1 })]).to.deep.equal(["incomplete", "incomplete"]);
+    const ofShards = [await outcome({ index: 1, of: 2 }), await outcome({ index: 2, of: 2 })];
+    expect([...ofShards, merged().outcome]).to.deep.equal(["passed", "passed", "incomplete"]);
   });
 
   it("asks for more than the budget until its share of the minimum is done, or it has a new finding", async () => {
