@@ -129,13 +129,13 @@ describe("bft test --app", function () {
     );
     expect([code, application?.invariants]).to.deep.equal([2, application?.chains]);
     // The work is done before the last chain ends.
-    expect(obstacles.join()).to.contain("had to cut 3 of 4 chains short: the application has given a third");
+    expect(obstacles.join()).to.contain("had to cut 4 of 5 chains short: the application has given a third");
   });
 
   it("merges shards", async () => {
     for (const shard of ["1/2", "2/2"]) await test(toyApplication(), "--faults", "rounds", "--work", "1", "--shard", shard);
     const { application, outcome } = JSON.parse((await lab.run("test", "merge", "f", "--json", "--no-fail-if-short")).stdout);
-    expect([outcome, application.chains, application.blocks]).to.deep.equal(["passed", 2, 38]);
+    expect([outcome, application.chains, application.blocks]).to.deep.equal(["passed", 2, 40]);
   });
 
   it("says why an application doesn't start, and refuses flags that need real nodes", async () => {
