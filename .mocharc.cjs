@@ -21,5 +21,5 @@ module.exports = {
   // Some tests need Linux, root, or another program. CI as root on Linux must have all of that.
   "forbid-pending": isCi && process.platform === "linux" && process.getuid() === 0,
   // Mocha also finds this file from a package's folder, so the paths are absolute.
-  require: ["scripts/lib/compile-first.mjs", "build/test/test/support/hooks.js"].map((file) => path.join(__dirname, file)),
+  require: ["test/support/loader.ts", "test/support/hooks.ts"].map((file) => path.join(__dirname, file)),
 };

@@ -1,4 +1,4 @@
-import { Lab } from "../test/support/lab.js";
+import { Lab } from "../test/support/lab.ts";
 
 /** The part of the output of `bft bench --json` that the sections use. */
 export interface BenchResult {

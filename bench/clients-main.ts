@@ -1,9 +1,9 @@
 import { quantile, range, sum } from "@bft/core";
-import { cometClients } from "./cometbft-client.js";
-import type { Load, Turn, TurnRequest } from "./contender.js";
-import { etcdClients } from "./etcd.js";
-import { ownClients } from "./own-cluster.js";
-import { type Address, type Clients, usageOf, type Write } from "./servers.js";
+import { cometClients } from "./cometbft-client.ts";
+import type { Load, Turn, TurnRequest } from "./contender.ts";
+import { etcdClients } from "./etcd.ts";
+import { ownClients } from "./own-cluster.ts";
+import { type Address, type Clients, usageOf, type Write } from "./servers.ts";
 
 // The process with all clients of one contender. It answers each `TurnRequest` with a `Turn`.
 

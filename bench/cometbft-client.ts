@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { range } from "@bft/core";
 import { WebSocket } from "ws";
-import { until } from "../test/support/lab.js";
-import type { Clients, Write } from "./servers.js";
+import { until } from "../test/support/lab.ts";
+import type { Clients, Write } from "./servers.ts";
 
 // `broadcast_tx_commit` would block its connection, and makes the node compare each transaction with each waiting call.
 // So the clients only submit. The first connection also follows the committed blocks, for all of them.

@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { range } from "@bft/core";
-import { freePorts } from "../packages/replica/src/ports.js";
-import { type Servers, startPeer } from "./servers.js";
+import { freePorts } from "../packages/replica/src/ports.ts";
+import { type Servers, startPeer } from "./servers.ts";
 
 const VALIDATORS = 4;
 

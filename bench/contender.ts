@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { orNull } from "@bft/basics/errors";
-import type { Servers } from "./servers.js";
+import type { Servers } from "./servers.ts";
 
 /** A closed loop: each answer is followed by the next call. */
 export interface Load {
@@ -43,7 +43,7 @@ process.on("exit", () => {
 export class Contender {
   readonly title: string;
   readonly #servers: Servers;
-  readonly #clients: ChildProcess = fork(new URL("clients-main.js", import.meta.url), { execArgv: [] });
+  readonly #clients: ChildProcess = fork(new URL("clients-main.ts", import.meta.url), { execArgv: [] });
   readonly #ended = once(this.#clients, "exit");
 
   constructor(title: string, servers: Servers) {

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { range } from "@bft/core";
-import { freePorts } from "../packages/replica/src/ports.js";
-import { until } from "../test/support/lab.js";
-import { EtcdClient } from "./etcd-client.js";
-import { type Clients, type Servers, startPeer, type Write } from "./servers.js";
+import { freePorts } from "../packages/replica/src/ports.ts";
+import { until } from "../test/support/lab.ts";
+import { EtcdClient } from "./etcd-client.ts";
+import { type Clients, type Servers, startPeer, type Write } from "./servers.ts";
 
 const MEMBERS = 3;
 

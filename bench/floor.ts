@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { range, replicaId, replicaPrincipal, sum } from "@bft/core";
 import { generateKeyPair, Keyring, portsOf, selectScheme } from "@bft/net";
-import { median } from "./report.js";
+import { median } from "./report.ts";
 
 // The floor of a write is the CPU time of the signatures and hashes that it needs, in its client and in all replicas.
 // It leaves out what many writes can share: votes, the fixed cost of a batch's signature, and the hashes of the state

@@ -6,11 +6,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { run } from "../scripts/lib/child.mjs";
 import "../scripts/lib/leftovers.mjs";
-import { inRoot, root } from "../scripts/lib/paths.mjs";
+import { importSource, root } from "../scripts/lib/paths.mjs";
 import { runMain, say, UserError } from "../scripts/lib/say.mjs";
 
 const SETTLE_MS = 8_000;
@@ -96,7 +95,7 @@ class Cluster {
    * @returns {Promise<{ view: number, primary: number | null, lastExecuted: number }>}
    */
   async machine(id) {
-    const { AdminClient } = await import(pathToFileURL(inRoot("packages", "replica", "dist", "index.js")).href);
+    const { AdminClient } = await importSource("replica/src/index.ts");
     const ask = (/** @type {{ status(): unknown }} */ admin) => admin.status();
     return (await AdminClient.use(this.dir, id, ask, CATCH_UP_MS_MAX)).status.machine;
   }

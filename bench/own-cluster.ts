@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { range } from "@bft/core";
 import type { ClusterConfig } from "@bft/replica";
-import type { Cluster, connect } from "../packages/cli/src/client.js";
-import { Lab, pidsIn } from "../test/support/lab.js";
-import type { Clients, Servers, Write } from "./servers.js";
+import type { Cluster, connect } from "../packages/cli/src/client.ts";
+import { Lab, pidsIn } from "../test/support/lab.ts";
+import type { Clients, Servers, Write } from "./servers.ts";
 
 /** `bft up` refuses a lower number. */
 const CLIENTS_MIN = 32;

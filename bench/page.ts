@@ -1,4 +1,4 @@
-import { type Section, sectionMarkdown } from "./report.js";
+import { type Section, sectionMarkdown } from "./report.ts";
 
 /** Where and how the figures of a page were measured. */
 export interface Origin {

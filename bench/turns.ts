@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
-import type { Contender, Load, Turn } from "./contender.js";
-import { figure, median, rangeText } from "./report.js";
+import type { Contender, Load, Turn } from "./contender.ts";
+import { figure, median, rangeText } from "./report.ts";
 
 export interface Schedule {
   readonly warmUpMs: number;

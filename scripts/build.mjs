@@ -1,26 +1,21 @@
 // @ts-check
-// Installs the dependencies, compiles everything, and bundles the command line program. Each step runs only if it is necessary.
-import { chmodSync, existsSync, lstatSync, mkdirSync, rmSync, statSync, symlinkSync, utimesSync } from "node:fs";
-import { availableParallelism } from "node:os";
+// Installs the dependencies, and bundles the command line program. Each step runs only if it is necessary.
+import { chmodSync, lstatSync, mkdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { bundle } from "./lib/bundle.mjs";
-import { runTool } from "./lib/child.mjs";
-import { compileTests } from "./lib/compile-tests.mjs";
 import { installIfNeeded } from "./lib/install.mjs";
 import { exclusively } from "./lib/lock.mjs";
 import { inRoot, isMain, packageNames } from "./lib/paths.mjs";
 import { writeRules } from "./lib/rules.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
-import { confirmUntouched, isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
+import { confirmUntouched, isBuiltFrom, isUntouched, marksOf, STAMP, saveStamp, stampOf } from "./lib/sources.mjs";
 
 const oldestNode = 26;
 
-/** These refer to all other packages. */
-const PROJECTS = ["packages/play", "packages/cli"];
-
+/** The program, and what the planted bugs need. */
 export async function build() {
   await buildProgram();
-  await buildTests();
+  await exclusively(lock, async () => writeRules());
 }
 
 /** If two commands begin at once, the second one waits. */
@@ -30,19 +25,6 @@ const bin = inRoot("packages", "cli", "bin", "bft.js");
 /** Keeps the programs that this process starts from building again, so that an edit can't change bft under a test. */
 export function keepThisBuild() {
   process.env.BFT_BUILT = bin;
-}
-
-export const isBuildKept = () => process.env.BFT_BUILT === bin;
-
-export async function buildTests() {
-  await exclusively(lock, () =>
-    ifChanged(tests, async () => {
-      // The tests import the compiled modules, which the bundle no longer needs, so somebody might have deleted them.
-      if (!packageNames.every((name) => existsSync(inRoot("packages", name, "dist", ".tsbuildinfo")))) await compile(...PROJECTS);
-      writeRules();
-      await compileTests();
-    }),
-  );
 }
 
 export function requireNode() {
@@ -57,61 +39,29 @@ export async function buildProgram() {
     linkPackages();
     // Some programs drop the run bits when they unpack a ZIP.
     for (const file of [inRoot("bft"), bin]) if ((statSync(file).mode & 0o100) === 0) chmodSync(file, 0o755);
-    await ifChanged(program, async () => {
-      say("building bft ...");
-      distrustTimes(packageNames.map((name) => `packages/${name}/dist`));
-      await compile(...PROJECTS);
-      await bundle();
-    });
+    await bundleIfChanged();
     confirmUntouched();
   });
 }
 
-/**
- * @param {import("./lib/sources.mjs").Product} product
- * @param {() => Promise<void>} make
- */
-async function ifChanged(product, make) {
-  if (isUntouched(product)) return;
-  const stamp = stampOf(product);
-  if (!isBuiltFrom(product, stamp)) {
-    rmSync(inRoot(product.stamp), { force: true });
-    await make();
+async function bundleIfChanged() {
+  if (isUntouched()) return;
+  const stamp = stampOf();
+  if (!isBuiltFrom(stamp)) {
+    rmSync(inRoot(STAMP), { force: true });
+    say("building bft ...");
+    await bundle();
   }
   // If somebody has edited a source meanwhile, nobody knows which version was built.
-  if (marksOf(product) === stamp.marks) saveStamp(product, stamp);
-}
-
-/**
- * The compiler compares the contents of only those files that are newer than its last build.
- * @param {readonly string[]} folders into which it writes
- */
-function distrustTimes(folders) {
-  for (const file of folders.map((folder) => inRoot(folder, ".tsbuildinfo"))) if (existsSync(file)) utimesSync(file, 0, 0);
-}
-
-/** Each additional type checker of a project repeats some of the work, and only helps if a processor would be idle. */
-const checkers = Math.ceil(availableParallelism() / 2);
-
-/** @param {...string} projects */
-async function compile(...projects) {
-  const { code } = await runTool("typescript/bin/tsc", ["-b", "--checkers", String(checkers), ...projects]);
-  if (code !== 0) throw new UserError("the project does not compile; see the errors above");
+  if (marksOf() === stamp.marks) saveStamp(stamp);
 }
 
 /**
  * The tests in the root import our packages. npm could not install bft from a git URL if package.json listed those packages,
  * because it does not know the protocol `workspace:`.
- *
- * The tests of package p are compiled to build/test/packages/p/test. Links next to that folder lead to the package's compiled
- * modules and to its dependencies, so a test that imports "../src/x.js" or "react" gets the same module as the package itself.
  */
 function linkPackages() {
-  for (const name of packageNames) {
-    link(inRoot("node_modules", "@bft", name), inRoot("packages", name));
-    for (const [from, to] of Object.entries({ src: "dist", node_modules: "node_modules" }))
-      link(inRoot("build", "test", "packages", name, from), inRoot("packages", name, to));
-  }
+  for (const name of packageNames) link(inRoot("node_modules", "@bft", name), inRoot("packages", name));
   // Otherwise, `npx bft` would first install the clone as a package.
   link(inRoot("node_modules", ".bin", "bft"), bin);
 }

@@ -1,5 +1,6 @@
 // @ts-check
 import { readdirSync, readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import path from "node:path";
 import { wrongAddresses } from "./address.mjs";
 import { build } from "./build.mjs";
@@ -9,6 +10,10 @@ import { filesIn, inRoot, isMain, packageNames } from "./lib/paths.mjs";
 import { runMain, say } from "./lib/say.mjs";
 
 const COMMENT_WIDTH = 120;
+
+const PROJECTS = ["packages/core", "tsconfig.page.json", "tsconfig.node.json", "scripts"];
+/** Each additional type checker of a project repeats some of the work, and only helps if a processor would be idle. */
+const CHECKERS = Math.ceil(availableParallelism() / 4);
 
 /** People also try bft in the root of a clone, and their own files must not fail its checks. */
 const LINTED = readdirSync(inRoot()).filter((name) =>
@@ -42,7 +47,7 @@ const checks = {
     }),
   // The cache keeps what Knip has read in files that have not changed.
   "unused code": () => runTool("knip/bin/knip.js", ["--no-progress", "--no-config-hints", "--cache"], { capture: true }),
-  "the types of the scripts": () => runTool("typescript/bin/tsc", ["-p", "scripts", "--checkers", "1"], { capture: true }),
+  types: () => runTool("typescript/bin/tsc", ["-b", "--checkers", String(CHECKERS), ...PROJECTS], { capture: true }),
   "the width of comments": async () => checkComments(),
   "the order of folders": async () => {
     const wrong = [

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { run } from "./lib/child.mjs";
 import "./lib/leftovers.mjs";
-import { compiledPath, inRoot } from "./lib/paths.mjs";
+import { inRoot } from "./lib/paths.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
 
 const home = mkdtempSync(path.join(tmpdir(), "bft-examples-"));
@@ -46,7 +46,7 @@ async function written(name, ...args) {
 
 /** Takes screenshots of `bft play`: during the first lie, and of the board. */
 async function pictureOfPlay() {
-  const { openBrowser } = await import(pathToFileURL(compiledPath("test/support/browser.ts")).href);
+  const { openBrowser } = await import(pathToFileURL(inRoot("test/support/browser.ts")).href);
   /** @type {import("puppeteer-core").Browser | null} */
   const browser = await openBrowser();
   if (browser === null) throw new UserError("the picture of bft play needs Chromium");

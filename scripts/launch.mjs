@@ -5,8 +5,9 @@ import { once } from "node:events";
 import { build, keepThisBuild } from "./build.mjs";
 import { exitCodeOf } from "./lib/child.mjs";
 import { HARNESSES, helpText, namesText } from "./lib/harnesses.mjs";
-import { compiledPath } from "./lib/paths.mjs";
 import { runMain, UserError } from "./lib/say.mjs";
+
+const LOADER = "--import=./test/support/loader.ts";
 
 await runMain(async () => {
   const [script = "", ...typed] = process.argv.slice(2);
@@ -27,8 +28,8 @@ await runMain(async () => {
   }
   await build();
   keepThisBuild();
-  const file = harness.file.endsWith(".ts") ? compiledPath(harness.file) : harness.file;
-  const child = spawn(process.execPath, [...harness.nodeOptions, file, ...typed.slice(isNamed ? 1 : 0)], { stdio: "inherit" });
+  const { nodeOptions, file } = harness;
+  const child = spawn(process.execPath, [LOADER, ...nodeOptions, file, ...typed.slice(isNamed ? 1 : 0)], { stdio: "inherit" });
   for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) process.on(signal, () => child.kill(signal));
   const [code, signal] = await once(child, "exit");
   return exitCodeOf(code, signal);

@@ -3,8 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 import { buildProgram } from "./build.mjs";
-import { manualPages } from "./lib/compiled.mjs";
-import { inRoot, isMain } from "./lib/paths.mjs";
+import { importSource, inRoot, isMain } from "./lib/paths.mjs";
 import { runMain } from "./lib/say.mjs";
 import { commandsPage } from "./reference/commands.mjs";
 import { liesPage, reasonsPage, withCheckersTable } from "./reference/lists.mjs";
@@ -18,7 +17,7 @@ const link = (text, page = "") => `[${text}](${posix.relative("reference", page)
 
 /** Returns the text of each generated page, by its path in the repository. */
 export async function referencePages() {
-  const pages = await manualPages();
+  const { PAGES: pages } = await importSource("basics/src/manual.ts");
   const texts = {
     commands: commandsPage(),
     lies: await liesPage(),

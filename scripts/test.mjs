@@ -1,7 +1,7 @@
 // @ts-check
 // Installs, builds and checks the project, and then runs Mocha with a configuration from test/tiers.
 import { statfsSync } from "node:fs";
-import { buildProgram, buildTests, keepThisBuild, requireNode } from "./build.mjs";
+import { build, keepThisBuild, requireNode } from "./build.mjs";
 import { runChecks } from "./check.mjs";
 import { runTool } from "./lib/child.mjs";
 import "./lib/leftovers.mjs";
@@ -27,13 +27,12 @@ function hasRoomInMemory() {
 /** @param {readonly string[]} args */
 async function test(args) {
   const { tier, extent, mochaArgs } = select(args);
-  await buildProgram();
-  await buildTests();
+  await build();
   const isChecked = tier === "quick" && extent === "tier";
   if (isChecked && (await runChecks()) > 0) throw new UserError("no test has run, because a check failed");
   keepThisBuild();
   if (hasRoomInMemory()) process.env.TMPDIR ??= MEMORY;
-  // From version 22 on, Node.js can reuse compiled code, which saves a quarter of the start of each process.
+  // Node.js then strips the types of each file only once, and reuses its compiled code.
   process.env.NODE_COMPILE_CACHE = inRoot("build", "compile-cache");
   if (tier !== "nightly" && extent === "folders") {
     const next = tier === "quick" ? "long" : "nightly";

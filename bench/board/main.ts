@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { addressOfBoard, attackOn, BOARD_LEVELS } from "@bft/play";
 import type { Page } from "puppeteer-core";
-import { openBrowser } from "../../test/support/browser.js";
-import { Lab } from "../../test/support/lab.js";
+import { openBrowser } from "../../test/support/browser.ts";
+import { Lab } from "../../test/support/lab.ts";
 
 /** A board, and the time in which it should answer a click. */
 type Case = Readonly<{ name: string; file: string; address: string; aimMs: number }>;

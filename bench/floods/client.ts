@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient, DEFAULT_LIMITS } from "@bft/replica";
-import { requestOf } from "./requests.js";
+import { requestOf } from "./requests.ts";
 
 /**
  * A client process that keeps its window full of one kind of request until it is killed. Its arguments are the cluster's folder

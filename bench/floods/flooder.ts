@@ -2,7 +2,7 @@ import { type Effect, replicaPrincipal, type SeqNum, type Signed, type SignedOf,
 import { claimOf, type PbftMessage, pbftCodec, type ViewChange } from "@bft/core/pbft";
 import type { Behaviour } from "@bft/net";
 import type { BehaviourContext } from "@bft/replica/process";
-import { ReceivedMessages } from "./received-messages.js";
+import { ReceivedMessages } from "./received-messages.ts";
 
 const TIMER = "flood";
 /** Number of small messages that each replica gets per millisecond: more than it can process. */

@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import type { MessageBase } from "@bft/core";
 import type { Behaviour } from "@bft/net";
 import { runReplica } from "@bft/replica/process";
-import { Flooder } from "./flooder.js";
+import { Flooder } from "./flooder.ts";
 
 /** A replica process that can flood the others. It replaces a process that `bft up` started. */
 const { values } = parseArgs({ options: { dir: { type: "string" }, id: { type: "string" } } });

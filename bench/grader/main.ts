@@ -5,11 +5,11 @@ import { setImmediate } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { planOf, STAGES } from "@bft/grader";
 import { addSimProtocol, judge, type ProgramProtocol, programProtocol, whyUnusable } from "@bft/sim/program";
-import { Programs } from "../../packages/grader/src/programs.js";
-import { type Habit, habitsFor } from "./habits.js";
-import { Original } from "./original.js";
-import { hashOf, plainRunner, type Runner, runnerOf } from "./runner.js";
-import { type Variant, variantsOf } from "./variants.js";
+import { Programs } from "../../packages/grader/src/programs.ts";
+import { type Habit, habitsFor } from "./habits.ts";
+import { Original } from "./original.ts";
+import { hashOf, plainRunner, type Runner, runnerOf } from "./runner.ts";
+import { type Variant, variantsOf } from "./variants.ts";
 
 const HELP = `npm run bench -- mistakes replica.py [--sample 100] [--survivors] [--results file] [--run "java {}"]
 

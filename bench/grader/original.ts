@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { planOf, type StageTest } from "@bft/grader";
 import { addSimProtocol, judge, type Program, programProtocol } from "@bft/sim/program";
-import type { Runner, Transcript } from "./runner.js";
+import type { Runner, Transcript } from "./runner.ts";
 
 type Plan = ReturnType<typeof planOf>;
 export type TestWorld = Readonly<{ test: StageTest; world: number }>;

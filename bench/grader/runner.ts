@@ -4,8 +4,8 @@ import path from "node:path";
 import { type Program, ProgramError } from "@bft/sim/program";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { transformSync } from "esbuild";
-import type { Programs } from "../../packages/grader/src/programs.js";
-import { inProject } from "../../test/support/project.js";
+import type { Programs } from "../../packages/grader/src/programs.ts";
+import { inProject } from "../../test/support/project.ts";
 
 /** What one copy of a program read and answered. */
 export type Transcript = readonly { readonly line: string; readonly answer: string }[];
@@ -42,7 +42,7 @@ export function runnerOf(programs: Programs, file: string, text: string, run?: s
   const isJavaScript = run === undefined && /\.[cm]?js$/.test(file);
   writeFileSync(file, isJavaScript ? commonJs(text) : text);
   const hosted = (host: string) => hostedRunner(() => programs.start(`${host} '${file}'`));
-  if (isJavaScript) return hosted(commandFor(path.join(import.meta.dirname, "host.js")));
+  if (isJavaScript) return hosted(commandFor(path.join(import.meta.dirname, "host.ts")));
   if (run === undefined && file.endsWith(".py"))
     return hosted(`${directCommand("python3")} '${inProject("bench", "grader", "host.py")}'`);
   return plainRunner(() => programs.start(run?.replaceAll("{}", file) ?? commandFor(file)));

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { range, sum } from "@bft/core";
-import type { Cluster, connect } from "../../packages/cli/src/client.js";
-import type { Order, Setup, Tally } from "./programs.js";
+import type { Cluster, connect } from "../../packages/cli/src/client.ts";
+import type { Order, Setup, Tally } from "./programs.ts";
 
 // The process with the programs that overload a cluster. It answers each `Order` with a `Tally`.
 

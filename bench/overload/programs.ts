@@ -28,7 +28,7 @@ export interface Programs {
 }
 
 export async function withPrograms<T>(setup: Setup, work: (programs: Programs) => Promise<T>): Promise<T> {
-  const child = fork(new URL("programs-main.js", import.meta.url), [JSON.stringify(setup)], { execArgv: [] });
+  const child = fork(new URL("programs-main.ts", import.meta.url), [JSON.stringify(setup)], { execArgv: [] });
   const ended = once(child, "exit").then(() => null);
   const nextMessage = async () => {
     const messages = await Promise.race([once(child, "message"), ended]);

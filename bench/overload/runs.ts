@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { range } from "@bft/core";
-import { Lab } from "../../test/support/lab.js";
-import { inProject } from "../../test/support/project.js";
-import { withCluster } from "../bench-command.js";
-import { usageOf } from "../servers.js";
-import { type Programs, type Setup, type Tally, withPrograms } from "./programs.js";
+import { Lab } from "../../test/support/lab.ts";
+import { inProject } from "../../test/support/project.ts";
+import { withCluster } from "../bench-command.ts";
+import { usageOf } from "../servers.ts";
+import { type Programs, type Setup, type Tally, withPrograms } from "./programs.ts";
 
 // Each function makes one run on a new cluster with the defaults of `bft up`.
 

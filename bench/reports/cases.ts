@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { range } from "@bft/core";
-import { ONE_FILE } from "../../test/regression/mutants/catalogue/one-file.js";
-import type { Edit } from "../../test/regression/mutants/mutant.js";
-import { inProject } from "../../test/support/project.js";
-import { FLAWED } from "../search/cases.js";
+import { ONE_FILE } from "../../test/regression/mutants/catalogue/one-file.ts";
+import type { Edit } from "../../test/regression/mutants/mutant.ts";
+import { inProject } from "../../test/support/project.ts";
+import { FLAWED } from "../search/cases.ts";
 
 /** Nobody may look at the reports about these protocols while changing how suspects are chosen. */
 const HELD_OUT = ["tendermint", "fast-tendermint", "monad", "votor", "qbft", "twothree", "sailfish"];

@@ -1,10 +1,11 @@
 // Explains one case with the code of one checkout, in the current folder. Each case has a new process, as for a user.
+
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { Counterexample, Quote, Technique } from "@bft/counterexamples";
 import { stopwatch } from "@bft/testing/runner/clock";
-import { lineText } from "../../packages/cli/src/terminal/line.js";
-import { REPORT_CASES, type ReportCase, writeCase } from "./cases.js";
+import { lineText } from "../../packages/cli/src/terminal/line.ts";
+import { moduleIn } from "../checkout.ts";
+import { REPORT_CASES, type ReportCase, writeCase } from "./cases.ts";
 
 /** Each entry of `without` asks for one report, with these techniques switched off. */
 export type ReportTrial = Readonly<{ name: string; checkout: string; without: readonly (readonly Technique[])[] }>;
@@ -27,14 +28,14 @@ const { name, checkout, without } = JSON.parse(process.argv[2] as string) as Rep
 const subject = REPORT_CASES.find((each) => each.name === name) as ReportCase;
 
 function load<Module>(file: string): Promise<Module> {
-  return import(pathToFileURL(join(checkout, "packages", file)).href);
+  return moduleIn(checkout, `packages/${file}`);
 }
 
-const sim = await load<typeof import("@bft/sim")>("sim/dist/index.js");
-const reports = await load<typeof import("@bft/counterexamples")>("counterexamples/dist/index.js");
-const code = await load<typeof import("@bft/testing/user-code/custom-code")>("testing/dist/user-code/custom-code.js");
-const { storyLines } = await load<typeof import("../../packages/cli/src/sim/story.js")>("cli/dist/sim/story.js");
-const files = await load<typeof import("@bft/testing/base/bundled")>("testing/dist/base/bundled.js");
+const sim = await load<typeof import("@bft/sim")>("sim/src/index.ts");
+const reports = await load<typeof import("@bft/counterexamples")>("counterexamples/src/index.ts");
+const code = await load<typeof import("@bft/testing/user-code/custom-code")>("testing/src/user-code/custom-code.ts");
+const { storyLines } = await load<typeof import("../../packages/cli/src/sim/story.ts")>("cli/src/sim/story.ts");
+const files = await load<typeof import("@bft/testing/base/bundled")>("testing/src/base/bundled.ts");
 files.findFilesWith((file) => join(checkout, "packages", "cli", "bundle", file));
 
 /** The quote of a statement goes on into its further lines. */

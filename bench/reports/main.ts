@@ -1,15 +1,17 @@
 // `npm run bench -- reports` measures how often a report leads to a known mistake (docs/results/reports.md).
+
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { groupBy, sum } from "@bft/core";
 import { TECHNIQUES, type Technique } from "@bft/counterexamples";
-import { inProject } from "../../test/support/project.js";
-import { REPORT_CASES, type ReportCase } from "./cases.js";
-import type { ReportScore, ReportTrial } from "./child.js";
+import { inProject } from "../../test/support/project.ts";
+import { isBuilt } from "../checkout.ts";
+import { REPORT_CASES, type ReportCase } from "./cases.ts";
+import type { ReportScore, ReportTrial } from "./child.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -43,12 +45,12 @@ function chosenTechniques(): readonly Technique[] {
 function chosenOthers(): readonly string[] {
   if (values.against === undefined) return [];
   const checkout = resolve(process.env["INIT_CWD"] ?? "", values.against);
-  if (!existsSync(join(checkout, "packages", "cli", "dist"))) refuse(`${checkout} is no built checkout; run npm run build there`);
+  if (!isBuilt(checkout)) refuse(`${checkout} is no built checkout; run npm run build there`);
   return [checkout];
 }
 
 function scoresOf(trial: ReportTrial): readonly ReportScore[] {
-  const child = fileURLToPath(new URL("child.js", import.meta.url));
+  const child = fileURLToPath(new URL("child.ts", import.meta.url));
   const cwd = mkdtempSync(join(tmpdir(), "bft-reports-"));
   try {
     return JSON.parse(execFileSync(process.execPath, [child, JSON.stringify(trial)], { cwd, encoding: "utf8" }));

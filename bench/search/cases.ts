@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Program } from "@bft/sim/program";
-import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
-import { SmallEngine } from "../../packages/sim/test/program/small-engine.js";
-import { SmallTendermint } from "../../packages/sim/test/program/small-tendermint.js";
-import { edited, evaluated } from "../../test/regression/mutants/modules.js";
-import type { Edit } from "../../test/regression/mutants/mutant.js";
-import { inProject } from "../../test/support/project.js";
+import { FLAWS } from "../../packages/cli/src/flaws/catalogue.ts";
+import { SmallEngine } from "../../packages/sim/test/program/small-engine.ts";
+import { SmallTendermint } from "../../packages/sim/test/program/small-tendermint.ts";
+import { edited, evaluated } from "../../test/regression/mutants/modules.ts";
+import type { Edit } from "../../test/regression/mutants/mutant.ts";
+import { inProject } from "../../test/support/project.ts";
 
 /**
  * A protocol of one file with one small change. `about` says what a search needs to find it, and `without` names

@@ -1,7 +1,5 @@
 // Searches one case with one seed, and prints the result. Each search has a new process, as it has for a user.
 
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { FLAWED as PUBLISHED } from "@bft/core/flaws";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
@@ -10,19 +8,20 @@ import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
 import { stopwatch } from "@bft/testing/runner/clock";
 import type * as Searches from "@bft/testing/simulated/searches";
-import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
-import type { Simulator } from "../../test/regression/mutants/modules.js";
-import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
-import type { Result, Trial } from "./table.js";
+import { FLAWS } from "../../packages/cli/src/flaws/catalogue.ts";
+import type { Simulator } from "../../test/regression/mutants/modules.ts";
+import { moduleIn } from "../checkout.ts";
+import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.ts";
+import type { Result, Trial } from "./table.ts";
 
 const { subject, contender, seed, limitMs, untilHarm, explores } = JSON.parse(process.argv[2] as string) as Trial;
 
 function load<Module>(file: string): Promise<Module> {
-  return import(pathToFileURL(join(contender.checkout, file)).href);
+  return moduleIn(contender.checkout, file);
 }
 
-const { SearchLoop } = await load<typeof import("@bft/testing/runner/loop")>("packages/testing/dist/runner/loop.js");
-const { campaignOf, explorationOf, USUAL_BOUND } = await load<typeof Searches>("packages/testing/dist/simulated/searches.js");
+const { SearchLoop } = await load<typeof import("@bft/testing/runner/loop")>("packages/testing/src/runner/loop.ts");
+const { campaignOf, explorationOf, USUAL_BOUND } = await load<typeof Searches>("packages/testing/src/simulated/searches.ts");
 
 /**
  * Runs the search of `bft test --jobs 1`, or of `bft sim explore --jobs 1`, with the classes of this simulator.
@@ -50,18 +49,18 @@ function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>
 }
 
 async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchOptions>): Promise<Result> {
-  const { addProtocol } = await load<typeof import("@bft/core/protocols")>("packages/core/dist/protocols/index.js");
+  const { addProtocol } = await load<typeof import("@bft/core/protocols")>("packages/core/src/protocols/index.ts");
   const protocol = `./${subject.name}.js`;
   addProtocol(protocol, module as CustomProtocol);
   return search(await loadSearch(), { protocol, ...pins }, limits);
 }
 
-const loadSearch = () => load<Simulator>("packages/search/dist/index.js");
+const loadSearch = () => load<Simulator>("packages/search/src/index.ts");
 
 /** These engines have no gossip, so they can stall without any mistake. */
 async function searchProgram(): Promise<Result> {
   const { addSimProtocol, programProtocol } = await load<typeof import("@bft/sim/program")>(
-    "packages/sim/dist/program-runs/index.js",
+    "packages/sim/src/program-runs/index.ts",
   );
   const protocol = `./${subject.name}`;
   addSimProtocol(programProtocol(protocol, PROGRAMS[subject.name] as () => Program));
@@ -78,11 +77,9 @@ function searchPublished(): Promise<Result> {
 
 /** Ignores the options that test/regression/mutants pins for some bugs. Returns null if the checkout lacks this bug. */
 async function searchPlanted(): Promise<Result | null> {
-  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.js")>(
-    "build/test/test/regression/mutants/modules.js",
-  );
-  const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.js")>(
-    "build/test/test/regression/mutants/catalogue/index.js",
+  const { Modules } = await load<typeof import("../../test/regression/mutants/modules.ts")>("test/regression/mutants/modules.ts");
+  const { MUTANTS } = await load<typeof import("../../test/regression/mutants/catalogue/index.ts")>(
+    "test/regression/mutants/catalogue/index.ts",
   );
   const mutant = MUTANTS.find(({ name }) => name === subject.name);
   if (mutant === undefined) return null;

@@ -1,13 +1,14 @@
 // `npm run bench -- search` measures the search of `bft test` (docs/maintainers/search-benchmark.md).
+
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { distinct, groupBy, range } from "@bft/core";
 import { IDEAS, type Idea } from "@bft/search";
-import { inProject } from "../../test/support/project.js";
-import { CASES, type Case, SAMPLE } from "./cases.js";
+import { inProject } from "../../test/support/project.ts";
+import { isBuilt } from "../checkout.ts";
+import { CASES, type Case, SAMPLE } from "./cases.ts";
 import {
   budgetLinesOf,
   type Contender,
@@ -19,7 +20,7 @@ import {
   rateOf,
   rowOf,
   type Trial,
-} from "./table.js";
+} from "./table.ts";
 
 /** Even if nothing is found, one contender then needs at most about an hour of one core. */
 const FULL = { seeds: 3, limitSeconds: 10 };
@@ -72,8 +73,7 @@ function chosenContenders(): readonly Contender[] {
   const unknown = ideas.find((idea) => !known.includes(idea));
   if (unknown !== undefined) refuse(`there is no idea "${unknown}"; choose "each", or from: ${known.join(", ")}`);
   const others = values.against === undefined ? [] : [resolve(process.env["INIT_CWD"] ?? "", values.against)];
-  for (const checkout of others)
-    if (!existsSync(join(checkout, "build", "test"))) refuse(`${checkout} is no built checkout; run npm run build there`);
+  for (const checkout of others) if (!isBuilt(checkout)) refuse(`${checkout} is no built checkout; run npm run build there`);
   return [
     { title: "this checkout", checkout: inProject(), without: [] },
     ...others.map((checkout) => ({ title: basename(checkout), checkout, without: [] })),
@@ -82,7 +82,7 @@ function chosenContenders(): readonly Contender[] {
 }
 
 async function resultOf(trial: Trial): Promise<Result | null> {
-  const child = fileURLToPath(new URL("child.js", import.meta.url));
+  const child = fileURLToPath(new URL("child.ts", import.meta.url));
   try {
     const { stdout } = await promisify(execFile)(process.execPath, [child, JSON.stringify(trial)], {
       timeout: CLOCK_FACTOR * trial.limitMs,

@@ -1,7 +1,7 @@
 import { sum } from "@bft/core";
 import type { Idea } from "@bft/search";
 import { estimateOf } from "@bft/sim/perf";
-import type { Case } from "./cases.js";
+import type { Case } from "./cases.ts";
 
 /** One of the searches that are compared: that of a built checkout, without some of its ideas. */
 export type Contender = Readonly<{ title: string; checkout: string; without: readonly Idea[] }>;

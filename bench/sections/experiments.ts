@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import path from "node:path";
 import { meanOf } from "@bft/sim/perf";
-import { Lab } from "../../test/support/lab.js";
-import { type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import { Lab } from "../../test/support/lab.ts";
+import { type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const SIZES = [4, 7, 10, 13];
 

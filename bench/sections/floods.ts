@@ -4,12 +4,12 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { protocolNamed } from "@bft/core/protocols";
 import { AdminClient, ClusterClient, startReplica } from "@bft/replica";
-import type { Lab } from "../../test/support/lab.js";
-import { withCluster } from "../bench-command.js";
-import { REPLICA_FLOODS } from "../floods/flooder.js";
-import { CLIENT_FLOODS, FAST_READ_FLOODS, FILLING } from "../floods/requests.js";
-import { percentile, type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import type { Lab } from "../../test/support/lab.ts";
+import { withCluster } from "../bench-command.ts";
+import { REPLICA_FLOODS } from "../floods/flooder.ts";
+import { CLIENT_FLOODS, FAST_READ_FLOODS, FILLING } from "../floods/requests.ts";
+import { percentile, type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const MEASURED_MS = 5_000;
 const PAUSE_MS = 50;
@@ -86,7 +86,7 @@ async function fill(lab: Lab): Promise<void> {
 
 async function startClient(lab: Lab, name: string): Promise<() => Promise<void>> {
   await fill(lab);
-  const child = fork(fileURLToPath(new URL("../floods/client.js", import.meta.url)), [lab.cluster, name]);
+  const child = fork(fileURLToPath(new URL("../floods/client.ts", import.meta.url)), [lab.cluster, name]);
   const ended = once(child, "exit");
   await once(child, "message");
   return async () => {
@@ -98,7 +98,7 @@ async function startClient(lab: Lab, name: string): Promise<() => Promise<void>>
 /** Replaces a replica with one that can flood, lets it collect messages, and starts the flood. */
 async function startFlooding(lab: Lab, id: number, name: string): Promise<() => Promise<void>> {
   await lab.ok("kill", `${id}`);
-  const command = [fileURLToPath(new URL("../floods/replica.js", import.meta.url))];
+  const command = [fileURLToPath(new URL("../floods/replica.ts", import.meta.url))];
   await startReplica({ dir: lab.cluster, id, command });
   const admin = await AdminClient.connect(lab.cluster, id);
   await admin.ask("behave", { behaviour: "listen", accomplices: [], code: null });

@@ -1,8 +1,8 @@
 import { behaviourOf, behavioursOf } from "@bft/lies";
 import { meanOf } from "@bft/sim/perf";
-import { type BenchResult, bench, load, withCluster } from "../bench-command.js";
-import { median, type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import { type BenchResult, bench, load, withCluster } from "../bench-command.ts";
+import { median, type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 /** Only the end of a run counts, because any view change is over by then. */
 const COUNTED_MS = 2_000;

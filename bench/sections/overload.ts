@@ -1,7 +1,7 @@
 import { range, sum, truthy } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { meanOf } from "@bft/sim/perf";
-import { inProject } from "../../test/support/project.js";
+import { inProject } from "../../test/support/project.ts";
 import {
   BURST,
   burstRun,
@@ -14,9 +14,9 @@ import {
   SLICE_SECONDS,
   SMALL,
   type Workload,
-} from "../overload/runs.js";
-import { figure, median, type Row, rangeText, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+} from "../overload/runs.ts";
+import { figure, median, type Row, rangeText, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
   "large values": LARGE,

@@ -1,14 +1,14 @@
 import { truthy } from "@bft/core";
-import { inProject } from "../../test/support/project.js";
-import { cometCluster } from "../cometbft.js";
-import { Contender, type Load, type Turn } from "../contender.js";
-import { etcdCluster } from "../etcd.js";
-import { type CryptoSteps, cryptoCosts, floorUs, STEPS_PER_WRITE } from "../floor.js";
-import { type Auth, ownCluster } from "../own-cluster.js";
-import { figure, type Row, type Section } from "../report.js";
-import { type Servers, versionOf } from "../servers.js";
-import type { Settings } from "../settings.js";
-import { changeText, inTurns, medianOf, type Schedule } from "../turns.js";
+import { inProject } from "../../test/support/project.ts";
+import { cometCluster } from "../cometbft.ts";
+import { Contender, type Load, type Turn } from "../contender.ts";
+import { etcdCluster } from "../etcd.ts";
+import { type CryptoSteps, cryptoCosts, floorUs, STEPS_PER_WRITE } from "../floor.ts";
+import { type Auth, ownCluster } from "../own-cluster.ts";
+import { figure, type Row, type Section } from "../report.ts";
+import { type Servers, versionOf } from "../servers.ts";
+import type { Settings } from "../settings.ts";
+import { changeText, inTurns, medianOf, type Schedule } from "../turns.ts";
 
 const CALLS = 200;
 const LARGE_VALUES = { keys: 100, valueBytes: 60_000 };

@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { inProject } from "../../test/support/project.js";
-import { Contender, type Load, type Turn } from "../contender.js";
-import { ownCluster } from "../own-cluster.js";
-import { type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
-import { changeText, inTurns, medianOf } from "../turns.js";
+import { inProject } from "../../test/support/project.ts";
+import { Contender, type Load, type Turn } from "../contender.ts";
+import { ownCluster } from "../own-cluster.ts";
+import { type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
+import { changeText, inTurns, medianOf } from "../turns.ts";
 
 const SCHEDULE = { warmUpMs: 1_500, rounds: 6, turnMs: 350 };
 const QUICK = { warmUpMs: 300, rounds: 3, turnMs: 200 };

@@ -1,11 +1,11 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { protocolNamed } from "@bft/core/protocols";
-import { untilRecovered } from "../../test/campaigns/soak/recovery.js";
-import { bench, throughput, withCluster } from "../bench-command.js";
-import { runLoad, steadyLoad } from "../load.js";
-import { row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import { untilRecovered } from "../../test/campaigns/soak/recovery.ts";
+import { bench, throughput, withCluster } from "../bench-command.ts";
+import { runLoad, steadyLoad } from "../load.ts";
+import { row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const KEYS = 1_000_000;
 const OPERATIONS = 100;

@@ -1,9 +1,9 @@
-import type { Lab } from "../../test/support/lab.js";
-import { bench, openLab, throughput } from "../bench-command.js";
-import { runLoad } from "../load.js";
-import { longestCheckpointSteps } from "../lone-machine.js";
-import { median, type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import type { Lab } from "../../test/support/lab.ts";
+import { bench, openLab, throughput } from "../bench-command.ts";
+import { runLoad } from "../load.ts";
+import { longestCheckpointSteps } from "../lone-machine.ts";
+import { median, type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const SIZES = [1_000, 10_000, 100_000, 1_000_000];
 const LARGE = SIZES.slice(-2);

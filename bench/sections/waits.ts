@@ -4,11 +4,11 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { range } from "@bft/core";
-import type { Lab } from "../../test/support/lab.js";
-import { inProject } from "../../test/support/project.js";
-import { openLab, withCluster } from "../bench-command.js";
-import { median, type Row, row, type Section } from "../report.js";
-import type { Settings } from "../settings.js";
+import type { Lab } from "../../test/support/lab.ts";
+import { inProject } from "../../test/support/project.ts";
+import { openLab, withCluster } from "../bench-command.ts";
+import { median, type Row, row, type Section } from "../report.ts";
+import type { Settings } from "../settings.ts";
 
 const RUNS = 21;
 

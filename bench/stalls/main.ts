@@ -8,8 +8,8 @@ import { parseArgs } from "node:util";
 import { range } from "@bft/core";
 import { cpuTimeMs } from "@bft/testing/base/cpu-time";
 import type { VerdictJson } from "@bft/testing/report/json";
-import { inProject } from "../../test/support/project.js";
-import { buildTickingEngine } from "./subject.js";
+import { inProject } from "../../test/support/project.ts";
+import { buildTickingEngine } from "./subject.ts";
 
 const SEEDS = range(3, 1);
 const SAMPLE_MS = 100;

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { inProject } from "../../test/support/project.js";
+import { inProject } from "../../test/support/project.ts";
 
 type SourceEdit = readonly [file: string, before: string | RegExp, after: string];
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { inProject } from "../../test/support/project.js";
-import { Contender } from "../contender.js";
-import { ownCluster } from "../own-cluster.js";
-import { OPEN_CALLS } from "../sections/peers.js";
-import { usageIn, usageOf, versionOf } from "../servers.js";
+import { inProject } from "../../test/support/project.ts";
+import { Contender } from "../contender.ts";
+import { ownCluster } from "../own-cluster.ts";
+import { OPEN_CALLS } from "../sections/peers.ts";
+import { usageIn, usageOf, versionOf } from "../servers.ts";
 
 describe("a contender in a benchmark", () => {
   it("is measured by the processor time that its process has used", () => {

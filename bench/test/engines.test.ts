@@ -1,8 +1,8 @@
 import { lstatSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../test/support/lab.js";
-import { inManual, inProject } from "../../test/support/project.js";
+import { Lab } from "../../test/support/lab.ts";
+import { inManual, inProject } from "../../test/support/project.ts";
 
 const { engines } = await import(inProject("scripts/lib/adapters.mjs"));
 const { tableOf, verdictOf } = await import(inProject("bench/engines/table.mjs"));

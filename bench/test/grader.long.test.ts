@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { ProgramError } from "@bft/sim/program";
 import { expect } from "chai";
-import { Programs } from "../../packages/grader/src/programs.js";
-import { runnerOf } from "../grader/runner.js";
-import { variantsOf } from "../grader/variants.js";
+import { Programs } from "../../packages/grader/src/programs.ts";
+import { runnerOf } from "../grader/runner.ts";
+import { variantsOf } from "../grader/variants.ts";
 
 const ECHO = `require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
   const kept = [];

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { page } from "../page.js";
-import { row, sectionText } from "../report.js";
-import { LARGE, LONE, OPEN_CALLS, peersSection, SEPARATE } from "../sections/peers.js";
+import { page } from "../page.ts";
+import { row, sectionText } from "../report.ts";
+import { LARGE, LONE, OPEN_CALLS, peersSection, SEPARATE } from "../sections/peers.ts";
 
 const SECTIONS = [{ title: "A", about: "why", rows: [row("it", 3, "ms", 2)] }];
 const ORIGIN = {

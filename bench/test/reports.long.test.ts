@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { parseTranscript } from "@bft/sim";
 import { loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { told } from "../../packages/counterexamples/test/report/told.js";
-import { scaled } from "../../test/support/profile.js";
-import { changedLines, REPORT_CASES, writeCase } from "../reports/cases.js";
-import { CASES } from "../search/cases.js";
+import { told } from "../../packages/counterexamples/test/report/told.ts";
+import { scaled } from "../../test/support/profile.ts";
+import { changedLines, REPORT_CASES, writeCase } from "../reports/cases.ts";
+import { CASES } from "../search/cases.ts";
 
 /** The faulty line of each is a suspect. */
 const SAMPLE = ["paxos-takes-lowest-ballot", "jolteon-volatile-vote"];

@@ -2,9 +2,9 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import { MUTANTS } from "../../test/regression/mutants/catalogue/index.js";
-import { CASES, FLAWED, moduleOf, SAMPLE } from "../search/cases.js";
-import { budgetLinesOf, cellOf, comparisonOf, harmOf, isSlower, rateOf } from "../search/table.js";
+import { MUTANTS } from "../../test/regression/mutants/catalogue/index.ts";
+import { CASES, FLAWED, moduleOf, SAMPLE } from "../search/cases.ts";
+import { budgetLinesOf, cellOf, comparisonOf, harmOf, isSlower, rateOf } from "../search/table.ts";
 
 describe("the search's benchmark", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
@@ -70,7 +70,7 @@ describe("the search's benchmark", () => {
 
   it("finds a flaw, and compares the search with one that lacks an idea", function () {
     this.timeout(600_000);
-    const main = fileURLToPath(new URL("../search/main.js", import.meta.url));
+    const main = fileURLToPath(new URL("../search/main.ts", import.meta.url));
     const args = [main, "dbft", "--seeds", "1", "--limit", "300", "--without", "late-messages"];
     expect(execFileSync(process.execPath, args, { encoding: "utf8" })).to.match(
       /\n {2}dbft +1\/1 .* s +1\/1 .* s +\w+, [\w-]+\n/,

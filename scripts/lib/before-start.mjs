@@ -1,7 +1,7 @@
 // @ts-check
 import { accessSync, constants } from "node:fs";
 import { inRoot, root } from "./paths.mjs";
-import { confirmUntouched, isBuiltFrom, isThere, program, stampOf } from "./sources.mjs";
+import { confirmUntouched, isBuiltFrom, isThere, stampOf } from "./sources.mjs";
 
 /**
  * Builds the program of a clone if its sources have changed. `packages/cli/bin/bft.js` calls this.
@@ -9,8 +9,8 @@ import { confirmUntouched, isBuiltFrom, isThere, program, stampOf } from "./sour
  */
 export async function buildIfChanged() {
   if (confirmUntouched()) return true;
-  if (isThere(program) && !canBuild()) {
-    if (!isBuiltFrom(program, stampOf(program)))
+  if (isThere() && !canBuild()) {
+    if (!isBuiltFrom(stampOf()))
       process.stderr.write(`warning: this bft is older than its source; let the owner of ${root} run npm run build there\n`);
     return true;
   }
@@ -18,7 +18,7 @@ export async function buildIfChanged() {
   const { status } = spawnSync(process.execPath, [inRoot("scripts", "build.mjs"), "program"], { stdio: ["ignore", 2, 2] });
   if (status === 0) return true;
   // A mistake in the source must not keep a cluster running.
-  const stopsCluster = process.argv[2] === "down" && isThere(program);
+  const stopsCluster = process.argv[2] === "down" && isThere();
   if (stopsCluster) process.stderr.write("warning: using the last build that has succeeded\n");
   return stopsCluster;
 }

@@ -18,7 +18,7 @@ export async function bundleEngine() {
   const names = ["pbft", ...lessons().map(({ name }) => name), ...PUBLISHED];
   const repaired = PUBLISHED.map((name) => `"./${name}-repaired.ts": level${names.indexOf(name)}.protocol(true)`);
   const contents = [
-    'import { serve } from "./src/board/worker.js";',
+    'import { serve } from "./src/board/worker.ts";',
     ...names.map((name, index) => `import * as level${index} from ${moduleOf(name)};`),
     `serve({ ${[...names.map((name, index) => `"./${name}.ts": level${index}.default`), ...repaired].join(", ")} });`,
   ].join("\n");

@@ -7,7 +7,7 @@ const UNSET = "({}).unset";
 
 /** Most replicas never need these modules. The keys are the names of their files in the bundle. */
 export const rarelyNeeded = {
-  certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
+  certificate: { imported: /\/certificate\.ts$/, from: "packages/net/src/certificate.ts" },
   "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
   momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/basics/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
 };
@@ -82,8 +82,17 @@ export const leanOclif = patching("lean-oclif", [
 export const withoutCheckers = {
   name: "without-checkers",
   setup(build) {
-    build.onResolve({ filter: /\/check\/(?:check|classic)\.js$|\/service-builder$/ }, ({ path, kind }) =>
+    build.onResolve({ filter: /\/check\/(?:check|classic)\.ts$|\/service-builder$/ }, ({ path, kind }) =>
       kind === "dynamic-import" ? { path, external: true } : undefined,
     );
   },
+};
+
+/**
+ * The program that starts first loads the main one only if no quick one fits.
+ * @type {import("esbuild").Plugin}
+ */
+export const mainApart = {
+  name: "main-apart",
+  setup: (build) => build.onResolve({ filter: /^\.\/main\.ts$/ }, () => ({ path: "./main.js", external: true })),
 };

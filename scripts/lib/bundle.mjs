@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { bundledAdapters } from "./adapters.mjs";
 import {
   leanOclif,
+  mainApart,
   quickWidths,
   rarelyNeeded,
   rarelyNeededApart,
@@ -18,7 +19,7 @@ import { licensesOf } from "./licenses.mjs";
 import { bundlePage } from "./page.mjs";
 import { requireMatches } from "./patching.mjs";
 import { filesIn, inRoot } from "./paths.mjs";
-import { protocolFiles } from "./protocol-files.mjs";
+import { declarationsOf, protocolFiles } from "./protocol-files.mjs";
 import { UserError } from "./say.mjs";
 
 const cli = inRoot("packages", "cli");
@@ -34,12 +35,12 @@ const quick = path.join(cli, "src", "quick");
  */
 const external = ["sodium-native", "esbuild", "typescript", "ts-node", "tsx", "react-devtools-core"];
 
-/** The types that users' programs and modules can import, and where the compiler writes them. */
+/** The types that users' programs and modules can import, and their sources. */
 const types = {
-  "client.d.ts": "cli/dist/client.d.ts",
-  "lie.d.ts": "lies/dist/lie-interface.d.ts",
-  "node.d.ts": "nodes/dist/interface.d.ts",
-  "service.d.ts": "modules/dist/user-service/interface.d.ts",
+  "client.d.ts": "cli/src/client.ts",
+  "lie.d.ts": "lies/src/lie-interface.ts",
+  "node.d.ts": "nodes/src/interface.ts",
+  "service.d.ts": "modules/src/user-service/interface.ts",
 };
 
 /** `bft new node` copies these. */
@@ -191,7 +192,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     bundleOnce({
       outdir,
       entryPoints: [path.join(cli, "src", "start.ts")],
-      external: ["./main.js"],
+      plugins: [mainApart],
       outExtension: { ".js": ".cjs" },
       format: "cjs",
     }),
@@ -212,7 +213,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   }
   const modules = createRequire(path.join(cli, "package.json"));
   const copies = [
-    ...Object.entries({ ...types, ...nodeFiles }).map(([name, source]) => ({ name, from: inRoot("packages", source) })),
+    ...Object.entries(nodeFiles).map(([name, source]) => ({ name, from: inRoot("packages", source) })),
     { name: "fork-server.py", from: inRoot("packages", "grader", "src", "fork-server.py") },
     ...Object.entries(pngFiles).map(([name, source]) => ({ name, from: modules.resolve(source) })),
     { name: "mutation-viewer.txt", from: modules.resolve("mutation-testing-elements/mutation-test-elements.js") },
@@ -220,7 +221,9 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   ];
   for (const folder of ["png", "protocols", "nodes"]) mkdirSync(path.join(outdir, folder), { recursive: true });
   for (const { name, from } of copies) copyFileSync(from, path.join(outdir, name));
-  const written = Object.entries({ ...protocolFiles(), "adapters.json": bundledAdapters() });
+  const declarations = declarationsOf(Object.values(types));
+  const typeFiles = Object.fromEntries(Object.keys(types).map((name, index) => [name, declarations[index] ?? ""]));
+  const written = Object.entries({ ...typeFiles, ...protocolFiles(), "adapters.json": bundledAdapters() });
   for (const [name, text] of written) writeFileSync(path.join(outdir, name), text);
   const licenses = path.join(outdir, "licenses.txt");
   writeFileSync(licenses, licensesOf([...made.flatMap(({ inputs }) => inputs), ...copies.map(({ from }) => from)]));

@@ -14,7 +14,7 @@ export function wrongImports(name) {
   const [table = ""] = /^\| folder\b.*\n(?:\|.*\n)+/m.exec(readme) ?? [];
   const layers = Array.from(table.matchAll(/^\| `([\w.*-]+)` \|/gm), ([, folder]) => folder);
   const layerOf = (/** @type {string} */ file) => {
-    const top = file.split(path.sep)[0]?.replace(/\.js$/, ".ts") ?? "";
+    const top = file.split(path.sep)[0] ?? "";
     const isLoose = top.endsWith(".ts") && top !== "index.ts" && !layers.includes(top);
     return layers.indexOf(isLoose ? "*.ts" : top);
   };

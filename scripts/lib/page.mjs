@@ -42,13 +42,13 @@ function minified(script) {
 }
 
 /** The board's script takes these modules from the page's script, which offers them in board/loader.ts. */
-const SHARED = /^preact(\/.*)?$|\/screen\.js$/;
+const SHARED = /^preact(\/.*)?$|\/screen\.tsx$/;
 
 /** @type {import("esbuild").Plugin} */
 const borrowing = {
   name: "borrowing",
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: SHARED }, (module) => ({ path: path.basename(module.path, ".js"), namespace: "shared" }));
+    onResolve({ filter: SHARED }, (module) => ({ path: path.basename(module.path, ".tsx"), namespace: "shared" }));
     onLoad({ filter: /./, namespace: "shared" }, (module) => ({ contents: `module.exports = bftPage["${module.path}"];` }));
   },
 };

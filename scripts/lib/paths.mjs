@@ -1,7 +1,7 @@
 // @ts-check
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 
 export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), "..", "..");
 
@@ -53,13 +53,8 @@ export function filesIn(dir) {
   });
 }
 
-/** @param {string} file a test or a harness, such as `packages/core/test/ids.test.ts` */
-export function compiledPath(file) {
-  return inRoot("build", "test", path.relative(root, path.resolve(root, file)).replace(/\.tsx?$/, ".js"));
-}
-
-/** @param {string} file the absolute path of a compiled test */
-export function sourcePath(file) {
-  const stem = path.relative(inRoot("build", "test"), file).replace(/\.js$/, "");
-  return [`${stem}.ts`, `${stem}.tsx`].find((source) => existsSync(inRoot(source))) ?? file;
-}
+/**
+ * Without its types, because checking the scripts would otherwise check most packages once more.
+ * @param {string} file within `packages`
+ */
+export const importSource = (file) => import(pathToFileURL(inRoot("packages", file)).href);

@@ -25,11 +25,12 @@ const EMPTY_LINE = "// (empty line)";
  */
 export function protocolFiles() {
   const read = (/** @type {string} */ file) => readFileSync(inRoot("packages", "core", file), "utf8");
-  const declared = read("dist/runtime/one-file/declared.d.ts").replace(/^.* from "\.\/interface\.js";\n/gm, "");
-  const classic = read("dist/runtime/classic/interface.d.ts");
+  const [rules = "", classic, declared = ""] = declarationsOf(
+    ["one-file/interface", "classic/interface", "one-file/declared"].map((name) => `core/src/runtime/${name}.ts`),
+  );
   /** @type {Record<string, string>} */
   const files = {
-    "protocol.d.ts": read("dist/runtime/one-file/interface.d.ts").replace(/^export \{\};\n/m, "") + classic + declared,
+    "protocol.d.ts": rules.replace(/^export \{\};\n/m, "") + classic + declared.replace(/^.* from "\.\/interface\.ts";\n/gm, ""),
   };
   const folder = mkdtempSync(path.join(folderForBiome(), "bft-protocols-"));
   const sources = new Map([...findSources()].map(([name, file]) => [name, read(file)]));
@@ -41,7 +42,7 @@ export function protocolFiles() {
   try {
     for (const [name, text] of sources) {
       // The shipped protocols use only the public interface, so only their import path changes.
-      const source = text.replace(/\.\.\/\.\.\/runtime\/[\w/-]+\.js/, "bft-cli/protocol");
+      const source = text.replace(/\.\.\/\.\.\/runtime\/[\w/-]+\.ts/, "bft-cli/protocol");
       files[`protocols/${name}.ts`] = source;
       // The compiler would drop the first comment together with the import.
       const marked = source.replace(/^import type .*\n/m, "").replace(/^$/gm, EMPTY_LINE);
@@ -59,6 +60,29 @@ export function protocolFiles() {
     return files;
   } finally {
     rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/**
+ * The public types. Each of these files must declare them in full, because the compiler reads no other file.
+ * @param {readonly string[]} files within `packages`
+ * @returns {string[]}
+ */
+export function declarationsOf(files) {
+  const outDir = mkdtempSync(path.join(tmpdir(), "bft-types-"));
+  try {
+    const options = [
+      "--ignoreConfig",
+      "--noCheck",
+      "--noResolve",
+      "--declaration",
+      "--emitDeclarationOnly",
+      "--isolatedDeclarations",
+    ];
+    tool("typescript/bin/tsc", [...options, "--rootDir", ".", "--outDir", outDir, ...files], inRoot("packages"));
+    return files.map((file) => readFileSync(path.join(outDir, file.replace(/\.ts$/, ".d.ts")), "utf8"));
+  } finally {
+    rmSync(outDir, { recursive: true, force: true });
   }
 }
 

@@ -1,6 +1,7 @@
 // @ts-check
+import { relative } from "node:path";
 import Mocha from "mocha";
-import { sourcePath } from "./paths.mjs";
+import { root } from "./paths.mjs";
 import { say } from "./say.mjs";
 
 const { Base, Spec } = Mocha.reporters;
@@ -57,7 +58,7 @@ export default class Reporter extends Spec {
   #listSlowest() {
     say("the files whose tests took longest:");
     const slowest = [...this.#msByFile].sort(([, a], [, b]) => b - a).slice(0, SLOWEST_FILES);
-    for (const [file, ms] of slowest) say(`${(ms / 1_000).toFixed(0).padStart(6)} s  ${sourcePath(file)}`);
+    for (const [file, ms] of slowest) say(`${(ms / 1_000).toFixed(0).padStart(6)} s  ${relative(root, file)}`);
   }
 
   #listFailures() {
@@ -65,7 +66,7 @@ export default class Reporter extends Spec {
     const seed = BFT_TEST_SEED ? `BFT_TEST_SEED=${BFT_TEST_SEED} ` : "";
     const command =
       BFT_TEST_PROFILE === "nightly" ? `BFT_TEST_SEED=${BFT_TEST_SEED ?? 1} npm run test:nightly` : `${seed}npm test`;
-    const files = new Set(this.failures.flatMap(({ file }) => (file ? sourcePath(file) : [])));
+    const files = new Set(this.failures.flatMap(({ file }) => (file ? relative(root, file) : [])));
     for (const file of files) say(`to repeat: ${command} -- ${file}`);
   }
 }

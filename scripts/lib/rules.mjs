@@ -101,7 +101,7 @@ function rulesOf(protocol, declarations) {
     const [{ file, kind } = { file: "", kind: "type" }, ...others] = places;
     const isType = kind === "type" || kind === "interface";
     if (others.length === 0) {
-      text += `export ${isType ? "type " : ""}{ ${name} } from "./core/${file.replace(/\.ts$/, ".js")}";\n`;
+      text += `export ${isType ? "type " : ""}{ ${name} } from "./core/${file}";\n`;
       if (!isType && kind !== "const") found[name] = file;
     } else if (!isType)
       text += `export const ${name} = "${places.map((each) => each.file).join(" and ")} both declare it; rename one";\n`;

@@ -34,7 +34,7 @@ export function select(args) {
   const showsTitles = extent === "files" || isFiltered || args.includes("--verbose");
   // In parallel, each file without a match would count as a failure (mochajs/mocha#4969). Our reporter judges the total.
   if (isFiltered) options.unshift("--no-fail-zero");
-  // With one job, Mocha's parallel mode would load the files synchronously, and so miss their compiled forms.
+  // With one job, Mocha's parallel mode would load the files synchronously, which fails at a top-level `await`.
   if (/(?:^| )(?:-j|--jobs)[ =]?[01](?: |$)/.test(args.join(" "))) options.push("--no-parallel");
   const reporter = ["--reporter", inRoot("scripts", "lib", "reporter.mjs"), ...(showsTitles ? ["--reporter-option=titles"] : [])];
   return { tier, extent, mochaArgs: [...filesFor(tier, extent, places), ...reporter, ...options] };

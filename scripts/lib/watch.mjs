@@ -1,15 +1,16 @@
 // @ts-check
 import { setTimeout } from "node:timers/promises";
 import { run } from "./child.mjs";
+import { packageNames } from "./paths.mjs";
 import { say } from "./say.mjs";
-import { marksOf, tests } from "./sources.mjs";
+import { marksOf } from "./sources.mjs";
 
 const POLL_MS = 500;
 
 /** Null if a folder has vanished meanwhile, as during a checkout. */
 function marks() {
   try {
-    return marksOf(tests);
+    return marksOf(["test", "bench", ...packageNames.map((name) => `packages/${name}/test`)]);
   } catch {
     return null;
   }

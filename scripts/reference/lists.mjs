@@ -1,5 +1,5 @@
 // @ts-check
-import { load } from "../lib/compiled.mjs";
+import { importSource } from "../lib/paths.mjs";
 
 /**
  * @typedef {{ group: string, name: string, summary: string, holds: string }} Lie
@@ -9,7 +9,7 @@ import { load } from "../lib/compiled.mjs";
 
 /** @returns {Promise<readonly Protocol[]>} */
 async function protocols() {
-  const { ALL_PROTOCOL_NAMES, protocolNamed } = await load("core", "dist", "protocols", "index.js");
+  const { ALL_PROTOCOL_NAMES, protocolNamed } = await importSource("core/src/protocols/index.ts");
   return ALL_PROTOCOL_NAMES.map(protocolNamed);
 }
 
@@ -76,7 +76,7 @@ function withoutRepeats(rows) {
 
 /** Returns a page in Markdown with all lies of `bft byzantine --list`. */
 export async function liesPage() {
-  const { behavioursOf, CLIENT_BEHAVIOURS } = await load("lies", "dist", "index.js");
+  const { behavioursOf, CLIENT_BEHAVIOURS } = await importSource("lies/src/index.ts");
   const all = await protocols();
   const byzantine = all.filter(({ toleratesLies }) => toleratesLies);
   const crashOnly = all.filter(({ toleratesLies }) => !toleratesLies);
@@ -103,7 +103,7 @@ export async function liesPage() {
 
 /** Returns a page in Markdown with all reasons that `bft explain` can explain. */
 export async function reasonsPage() {
-  const { NET_REASONS, NORMAL } = await load("cluster", "dist", "explain", "reasons.js");
+  const { NET_REASONS, NORMAL } = await importSource("cluster/src/explain/reasons.ts");
   const all = await protocols();
   /** @param {Reasons} reasons */
   const rowsOf = (reasons) =>
@@ -134,7 +134,7 @@ const CHECKERS_TABLE = /^\| checker \|.*(?:\n\|.*)*/m;
  */
 export async function withCheckersTable(page) {
   if (!CHECKERS_TABLE.test(page)) throw new Error('the page on checkers needs a table whose first column is "checker"');
-  const { CHECKER_GROUPS } = await load("observe", "dist", "checkers", "catalogue.js");
+  const { CHECKER_GROUPS } = await importSource("observe/src/checkers/catalogue.ts");
   const rows = Object.entries(CHECKER_GROUPS).flatMap(([heading, checkers]) => [
     [`**${heading}**`, "", ""],
     ...Object.entries(checkers).map(([name, { summary, rule = summary, protocols = "all" }]) => [`\`${name}\``, rule, protocols]),

@@ -1,13 +1,13 @@
 // @ts-check
-import { load } from "../lib/compiled.mjs";
+import { importSource } from "../lib/paths.mjs";
 import { table } from "./lists.mjs";
 
 const tableAfter = (/** @type {string} */ head) => new RegExp(`^\\| ${head} \\|.*(?:\\n\\|.*)*`, "m");
 
 /** Renews the three tables of the page on what a pass needs. @param {string} page */
 export async function withPassTables(page) {
-  const { REQUIREMENTS, SUBJECTS } = await load("basics", "dist", "pass", "requirements.js");
-  const { FAULT_SIGNS } = await load("basics", "dist", "pass", "faults.js");
+  const { REQUIREMENTS, SUBJECTS } = await importSource("basics/src/pass/requirements.ts");
+  const { FAULT_SIGNS } = await importSource("basics/src/pass/faults.ts");
   const code = (/** @type {string} */ name) => `\`${name}\``;
   const faults = Map.groupBy(Object.keys(FAULT_SIGNS), (name) => FAULT_SIGNS[name]);
   const tables = [

@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ADAPTERS, adaptersAffectedBy, filesChangedSince, isOwnTest, lastRelease } from "../support/changed-adapters.js";
-import { scaled } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { ADAPTERS, adaptersAffectedBy, filesChangedSince, isOwnTest, lastRelease } from "../support/changed-adapters.ts";
+import { scaled } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 const { buildEngine, lint } = await import(inProject("bench/engines/builds.mjs"));
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type Finding, lint, type Sources } from "./tools.js";
+import { type Finding, lint, type Sources } from "./tools.ts";
 
 interface Offence {
   readonly title: string;
@@ -30,9 +30,8 @@ const offences: readonly Offence[] = [
   imports("net imports sim", "@bft/sim", "net", "noUndeclaredDependencies"),
   imports("net imports the lies", "@bft/lies", "net", "noUndeclaredDependencies"),
   imports("net imports cli", "bft-cli", "net"),
-  imports("net imports a file that core does not export", "@bft/core/dist/protocols/pbft/log.js", "net"),
+  imports("net imports a file that core does not export", "@bft/core/src/protocols/pbft/log.ts", "net"),
   imports("net imports a source file of core by its path", "../../core/src/index.js", "net"),
-  imports("net imports a compiled file of core by its path", "../../core/dist/index.js", "net"),
   imports("net imports a package that is missing from package.json", "ink", "net", "noUndeclaredDependencies"),
   imports("replica imports sim", "@bft/sim", "replica", "noUndeclaredDependencies"),
   imports("replica imports the lies", "@bft/lies", "replica", "noUndeclaredDependencies"),
@@ -52,7 +51,7 @@ const offences: readonly Offence[] = [
   imports("sim imports net", "@bft/net", "sim", "noUndeclaredDependencies"),
   imports("sim imports replica", "@bft/replica", "sim", "noUndeclaredDependencies"),
   imports("sim imports cli", "bft-cli", "sim"),
-  imports("cli imports a file that replica does not export", "@bft/replica/dist/main.js", "cli"),
+  imports("cli imports a file that replica does not export", "@bft/replica/src/main.ts", "cli"),
   imports("cli imports a file of sim by its path", "../../../packages/sim/src/index.js", "cli"),
   inCore("core reads the clock", "export const now = Date.now();\n", "noRestrictedGlobals"),
   inCore("core creates a date", "export const today = new Date(0);\n", "noRestrictedGlobals"),

@@ -3,8 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, uti
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { plainEnvironment } from "../support/environment.js";
-import { inProject } from "../support/project.js";
+import { plainEnvironment } from "../support/environment.ts";
+import { inProject } from "../support/project.ts";
 
 describe("the build", () => {
   it("writes the same protocols if TMPDIR is in node_modules, where pnpm puts it for root", () => {
@@ -37,8 +37,7 @@ describe("a clone", () => {
     const SOURCE = "packages/core/src/a.ts";
     const withSources = (code: string) =>
       node(["--input-type=module", "--eval", `import * as s from "./scripts/lib/sources.mjs"; ${code}`]).stdout.trim();
-    const state = () =>
-      withSources("console.log([s.isUntouched(s.program), s.isBuiltFrom(s.program, s.stampOf(s.program))].join())");
+    const state = () => withSources("console.log([s.isUntouched(), s.isBuiltFrom(s.stampOf())].join())");
     const writeAt = (seconds: number, text: string) => {
       write(SOURCE, text);
       utimesSync(path.join(clone, SOURCE), seconds, seconds);
@@ -47,7 +46,7 @@ describe("a clone", () => {
       for (const file of ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.cjs", "node_modules/esbuild"])
         write(file, "");
       writeAt(1_000, "one");
-      withSources("s.saveStamp(s.program, s.stampOf(s.program))");
+      withSources("s.saveStamp(s.stampOf())");
     });
 
     it("notices a change that keeps the file's size and time", () => {
@@ -64,7 +63,7 @@ describe("a clone", () => {
         () => rmSync(path.join(clone, SOURCE)),
       ];
       for (const change of changes) {
-        withSources("s.saveStamp(s.program, s.stampOf(s.program)); s.confirmUntouched()");
+        withSources("s.saveStamp(s.stampOf()); s.confirmUntouched()");
         expect(isQuick()).to.equal("true");
         change();
         expect([isQuick(), withSources("console.log(s.confirmUntouched())")]).to.deep.equal(["false", "false"]);

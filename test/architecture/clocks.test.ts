@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const READS_WALL_CLOCK = /\bDate\.now\b|\bnew Date\(\)|\btimeOrigin\b|(?<!process\.)\buptime\(\)/;
 /** A difference of two wall-clock times is no duration. */

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { compile, type Finding, type Sources } from "./tools.js";
+import { compile, type Finding, type Sources } from "./tools.ts";
 
 /** The core must not use the API of any host, even if the types of that API are installed. */
 const offences = [

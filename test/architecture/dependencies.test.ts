@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 interface Manifest {
   readonly version: string;

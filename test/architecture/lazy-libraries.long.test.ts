@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const bundle = inProject("packages", "cli", "bundle");
 /** Error messages and imports identify libraries even in minified code. */
@@ -50,7 +50,7 @@ describe("the simulator and the search", () => {
   function sourcesIn(file: string): readonly string[] {
     return [...loadedBy(path.join(bundle, file), true)]
       .flatMap((each): string[] => JSON.parse(readFileSync(`${each}.map`, "utf8")).sources)
-      .filter((source) => /\/(sim|search)\/(src|dist)\//.test(source));
+      .filter((source) => /\/(sim|search)\/src\//.test(source));
   }
 
   // `bft up` starts replica-main.cjs, which can require the other CommonJS files. `bft run` is a replica itself.

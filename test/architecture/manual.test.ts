@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { PAGES } from "@bft/basics/manual";
 import { expect } from "chai";
-import { inManual, inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.ts";
 
 const { referencePages } = (await import(pathToFileURL(inProject("scripts", "reference.mjs")).href)) as {
   referencePages(): Promise<ReadonlyMap<string, string>>;

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 const { textsIn } = await import(inProject("scripts/lib/adapters.mjs"));
 

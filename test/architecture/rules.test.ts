@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 /** Returns the cells of each row in the tables that name code and tests. */
 function rowsIn(markdown: string): readonly (readonly string[])[] {

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { build } from "esbuild";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const { HARNESSES } = await import(inProject("scripts/lib/harnesses.mjs"));
 const { scripts } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 interface Site {
   sitePages(): Promise<ReadonlyMap<string, string>>;

@@ -1,13 +1,13 @@
 import { globSync, readFileSync } from "node:fs";
 import { NEEDED_RELEASE, SERVICES } from "@bft/core";
 import { expect } from "chai";
-import { recordCodec as multipaxos } from "../../packages/core/src/protocols/multipaxos/messages.js";
-import { recordCodec as pbft } from "../../packages/core/src/protocols/pbft/messages.js";
-import { recordCodec as raft } from "../../packages/core/src/protocols/raft/messages.js";
-import { recordCodec as classic } from "../../packages/core/src/runtime/classic/machine/wire.js";
-import { recordCodec as firstRuntime } from "../../packages/core/src/runtime/earlier-releases/first-runtime.js";
-import { recordCodec as oneFile } from "../../packages/core/src/runtime/one-file/replica/messages.js";
-import { inProject } from "../support/project.js";
+import { recordCodec as multipaxos } from "../../packages/core/src/protocols/multipaxos/messages.ts";
+import { recordCodec as pbft } from "../../packages/core/src/protocols/pbft/messages.ts";
+import { recordCodec as raft } from "../../packages/core/src/protocols/raft/messages.ts";
+import { recordCodec as classic } from "../../packages/core/src/runtime/classic/machine/wire.ts";
+import { recordCodec as firstRuntime } from "../../packages/core/src/runtime/earlier-releases/first-runtime.ts";
+import { recordCodec as oneFile } from "../../packages/core/src/runtime/one-file/replica/messages.ts";
+import { inProject } from "../support/project.ts";
 
 /**
  * What a replica's files can hold, by the release that has added it. Never change the row of a finished release.

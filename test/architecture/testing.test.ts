@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 /** The source files below a folder in which the pattern occurs. */
 function filesWith(pattern: RegExp, folder: string): readonly string[] {

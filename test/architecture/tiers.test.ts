@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { expect } from "chai";
 import { parse } from "yaml";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const { select } = await import(inProject("scripts/lib/selection.mjs"));
 

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { cp, mkdir, mkdtemp, realpath, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const packages = ["core", "basics", "net", "modules", "replica", "nodes", "observe", "lies", "sim", "cluster", "testing", "cli"];
 
@@ -29,8 +29,15 @@ function outputOf(tool: string, args: readonly string[], cwd: string): Promise<s
 async function inCopy<T>(sources: Sources, use: (dir: string) => Promise<T>): Promise<T> {
   const dir = await realpath(await mkdtemp(path.join(tmpdir(), "bft-architecture-")));
   try {
-    const manifests = packages.flatMap((name) => [`packages/${name}/package.json`, `packages/${name}/tsconfig.json`]);
-    for (const file of ["biome.json", "package.json", "tsconfig.base.json", "tsconfig.page.json", "scripts/lint", ...manifests]) {
+    const manifests = packages.map((name) => `packages/${name}/package.json`);
+    for (const file of [
+      "biome.json",
+      "package.json",
+      "tsconfig.base.json",
+      "packages/core/tsconfig.json",
+      "scripts/lint",
+      ...manifests,
+    ]) {
       await cp(inProject(file), path.join(dir, file), { recursive: true });
     }
     for (const modules of ["node_modules", ...packages.map((name) => `packages/${name}/node_modules`)]) {

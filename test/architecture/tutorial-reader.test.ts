@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { followTutorial } from "../support/tutorial.js";
+import { followTutorial } from "../support/tutorial.ts";
 
 describe("the test of a tutorial", () => {
   let dir: string;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { ClusterPaths, loadCluster, readBackup, restoreBackup, signalReplica, takeBackup } from "@bft/replica";
 import { connect } from "bft-cli/client";
 import { expect } from "chai";
-import type { CheckReport } from "../support/check-report.js";
-import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.js";
+import type { CheckReport } from "../support/check-report.ts";
+import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 describe("bft backup and bft restore", () => {
   let lab: Lab;

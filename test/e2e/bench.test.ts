@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { AdminClient, replicaProcess } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 interface BenchJson {
   readonly cluster: { readonly protocol: string; readonly replicas: number; readonly trace: string };

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
-import { openBrowser } from "../support/browser.js";
-import { Lab, PATIENCE_MS } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { expectSnapshot } from "../support/snapshot.js";
+import { openBrowser } from "../support/browser.ts";
+import { Lab, PATIENCE_MS } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { expectSnapshot } from "../support/snapshot.ts";
 
 /** A click on a message, or a lie: its view, kind, receivers, and the other choices that differ from the first. */
 type Step = Readonly<{ row: string; from: number; to: number } | { row: string; to: readonly number[]; choices: object }>;

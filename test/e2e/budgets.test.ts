@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import { running } from "../../packages/cli/src/running/running.js";
-import { Lab, until } from "../support/lab.js";
+import { running } from "../../packages/cli/src/running/running.ts";
+import { Lab, until } from "../support/lab.ts";
 
 /** Writes Tendermint into `mine.ts`, with `declaration` in place of its stakes. */
 async function labWith(declaration: string): Promise<Lab> {

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 describe("a replica that missed requests", () => {
   let lab: Lab;

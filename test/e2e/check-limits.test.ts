@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { range } from "@bft/core";
 import { connect } from "bft-cli/client";
 import { expect } from "chai";
-import type { CheckReport } from "../support/check-report.js";
-import { Lab, PATIENCE_MS } from "../support/lab.js";
-import { RELEASES } from "../support/releases.js";
+import type { CheckReport } from "../support/check-report.ts";
+import { Lab, PATIENCE_MS } from "../support/lab.ts";
+import { RELEASES } from "../support/releases.ts";
 
 describe("bft check after many concurrent calls", () => {
   let lab: Lab;

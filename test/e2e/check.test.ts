@@ -1,9 +1,9 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { CheckReport } from "../support/check-report.js";
-import { CountingClients } from "../support/counting-clients.js";
-import { Lab, until } from "../support/lab.js";
+import type { CheckReport } from "../support/check-report.ts";
+import { CountingClients } from "../support/counting-clients.ts";
+import { Lab, until } from "../support/lab.ts";
 
 type Checked = CheckReport & { readonly code: number | null };
 

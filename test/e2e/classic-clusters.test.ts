@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { AdminClient } from "@bft/replica";
 import { connect } from "bft-cli/client";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { inManual } from "../support/project.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
+import { inManual } from "../support/project.ts";
 
 /** A broadcast in which all believe the sender. */
 const GULLIBLE = `export default {

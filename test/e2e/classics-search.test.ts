@@ -4,9 +4,9 @@ import type { PageName } from "@bft/basics/manual";
 import { CLASSIC_NAMES } from "@bft/core/classics";
 import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { inManual, inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { inManual, inProject } from "../support/project.ts";
 
 describe("the commands that search a classic", () => {
   let lab: Lab;

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { freePorts } from "../../packages/replica/src/ports.js";
-import { isAlive, Lab, until } from "../support/lab.js";
+import { freePorts } from "../../packages/replica/src/ports.ts";
+import { isAlive, Lab, until } from "../support/lab.ts";
 
 describe("stopping a cluster", () => {
   let lab: Lab;

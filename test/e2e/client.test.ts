@@ -8,10 +8,10 @@ import type { ClientEffect, ClientInput } from "@bft/core";
 import { ClusterClient, mightTakeEffect } from "@bft/replica";
 import { type Cluster, ClusterError, connect, type ExecutedRequest } from "bft-cli/client";
 import { expect } from "chai";
-import { prepareCluster } from "../../packages/cli/test/support/prepare.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { prepareCluster } from "../../packages/cli/test/support/prepare.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
-const program = fileURLToPath(new URL("../support/client-program.js", import.meta.url));
+const program = fileURLToPath(new URL("../support/client-program.ts", import.meta.url));
 
 /** Returns the error of a call that must fail. */
 async function failure(call: Promise<unknown>): Promise<ClusterError> {
@@ -87,7 +87,7 @@ describe("the client library", () => {
 
   for (const when of ["import", "connect", "submit"])
     it(`works if a test fakes all timers before ${when}`, async () => {
-      const faking = fileURLToPath(new URL("../support/fake-timers-program.js", import.meta.url));
+      const faking = fileURLToPath(new URL("../support/fake-timers-program.ts", import.meta.url));
       const idle = join(lab.dir, `idle-${when}`);
       await prepareCluster({ dir: idle, fresh: false });
       const { code, stdout } = await lab.node(faking, when, lab.cluster, idle);
@@ -95,7 +95,7 @@ describe("the client library", () => {
     });
 
   it("works in a test's sandbox that lacks the symbols of `using`", async () => {
-    const sandboxed = fileURLToPath(new URL("../support/sandbox-program.js", import.meta.url));
+    const sandboxed = fileURLToPath(new URL("../support/sandbox-program.ts", import.meta.url));
     expect(await lab.node(sandboxed, lab.cluster)).to.include({ code: 0, stdout: "ok", stderr: "" });
   });
 

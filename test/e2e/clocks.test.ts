@@ -3,8 +3,8 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { expect } from "chai";
-import { SettableClocks } from "../support/clocks.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { SettableClocks } from "../support/clocks.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 const HOUR = 3_600_000;
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 describe("a command that takes a real cluster beyond f faults", () => {
   let lab: Lab;

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import Up from "../../packages/cli/src/commands/up.js";
-import { refusal } from "../../packages/cli/test/support/refusal.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import Up from "../../packages/cli/src/commands/up.ts";
+import { refusal } from "../../packages/cli/test/support/refusal.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 for (const protocol of ["multipaxos", "raft"] as const) {
   describe(`${protocol} on three real processes`, () => {

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { CountingClients } from "../support/counting-clients.js";
-import { Lab, until } from "../support/lab.js";
+import { CountingClients } from "../support/counting-clients.ts";
+import { Lab, until } from "../support/lab.ts";
 
 /** The tests of a replica's storage damage each of its files in all ways. Here, one way for each is enough. */
 const DAMAGES = [

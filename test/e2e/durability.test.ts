@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { CountingClients } from "../support/counting-clients.js";
-import { isAlive, Lab, until } from "../support/lab.js";
+import { CountingClients } from "../support/counting-clients.ts";
+import { isAlive, Lab, until } from "../support/lab.ts";
 
 const ALL = [0, 1, 2, 3];
 

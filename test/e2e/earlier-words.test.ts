@@ -5,9 +5,9 @@ import { builtModule } from "@bft/modules";
 import { createCluster } from "@bft/replica";
 import { parseScenario, runScenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { commandWords } from "../support/command-words.js";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { commandWords } from "../support/command-words.ts";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** For each earlier release, named by its file format, this contains what people wrote for it (see also upgrade.test.ts). */
 const RELEASES = inProject("test", "releases");

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 /** Ticks, logs to standard output, and never decides. With an argument, replica 2 delivers a block twice instead. */
 const TOY = `

@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { plainEnvironment } from "../support/environment.js";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { plainEnvironment } from "../support/environment.ts";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 describe("bft in an unusual environment", () => {
   let lab: Lab;

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** Expects a single line without a stack trace. */
 function expectOneSentence(stderr: string): void {

@@ -13,7 +13,7 @@ import {
   verifyProofText,
 } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 /** Replicas must prove a lie within this time. They usually need less than a hundredth of it. */
 const CONVICTED_WITHIN_MS = 5_000;

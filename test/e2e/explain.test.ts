@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 interface Explained {
   readonly subject: { readonly client: number; readonly timestamp: number };

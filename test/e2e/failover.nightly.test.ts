@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 describe("a cluster whose first f primaries are down", () => {
   let lab: Lab;

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
-import { linkProgram } from "../support/linked-program.js";
-import { inManual, inProject } from "../support/project.js";
-import { followTutorial } from "../support/tutorial.js";
+import { linkProgram } from "../support/linked-program.ts";
+import { inManual, inProject } from "../support/project.ts";
+import { followTutorial } from "../support/tutorial.ts";
 
 const FINDINGS = "bft-test/mine.ts/findings";
 const FORK = "fork-d7c123d1.txt";

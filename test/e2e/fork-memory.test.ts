@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { range } from "@bft/core";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 describe("a fork on real processes", () => {
   let lab: Lab;

@@ -2,9 +2,9 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { replicaProcess } from "@bft/replica";
 import { expect } from "chai";
-import { SmallDisk } from "../campaigns/soak/small-disk.js";
-import { CountingClients } from "../support/counting-clients.js";
-import { Lab, until } from "../support/lab.js";
+import { SmallDisk } from "../campaigns/soak/small-disk.ts";
+import { CountingClients } from "../support/counting-clients.ts";
+import { Lab, until } from "../support/lab.ts";
 
 /** This test needs a separate disk, which only root can mount. It is skipped for other users. */
 describe("a replica whose disk is full", () => {

@@ -7,8 +7,8 @@ import { createInterface } from "node:readline";
 import { ClusterPaths } from "@bft/replica";
 import { expect } from "chai";
 import type { Redis } from "ioredis";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** Loaded only when a test needs it, because an import of its names can be empty if all tests run together. */
 const ioredis = () => createRequire(import.meta.url)("ioredis") as typeof import("ioredis");

@@ -5,9 +5,9 @@ import { fileURLToPath } from "node:url";
 import { builtModule } from "@bft/modules";
 import { ClusterPaths, writeLie } from "@bft/replica";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
-import { filesIn, UserFiles } from "../support/user-files.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
+import { filesIn, UserFiles } from "../support/user-files.ts";
 
 describe("bft in a git repository", () => {
   let lab: Lab;
@@ -89,7 +89,7 @@ describe("bft in a git repository", () => {
 
   it("the data of nodes, which contain their keys, are ignored even beside the user's .gitignore", async () => {
     new UserFiles(lab.dir).add(".bft/.gitignore");
-    const app = fileURLToPath(new URL("nodes/toy-node.js", import.meta.url));
+    const app = fileURLToPath(new URL("nodes/toy-node.ts", import.meta.url));
     await use("--node", inProject("test", "e2e", "nodes", "stand-in.ts"), "--app", app);
     new UserFiles(lab.dir).add(".bft/replica-0/node/key.json");
     expect(staged().filter((name) => name.includes("/node/"))).to.deep.equal([]);

@@ -2,8 +2,8 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 describe("the build of an adapter in Go", () => {
   let lab: Lab;

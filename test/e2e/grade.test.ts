@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
+import { Lab, until } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
 
 /** What a student adds to each starter in the first stage. */
 const FIRST_STAGE = {
@@ -290,7 +290,7 @@ describe("bft grade", () => {
   });
 
   it("a finding of the search fails as a test until the engine is fixed, wherever that is then", async () => {
-    const engine = new URL("../../packages/sim/test/program/small-engine.js", import.meta.url);
+    const engine = new URL("../../packages/sim/test/program/small-engine.ts", import.meta.url);
     const adapter = `import { createInterface } from "node:readline";
       import { SmallEngine } from "${engine}";
       let engine;

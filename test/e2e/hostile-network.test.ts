@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient, loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 /** Sends bytes to a replica's port, and resolves after the replica has closed the connection. */
 function sendBytes(port: number, bytes: Uint8Array): Promise<void> {

@@ -3,10 +3,10 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { ClusterClient, ClusterPaths, createHostFolders, killReplica, startReplica } from "@bft/replica";
 import { expect } from "chai";
-import { freePorts } from "../../packages/replica/src/ports.js";
-import { ALL_SERVE } from "../support/hosts.js";
-import { finished, Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { freePorts } from "../../packages/replica/src/ports.ts";
+import { ALL_SERVE } from "../support/hosts.ts";
+import { finished, Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 const HOSTS = ["a", "b", "c", "d"];
 

@@ -5,9 +5,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ALL_SERVE, Hosts } from "../support/hosts.js";
-import { finished, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { ALL_SERVE, Hosts } from "../support/hosts.ts";
+import { finished, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 const REPLICAS = ["a", "b", "c", "d"];
 

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isAlive, Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { isAlive, Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** If a test file is named, `npm test` skips the checks. */
 const INNER = ["test/support/endless-test.ts"];

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
-import { inManual, inProject } from "../support/project.js";
+import { Lab, until } from "../support/lab.ts";
+import { inManual, inProject } from "../support/project.ts";
 
 /** A fenced code block of the document. */
 interface Block {

@@ -1,6 +1,6 @@
 import type { ReplicaStatus } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 const ALL = [0, 1, 2, 3];
 

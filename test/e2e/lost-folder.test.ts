@@ -16,14 +16,14 @@ import { orNull } from "@bft/basics/errors";
 import { nodesIn } from "@bft/nodes";
 import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";
-import { plainEnvironment } from "../support/environment.js";
-import { finished, isAlive, Lab, until } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { plainEnvironment } from "../support/environment.ts";
+import { finished, isAlive, Lab, until } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 const NODES = [
   ...["--node", inProject("test", "e2e", "nodes", "stand-in.ts")],
-  ...["--app", fileURLToPath(new URL("nodes/toy-node.js", import.meta.url))],
+  ...["--app", fileURLToPath(new URL("nodes/toy-node.ts", import.meta.url))],
 ];
 
 function typedIn(cwd: string, ...args: string[]) {

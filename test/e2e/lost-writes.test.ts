@@ -1,8 +1,8 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { CheckReport } from "../support/check-report.js";
-import { Lab } from "../support/lab.js";
+import type { CheckReport } from "../support/check-report.ts";
+import { Lab } from "../support/lab.ts";
 
 const ALL = [0, 1, 2, 3];
 

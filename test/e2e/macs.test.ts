@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { killReplica, startReplica } from "@bft/replica";
 import { expect } from "chai";
-import { freePorts } from "../../packages/replica/src/ports.js";
-import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
-import { OCCASIONS } from "./lies/support/occasions.js";
+import { freePorts } from "../../packages/replica/src/ports.ts";
+import { Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
+import { OCCASIONS } from "./lies/support/occasions.ts";
 
 describe("bft up --auth macs", () => {
   let lab: Lab;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 /** Most other tests use four replicas, and also crash them, restart them and let them lie. */
 const FAULTS = 2;

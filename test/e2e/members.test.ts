@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { loadCluster } from "@bft/replica";
 import { type Cluster, connect } from "bft-cli/client";
 import { expect } from "chai";
-import { CountingClients } from "../support/counting-clients.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { CountingClients } from "../support/counting-clients.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 interface Change {
   readonly command: readonly string[];

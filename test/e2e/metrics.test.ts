@@ -1,7 +1,7 @@
 import { get } from "node:http";
 import { expect } from "chai";
-import { parsePage } from "../../packages/replica/test/metrics/text-format.js";
-import { Lab } from "../support/lab.js";
+import { parsePage } from "../../packages/replica/test/metrics/text-format.ts";
+import { Lab } from "../support/lab.ts";
 
 describe("metrics of a real cluster", () => {
   let lab: Lab;

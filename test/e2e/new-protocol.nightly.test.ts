@@ -3,17 +3,17 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import type { Plugin } from "esbuild";
-import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** The change that adds a protocol to the registry. */
 const REGISTRY = { from: "[PBFT, MULTIPAXOS, RAFT]", to: "[PBFT, MULTIPAXOS, RAFT, SEQUENCER]" };
-const TOY = inProject("build", "test", "packages", "core", "test", "toy", "sequencer.js");
+const TOY = inProject("packages", "core", "test", "toy", "sequencer.ts");
 
 const register: Plugin = {
   name: "register",
   setup({ onLoad }) {
-    onLoad({ filter: /[/\\]core[/\\]dist[/\\]protocols[/\\]index\.js$/ }, ({ path }) => {
+    onLoad({ filter: /[/\\]core[/\\]src[/\\]protocols[/\\]index\.ts$/ }, ({ path }) => {
       const registry = readFileSync(path, "utf8");
       expect(registry).to.include(REGISTRY.from);
       return { contents: `import { SEQUENCER } from "${TOY}";\n${registry.replace(REGISTRY.from, REGISTRY.to)}` };

@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { expect } from "chai";
-import { Checkout, singleReplica } from "../support/checkout.js";
-import { plainEnvironment } from "../support/environment.js";
-import { finished, Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { Checkout, singleReplica } from "../support/checkout.ts";
+import { plainEnvironment } from "../support/environment.ts";
+import { finished, Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 /** The program itself hangs up on the job's process group, so the signal comes during the search. */
 const HANG_UP =

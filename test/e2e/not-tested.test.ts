@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
+import { Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
 
-const ENGINE = new URL("../../packages/sim/test/program/small-engine.js", import.meta.url);
+const ENGINE = new URL("../../packages/sim/test/program/small-engine.ts", import.meta.url);
 const RUN = ["sim", "run", "--seeds", "1", "--f", "1", "--set", "mode=views", "--set", "trouble=10", "--set", "requests=1"];
 const EXPLORE = ["sim", "explore", "--work", "1", "--seed", "1"];
 

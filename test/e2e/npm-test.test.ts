@@ -4,8 +4,8 @@ import { readdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect } from "chai";
-import { finished, Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { finished, Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 describe("npm test", () => {
   let lab: Lab;

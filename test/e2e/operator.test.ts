@@ -17,9 +17,9 @@ import {
   traceNow,
 } from "@bft/replica";
 import { expect } from "chai";
-import { freePorts } from "../../packages/replica/src/ports.js";
-import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { freePorts } from "../../packages/replica/src/ports.ts";
+import { Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 const HOSTS = ["a", "b", "c", "d"];
 const LIE = `export default (message) => message.kind === "reply" ? { ...message, results: [{ ok: true, value: "false" }] } : undefined;`;

@@ -4,8 +4,8 @@ import { range } from "@bft/core";
 import { ClusterClient, loadCluster } from "@bft/replica";
 import { type Cluster, type ClusterError, connect } from "bft-cli/client";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { onFreePorts, RELEASES } from "../support/releases.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
+import { onFreePorts, RELEASES } from "../support/releases.ts";
 
 const fateOf = (call: Promise<unknown>) => call.catch(({ code, mayHaveExecuted }: ClusterError) => `${code} ${mayHaveExecuted}`);
 

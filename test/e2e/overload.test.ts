@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { connect } from "../../packages/cli/src/client.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { connect } from "../../packages/cli/src/client.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 const VALUE = "v".repeat(60_000);
 

@@ -5,10 +5,10 @@ import { fileURLToPath } from "node:url";
 import { distinct, groupBy } from "@bft/core";
 import { ClusterPaths, contentOf } from "@bft/replica";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
-import { filesIn, UserFiles } from "../support/user-files.js";
-import type { CommandResult } from "../support/warm-program.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
+import { filesIn, UserFiles } from "../support/user-files.ts";
+import type { CommandResult } from "../support/warm-program.ts";
 
 /** A command in a project's folder, which is also the cluster's. `until` ends a command that would run on. */
 type Step = Readonly<{ args: readonly string[]; code?: number; until?: RegExp }>;
@@ -17,7 +17,7 @@ const step = (line: string, more: Omit<Step, "args"> = {}): Step => ({
   args: line.split(/ +/).map((word) => word.replaceAll("_", " ")),
   ...more,
 });
-const NODES = `--node ${inProject("test", "e2e", "nodes", "stand-in.ts")} --app ${fileURLToPath(new URL("nodes/toy-node.js", import.meta.url))}`;
+const NODES = `--node ${inProject("test", "e2e", "nodes", "stand-in.ts")} --app ${fileURLToPath(new URL("nodes/toy-node.ts", import.meta.url))}`;
 
 /** Every command, with the folders that it writes to set to the project's. No file is named as an output. */
 const SESSION: readonly Step[] = [

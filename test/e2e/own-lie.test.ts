@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 /** A lie that gives clients a false answer, and sends nothing to replica 3. */
 const LIE = `export default (message: { kind: string }, to: number | "client") =>

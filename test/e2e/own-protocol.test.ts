@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inManual, inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { inManual, inProject } from "../support/project.ts";
 
 describe("a user's own protocol", () => {
   let lab: Lab;

@@ -6,8 +6,8 @@ import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
-import { installPackage } from "../support/package.js";
-import { inManual, inProject } from "../support/project.js";
+import { installPackage } from "../support/package.ts";
+import { inManual, inProject } from "../support/project.ts";
 
 const run = promisify(execFile);
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
-import { openBrowser } from "../support/browser.js";
-import { Lab, PATIENCE_MS } from "../support/lab.js";
+import { openBrowser } from "../support/browser.ts";
+import { Lab, PATIENCE_MS } from "../support/lab.ts";
 
 const SCREENS = {
   desktop: { width: 1280, height: 800 },

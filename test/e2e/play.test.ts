@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
-import { openBrowser } from "../support/browser.js";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { UNSEEN } from "../support/sight.js";
+import { openBrowser } from "../support/browser.ts";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { UNSEEN } from "../support/sight.ts";
 
 const PROTOCOLS = ["pbft", "multipaxos", "raft", "hotstuff", "tendermint"];
 

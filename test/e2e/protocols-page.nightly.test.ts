@@ -3,9 +3,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { linkProgram } from "../support/linked-program.js";
-import { inManual, inProject } from "../support/project.js";
-import { followTutorial, withWork } from "../support/tutorial.js";
+import { linkProgram } from "../support/linked-program.ts";
+import { inManual, inProject } from "../support/project.ts";
+import { followTutorial, withWork } from "../support/tutorial.ts";
 
 /** A block of code without the name of a file before it. */
 const QUOTATION = /(?<!`:\n\n)^```ts\n(.*?)\n```$/gms;

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { readmeBlocks } from "../support/readme.js";
+import { Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { readmeBlocks } from "../support/readme.ts";
 
 const [[, ...first] = []] = readmeBlocks();
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 describe("the report in README.md", function () {
   this.timeout(300_000);

@@ -2,13 +2,13 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import Replay from "../../packages/cli/src/commands/replay.js";
-import type { listInputs } from "../../packages/cli/src/replay/input.js";
-import { replayAll, replayExitCode, replayJson } from "../../packages/cli/src/replay/replay.js";
-import { refusal } from "../../packages/cli/test/support/refusal.js";
-import { CountingClients } from "../support/counting-clients.js";
-import { Lab, until } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
+import Replay from "../../packages/cli/src/commands/replay.ts";
+import type { listInputs } from "../../packages/cli/src/replay/input.ts";
+import { replayAll, replayExitCode, replayJson } from "../../packages/cli/src/replay/replay.ts";
+import { refusal } from "../../packages/cli/test/support/refusal.ts";
+import { CountingClients } from "../support/counting-clients.ts";
+import { Lab, until } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
 
 describe("bft replay", () => {
   let lab: Lab;

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
-import { Checkout } from "../support/checkout.js";
-import { plainEnvironment } from "../support/environment.js";
-import { finished } from "../support/lab.js";
-import { matrix, scaled } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { Checkout } from "../support/checkout.ts";
+import { plainEnvironment } from "../support/environment.ts";
+import { finished } from "../support/lab.ts";
+import { matrix, scaled } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 // packages/testing/test/runner/threads.long.test.ts has the rest of this contract: paused stalls, and workers that fail.
 

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { isAlive, Lab, pidsIn, until } from "../support/lab.js";
+import { isAlive, Lab, pidsIn, until } from "../support/lab.ts";
 
 describe("bft scenario", () => {
   let lab: Lab;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 const oneLine = (text: string) => text.replace(/\s+/g, " ");
 

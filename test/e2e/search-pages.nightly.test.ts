@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
-import { linkProgram } from "../support/linked-program.js";
-import { inManual, inProject } from "../support/project.js";
-import { followTutorial, withWork } from "../support/tutorial.js";
+import { linkProgram } from "../support/linked-program.ts";
+import { inManual, inProject } from "../support/project.ts";
+import { followTutorial, withWork } from "../support/tutorial.ts";
 
 const PBFT_FORK = `A fork at sequence number 1: replica 1 executed "set x a", but replica 2 executed "set x b".
 PBFT, sequence number 1: 3 replicas, a quorum is 2. Replica 0 lies.

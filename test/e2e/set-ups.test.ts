@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 function litter(folder: string): void {
   const entries = readdirSync(folder, { withFileTypes: true });

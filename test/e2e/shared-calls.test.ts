@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { range, type TraceEvent } from "@bft/core";
 import { type Cluster, type ClusterError, connect } from "bft-cli/client";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.ts";
 
 const fateOf = (call: Promise<unknown>) => call.catch(({ code, mayHaveExecuted }: ClusterError) => `${code} ${mayHaveExecuted}`);
 

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { finished, Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { finished, Lab, until } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 interface Summary {
   readonly done: number;

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer, type NetConnectOpts, type Serv
 import { join } from "node:path";
 import { ClusterPaths, stopReplica } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 /** Longer than a client waits for its links. */
 const HANDSHAKE_DELAY_MS = 500;

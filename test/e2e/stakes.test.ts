@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 describe("a real cluster with the stakes 4,3,2,1", () => {
   let lab: Lab;

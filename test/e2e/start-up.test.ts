@@ -2,9 +2,9 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import { latestCluster } from "../../packages/replica/src/earlier-clusters/earlier-clusters.js";
-import { isAlive, Lab, until } from "../support/lab.js";
-import type { CommandResult } from "../support/warm-program.js";
+import { latestCluster } from "../../packages/replica/src/earlier-clusters/earlier-clusters.ts";
+import { isAlive, Lab, until } from "../support/lab.ts";
+import type { CommandResult } from "../support/warm-program.ts";
 
 /** The output of `bft up --detach --json`. */
 interface Up {

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab } from "../support/lab.ts";
 
 /**
  * Decides one batch, with votes outside its phases. It has two mistakes: a replica votes final after a fallback skip,

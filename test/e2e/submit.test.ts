@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 describe("bft submit", () => {
   let lab: Lab;

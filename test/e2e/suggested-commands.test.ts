@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { plainEnvironment } from "../support/environment.js";
-import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { plainEnvironment } from "../support/environment.ts";
+import { Lab } from "../support/lab.ts";
+import { inProject } from "../support/project.ts";
 
 const AWKWARD = `bft is, or bft "it's" $(echo oops) (1)`;
 

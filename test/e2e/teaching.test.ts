@@ -4,9 +4,9 @@ import { fileURLToPath } from "node:url";
 import { answerTimeoutOf, loadCluster, type SubmitOutcome } from "@bft/replica";
 import type { Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { inManual, inProject } from "../support/project.js";
+import { Lab, until } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { inManual, inProject } from "../support/project.ts";
 
 const RIVALS = ["cas seat free Alice", "cas seat free Bob"];
 /** No leader is replaced, even on a busy host. */
@@ -151,7 +151,7 @@ describe("the flags for a lecture", () => {
     expect((await json("up", "--view-timeout", "2h")).error.code).to.equal("misuse");
   });
 
-  const app = fileURLToPath(new URL("nodes/toy-node.js", import.meta.url));
+  const app = fileURLToPath(new URL("nodes/toy-node.ts", import.meta.url));
   const others = {
     nodes: ["--node", inProject("test", "e2e", "nodes", "stand-in.ts"), "--app", app],
     "single-shot protocols": ["--protocol", "bracha"],

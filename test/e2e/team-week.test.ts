@@ -1,9 +1,9 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Checkout, singleReplica, tendermintWith } from "../support/checkout.js";
-import { Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
+import { Checkout, singleReplica, tendermintWith } from "../support/checkout.ts";
+import { Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
 
 const PROTOCOL = {
   name: "mine.ts",

@@ -2,9 +2,9 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CLASSIC_NAMES } from "@bft/core/classics";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
-import { matrix } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { Lab } from "../support/lab.ts";
+import { matrix } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 describe("a protocol from bft new", () => {
   let lab: Lab;

@@ -2,8 +2,8 @@ import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { idOf } from "@bft/testing/folder/ids";
 import { expect } from "chai";
-import { Checkout, singleReplica, tendermintWith } from "../support/checkout.js";
-import { finished, Lab } from "../support/lab.js";
+import { Checkout, singleReplica, tendermintWith } from "../support/checkout.ts";
+import { finished, Lab } from "../support/lab.ts";
 
 const ALONE = ["./replica", "--f", "0", "--jobs", "1", "--seed", "1"];
 

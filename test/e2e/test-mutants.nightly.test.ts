@@ -1,6 +1,6 @@
 import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { expect } from "chai";
-import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.js";
+import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.ts";
 
 describe("bft test --mutants, with longer searches", () => {
   const { lab, textOf, write, run, choosing, verdictOf } = mutantsLab();

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { Ajv } from "ajv";
 import { expect } from "chai";
-import { finished } from "../support/lab.js";
-import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.js";
-import { inProject } from "../support/project.js";
+import { finished } from "../support/lab.ts";
+import { DIGEST_CHECK, mutantsLab, SOURCE, TENDERMINT } from "../support/mutants-lab.ts";
+import { inProject } from "../support/project.ts";
 
 const require = createRequire(import.meta.url);
 

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
-import { finished, Lab, until } from "../support/lab.js";
-import { scaled } from "../support/profile.js";
-import { inProject } from "../support/project.js";
+import { finished, Lab, until } from "../support/lab.ts";
+import { scaled } from "../support/profile.ts";
+import { inProject } from "../support/project.ts";
 
 /** Changes to Tendermint. A stall has one id without lies, and one with. Users keep ids, so they must not change. */
 const NO_PREVOTE_TIMER = {

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
-import { openBrowser } from "../support/browser.js";
-import { Lab, until } from "../support/lab.js";
+import { openBrowser } from "../support/browser.ts";
+import { Lab, until } from "../support/lab.ts";
 
 /** The part of the output of `bft trace --json` that these tests use. */
 interface Chart {

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 import type { Browser, Page } from "puppeteer-core";
-import { openBrowser } from "../support/browser.js";
-import { Lab, PATIENCE_MS } from "../support/lab.js";
-import { UNSEEN } from "../support/sight.js";
+import { openBrowser } from "../support/browser.ts";
+import { Lab, PATIENCE_MS } from "../support/lab.ts";
+import { UNSEEN } from "../support/sight.ts";
 
 describe("the classics in a browser", () => {
   let lab: Lab;

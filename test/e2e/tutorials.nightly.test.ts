@@ -4,9 +4,9 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
-import { type Installation, installPackage } from "../support/package.js";
-import { inManual } from "../support/project.js";
-import { followTutorial, withWork } from "../support/tutorial.js";
+import { type Installation, installPackage } from "../support/package.ts";
+import { inManual } from "../support/project.ts";
+import { followTutorial, withWork } from "../support/tutorial.ts";
 
 describe("the tutorials, with the installed package", function () {
   this.timeout(1_200_000);

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Checkout } from "../support/checkout.js";
-import { finished, Lab } from "../support/lab.js";
+import { Checkout } from "../support/checkout.ts";
+import { finished, Lab } from "../support/lab.ts";
 
 /** Its replicas wait for more heartbeats than the simulator plays. */
 const PATIENT = `export default {

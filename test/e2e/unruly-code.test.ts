@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { replicaProcess } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, until } from "../support/lab.ts";
 
 /** A protocol with one leader. `top` is its first line. It runs `rule`, in line 7, when it has an offer. */
 const protocolWith = (top: string, rule: string) => `${top}

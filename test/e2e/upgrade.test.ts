@@ -17,13 +17,13 @@ import {
   showsLieBefore,
 } from "@bft/replica";
 import { expect } from "chai";
-import { SegmentedLog } from "../../packages/replica/src/disk/segmented-log.js";
-import { writeSuperblock } from "../../packages/replica/src/disk/superblock.js";
-import type { CheckReport } from "../support/check-report.js";
-import { Lab, until } from "../support/lab.js";
-import { OneProcess } from "../support/one-process.js";
-import { matrix } from "../support/profile.js";
-import { onFreePorts, RELEASES, unpack } from "../support/releases.js";
+import { SegmentedLog } from "../../packages/replica/src/disk/segmented-log.ts";
+import { writeSuperblock } from "../../packages/replica/src/disk/superblock.ts";
+import type { CheckReport } from "../support/check-report.ts";
+import { Lab, until } from "../support/lab.ts";
+import { OneProcess } from "../support/one-process.ts";
+import { matrix } from "../support/profile.ts";
+import { onFreePorts, RELEASES, unpack } from "../support/releases.ts";
 
 /** In these clusters, a client also submitted "incr n 41", which was not an operation at that time. */
 const FORMAT_2 = { "get key-1": "value-1", "get key-160": "value-160", "get grün": "ä€", "get n": null, "set late-1 2": "ok" };

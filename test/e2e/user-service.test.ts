@@ -2,8 +2,8 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildUserService, ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { inManual } from "../support/project.js";
+import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.ts";
+import { inManual } from "../support/project.ts";
 
 /** The first program in the manual. */
 const EXAMPLE = /^```js\n(.*?)^```$/ms.exec(readFileSync(inManual("services"), "utf8"))?.[1] ?? "";

@@ -3,9 +3,9 @@ import { behavioursOf } from "@bft/lies";
 import { type Finding, LongOutages, planFor, viewSearchFor } from "@bft/search";
 import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { moduleOf } from "../../bench/search/cases.js";
-import { FINDS, knownFinding } from "../support/known-finding.js";
-import { SEED, scaled, seeds } from "../support/profile.js";
+import { moduleOf } from "../../bench/search/cases.ts";
+import { FINDS, knownFinding } from "../support/known-finding.ts";
+import { SEED, scaled, seeds } from "../support/profile.ts";
 
 /** Loads a protocol with one change, or else with none. */
 function load(name: string, protocol: string, find = "start(replica)", replace = find): string {

@@ -3,9 +3,9 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { FLAWED, moduleOf } from "../../bench/search/cases.js";
-import { FINDS, knownFinding } from "../support/known-finding.js";
-import { inProject } from "../support/project.js";
+import { FLAWED, moduleOf } from "../../bench/search/cases.ts";
+import { FINDS, knownFinding } from "../support/known-finding.ts";
+import { inProject } from "../support/project.ts";
 
 /** Cases of the search's benchmark: the name, what the search needs to find, and whether that is a stall. */
 const CASES = [

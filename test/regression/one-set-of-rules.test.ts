@@ -5,10 +5,10 @@ import { protocolNamed } from "@bft/core/protocols";
 import { Portfolio } from "@bft/search";
 import { drawPlan, quietPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { DEFAULT_LIMITS, replicaConfigOf } from "../../packages/replica/src/cluster/config.js";
-import { MeasuredCluster } from "../../packages/sim/src/perf/cluster.js";
-import { inProject } from "../support/project.js";
-import { MUTANTS, pinsOf } from "./mutants/catalogue/index.js";
+import { DEFAULT_LIMITS, replicaConfigOf } from "../../packages/replica/src/cluster/config.ts";
+import { MeasuredCluster } from "../../packages/sim/src/perf/cluster.ts";
+import { inProject } from "../support/project.ts";
+import { MUTANTS, pinsOf } from "./mutants/catalogue/index.ts";
 
 /** The settings in which a simulated replica may differ from one of `bft up`. None of them turns a rule on or off. */
 const MAY_DIFFER = {

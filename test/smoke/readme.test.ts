@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { finished, Lab, until } from "../support/lab.js";
-import { type ReadmeCommand, readmeBlocks } from "../support/readme.js";
+import { finished, Lab, until } from "../support/lab.ts";
+import { type ReadmeCommand, readmeBlocks } from "../support/readme.ts";
 
 const [[up, ...first] = [], second = []] = readmeBlocks();
 

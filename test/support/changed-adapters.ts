@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
-import { inProject } from "./project.js";
+import { inProject } from "./project.ts";
 
 const { adapterNames, sourcesIn } = await import(inProject("scripts/lib/adapters.mjs"));
 

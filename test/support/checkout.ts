@@ -5,9 +5,9 @@ import { setTimeout } from "node:timers/promises";
 import { namesIn } from "@bft/basics/files";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
-import { plainEnvironment } from "./environment.js";
-import { finished } from "./lab.js";
-import { inProject } from "./project.js";
+import { plainEnvironment } from "./environment.ts";
+import { finished } from "./lab.ts";
+import { inProject } from "./project.ts";
 
 const ENV = { ...plainEnvironment(), NO_COLOR: "1", GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_NOSYSTEM: "1" };
 

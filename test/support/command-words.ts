@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { inProject } from "./project.js";
+import { inProject } from "./project.ts";
 
 interface Word {
   readonly name: string;

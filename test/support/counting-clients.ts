@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { ClusterClient } from "@bft/replica";
-import { PATIENCE_MS } from "./lab.js";
+import { PATIENCE_MS } from "./lab.ts";
 
 /** The history of clients that submit only `add 1`. Each answer is the counter's value after that addition. */
 export interface CountingHistory {

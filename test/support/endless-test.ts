@@ -1,4 +1,4 @@
-import { Lab } from "./lab.js";
+import { Lab } from "./lab.ts";
 
 // Only interrupted-tests.test.ts runs this file.
 it("starts three replicas, and waits until it is interrupted", async () => {

@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "./lab.js";
-import { expectSnapshot } from "./snapshot.js";
+import { Lab } from "./lab.ts";
+import { expectSnapshot } from "./snapshot.ts";
 
 // Only npm-test.test.ts runs this file.
 async function inLab(name: string, check: () => void): Promise<void> {

@@ -1,16 +1,23 @@
 // Each process of Mocha loads this file before the tests (.mocharc.cjs).
 
 import { delimiter } from "node:path";
-import { findFilesWith } from "@bft/testing/base/bundled";
 import { configureGlobal } from "fast-check";
 import type { Context, RootHookObject } from "mocha";
-import { bundled } from "../../packages/cli/src/command-line/bundled.js";
-import { removeReleasedFolders, watchFailures } from "./kept-folders.js";
-import { SEED } from "./profile.js";
-import { inProject } from "./project.js";
-import { startSnapshots } from "./snapshot.js";
+import { bundled } from "../../packages/cli/src/command-line/bundled.ts";
+import { findFilesWith } from "../../packages/testing/src/base/bundled.ts";
+import { requireBuild } from "./built.ts";
+import { removeReleasedFolders, watchFailures } from "./kept-folders.ts";
+import { SEED } from "./profile.ts";
+import { inProject } from "./project.ts";
+import { startSnapshots } from "./snapshot.ts";
 
-findFilesWith(bundled);
+if (process.argv.includes("--watch") || process.argv.includes("-w"))
+  throw new Error("Mocha cannot load a changed ES module again; to watch, run: npm test -- --watch <file or folder>");
+
+findFilesWith((name) => {
+  requireBuild();
+  return bundled(name);
+});
 configureGlobal({ seed: SEED });
 
 // Snapshots contain the time of day.

@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { plainEnvironment } from "./environment.js";
-import { isAlive } from "./lab.js";
-import { inProject } from "./project.js";
-import type { CommandResult, Order } from "./warm-program.js";
+import { plainEnvironment } from "./environment.ts";
+import { isAlive } from "./lab.ts";
+import { inProject } from "./project.ts";
+import type { CommandResult, Order } from "./warm-program.ts";
 
 const BIN = inProject("node_modules", ".bin");
 /** Where the files for systemd, Docker and Kubernetes expect the folder of a replica. */
@@ -149,7 +149,7 @@ export class Hosts {
   }
 
   #startWarm(name: string): ChildProcess {
-    const program = fileURLToPath(new URL("warm-program.js", import.meta.url));
+    const program = fileURLToPath(new URL("warm-program.ts", import.meta.url));
     const script = `mount --bind ${this.#names} /etc/hosts; exec "$@"`;
     const command = ["netns", "exec", this.#host(name).namespace, "sh", "-c", script, "sh", process.execPath, program];
     const child = spawn("ip", command, { env: plainEnvironment(), stdio: ["ignore", "inherit", "inherit", "ipc"] });

@@ -4,8 +4,8 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Finding } from "@bft/search";
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { scaled } from "./profile.js";
-import { inProject } from "./project.js";
+import { scaled } from "./profile.ts";
+import { inProject } from "./project.ts";
 
 /** The verb for the title of a test that calls `knownFinding`. */
 export const FINDS = scaled("replays", "finds");

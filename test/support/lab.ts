@@ -24,11 +24,12 @@ import {
   stopReplica,
 } from "@bft/replica";
 import { expect } from "chai";
-import { plainEnvironment } from "./environment.js";
-import { keepOnFailure } from "./kept-folders.js";
-import { inProject } from "./project.js";
-import { canBeWarm, LATE_OPTIMIZATION, runWarm } from "./warm.js";
-import type { CommandResult } from "./warm-program.js";
+import { requireBuild } from "./built.ts";
+import { plainEnvironment } from "./environment.ts";
+import { keepOnFailure } from "./kept-folders.ts";
+import { inProject } from "./project.ts";
+import { canBeWarm, LATE_OPTIMIZATION, runWarm } from "./warm.ts";
+import type { CommandResult } from "./warm-program.ts";
 
 /** The maximum time that a test waits for a condition. Only a busy machine needs that long. */
 export const PATIENCE_MS = 45_000;
@@ -52,6 +53,7 @@ export class Lab {
   }
 
   static async open(program = inProject("packages", "cli")): Promise<Lab> {
+    requireBuild();
     // On macOS, the temporary folder is behind a link, but commands see the real path as their working folder.
     return new Lab(await realpath(await mkdtemp(join(tmpdir(), "bft-e2e-"))), program);
   }

@@ -1,8 +1,8 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { plainEnvironment } from "./environment.js";
-import type { Installation } from "./package.js";
-import { inProject } from "./project.js";
+import { plainEnvironment } from "./environment.ts";
+import type { Installation } from "./package.ts";
+import { inProject } from "./project.ts";
 
 /** Lets a shell in `dir` find the built program as `bft`. That is quicker than installing the package. */
 export function linkProgram(dir: string, variables: NodeJS.ProcessEnv = {}): Installation {

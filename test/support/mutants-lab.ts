@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import type { Mutant } from "@bft/testing/mutants/mutant";
 import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { expect } from "chai";
-import { finished, Lab } from "./lab.js";
-import { inProject } from "./project.js";
+import { finished, Lab } from "./lab.ts";
+import { inProject } from "./project.ts";
 
 export const TENDERMINT = readFileSync(inProject("packages", "core", "src", "protocols", "one-file", "tendermint.ts"), "utf8");
 export const DIGEST_CHECK = "message.commit.digest === batch.digest";

@@ -3,7 +3,7 @@ import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { inProject } from "./project.js";
+import { inProject } from "./project.ts";
 
 const run = promisify(execFile);
 

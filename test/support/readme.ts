@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { inProject } from "./project.js";
+import { inProject } from "./project.ts";
 
 /** A line of README.md, without its comment. */
 export interface ReadmeCommand {

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterConfig } from "@bft/replica";
-import { freePorts } from "../../packages/replica/src/ports.js";
-import { inProject } from "./project.js";
+import { freePorts } from "../../packages/replica/src/ports.ts";
+import { inProject } from "./project.ts";
 
 export const RELEASES = inProject("test", "releases");
 

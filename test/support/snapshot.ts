@@ -1,14 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect } from "chai";
-import { inProject } from "./project.js";
+import { inProject } from "./project.ts";
 
 /** The snapshots of the running test's file, as a path from the project's root. */
 let folder: string | null = null;
 
-/** @param compiledTest the file of the test that begins */
-export function startSnapshots(compiledTest: string | null): void {
-  const test = compiledTest && relative(inProject("build", "test"), compiledTest);
+/** @param file of the test that begins */
+export function startSnapshots(file: string | null): void {
+  const test = file && relative(inProject(), file);
   folder = test && join(dirname(test), "snapshots", basename(test).replace(/\..*/, ""));
 }
 

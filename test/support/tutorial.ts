@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Installation } from "./package.js";
+import type { Installation } from "./package.ts";
 
 /** A fenced block, with the name in backticks that ends the sentence before it. */
 const BLOCK = /(?:`([^`\n]+)`:\n\n)?^```(\w*)\n(.*?)\n```$/gms;

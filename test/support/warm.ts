@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { plainEnvironment } from "./environment.js";
-import type { CommandResult, Order } from "./warm-program.js";
+import { plainEnvironment } from "./environment.ts";
+import type { CommandResult, Order } from "./warm-program.ts";
 
 /** These commands end by themselves, and leave nothing behind in their process that a later command could notice. */
 const SHORT = [
@@ -95,7 +95,7 @@ function take(isOwn: boolean, cwd: string): Warm {
   idle.delete(isOwn);
   if (known?.folder === folder && [...known.files].every(([name, text]) => files.get(name) === text)) return { ...known, files };
   known?.child.disconnect();
-  const program = fileURLToPath(new URL("warm-program.js", import.meta.url));
+  const program = fileURLToPath(new URL("warm-program.ts", import.meta.url));
   const stdio: StdioOptions = ["ignore", "ignore", "inherit", "ipc"];
   // After Ctrl+C, a soak still needs this process to stop its cluster. It ends with its parent.
   return { child: fork(program, { execArgv: LATE_OPTIMIZATION, env: plainEnvironment(), stdio, detached: true }), folder, files };

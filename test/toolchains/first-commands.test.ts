@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { inProject } from "../support/project.js";
+import { inProject } from "../support/project.ts";
 
 const BUILT = /(?:^|\/)(?:node_modules|dist|build|bundle|target|oclif\.manifest\.json|\.git|\.bft.*|\.runtime)$/;
 

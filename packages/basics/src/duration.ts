@@ -1,6 +1,6 @@
 import { quoted, sum } from "@bft/core";
-import { DECIMAL, withoutUnderscores } from "./numbers.js";
-import { accept, type Parsed, refuse } from "./parsed.js";
+import { DECIMAL, withoutUnderscores } from "./numbers.ts";
+import { accept, type Parsed, refuse } from "./parsed.ts";
 
 const SPELLINGS: readonly (readonly [ms: number, names: string])[] = [
   [1, "ms msec msecs millis millisecond milliseconds"],

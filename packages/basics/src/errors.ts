@@ -2,7 +2,7 @@ import { accessSync, constants, lstatSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
 import { types } from "node:util";
-import { shellWord } from "./commands.js";
+import { shellWord } from "./commands.ts";
 
 export type ClusterErrorCode =
   | "no-cluster"

@@ -1,7 +1,7 @@
 import { distinct, range, without } from "@bft/core";
-import { parseDuration } from "./duration.js";
-import { shareIn } from "./numbers.js";
-import { accept, type Parsed, refuse } from "./parsed.js";
+import { parseDuration } from "./duration.ts";
+import { shareIn } from "./numbers.ts";
+import { accept, type Parsed, refuse } from "./parsed.ts";
 import {
   type KillOptions,
   optionWords,
@@ -9,7 +9,7 @@ import {
   parseRestartOptions,
   type RestartOptions,
   shown,
-} from "./process-faults.js";
+} from "./process-faults.ts";
 
 export {
   firstRefusal,
@@ -22,7 +22,7 @@ export {
   optionWords,
   type RestartOptions,
   restartOptionsOf,
-} from "./process-faults.js";
+} from "./process-faults.ts";
 
 export const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 

@@ -18,7 +18,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { ascending } from "@bft/core";
-import { ignoring, orNull } from "./errors.js";
+import { ignoring, orNull } from "./errors.ts";
 
 const LITTER = [
   /^\._/,

@@ -1,7 +1,7 @@
 // bft deletes and overwrites only what it has written itself. It recognises such a file by its beginning.
 import { type BigIntStats, lstatSync, readSync } from "node:fs";
-import { ClusterError, orNull } from "./errors.js";
-import { openFile } from "./files.js";
+import { ClusterError, orNull } from "./errors.ts";
+import { openFile } from "./files.ts";
 
 const HEAD_BYTES = 4096;
 

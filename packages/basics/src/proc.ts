@@ -1,6 +1,6 @@
 // Reads /proc, as proc(5) describes it. On other systems than Linux, and for a process that has ended, all is empty.
-import { orNull } from "./errors.js";
-import { namesIn, numbersIn, textIfThere } from "./files.js";
+import { orNull } from "./errors.ts";
+import { namesIn, numbersIn, textIfThere } from "./files.ts";
 
 type Process = number | string;
 

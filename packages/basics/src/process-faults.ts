@@ -1,6 +1,6 @@
 import { listed, quoted, truthy } from "@bft/core";
-import { parseDuration } from "./duration.js";
-import { accept, type Parsed, refuse } from "./parsed.js";
+import { parseDuration } from "./duration.ts";
+import { accept, type Parsed, refuse } from "./parsed.ts";
 
 // The options of `kill` and `restart`, which commands and scenarios share.
 

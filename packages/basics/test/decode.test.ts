@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Folders } from "../../replica/test/support/folders.js";
-import { decodeText, LineDecoder, TextError } from "../src/decode.js";
-import { replaceFile } from "../src/files.js";
+import { Folders } from "../../replica/test/support/folders.ts";
+import { decodeText, LineDecoder, TextError } from "../src/decode.ts";
+import { replaceFile } from "../src/files.ts";
 
 const UTF_8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 const TEXT = "set city Zürich\r\nget city\n";

@@ -2,8 +2,8 @@ import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Folders } from "../../replica/test/support/folders.js";
-import { refusalOf } from "../src/errors.js";
+import { Folders } from "../../replica/test/support/folders.ts";
+import { refusalOf } from "../src/errors.ts";
 
 describe("the explanation for a system error", () => {
   const folders = new Folders();

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import { readUpTo } from "../src/files.js";
+import { readUpTo } from "../src/files.ts";
 
 describe("reading a file up to a limit", () => {
   it("takes a file of exactly that size, and gives up on a larger or an endless one", () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { faultText, kindsOf, parseFault } from "../src/faults.js";
+import { faultText, kindsOf, parseFault } from "../src/faults.ts";
 
 /** The kinds that a link fault with these options affects, or why the options are refused. */
 function kindsIn(options: string): readonly string[] | string | null {

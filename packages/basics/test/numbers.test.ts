@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { bytesIn, shareIn, wholeNumberIn } from "../src/numbers.js";
+import { bytesIn, shareIn, wholeNumberIn } from "../src/numbers.ts";
 
 describe("numbers as people write them", () => {
   it("are whole with underscores or a k, but not with a point or a comma", () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type Fault, faultText, IDS_OR_NONE, parseFault, parseFaultWithOptions } from "../src/faults.js";
+import { type Fault, faultText, IDS_OR_NONE, parseFault, parseFaultWithOptions } from "../src/faults.ts";
 
 const parse = (text: string) => parseFaultWithOptions(text, IDS_OR_NONE);
 const atLog = (text: string, skip = 0): Fault => ({ kind: "kill", replicas: [2], at: { kind: "log", text, skip } });

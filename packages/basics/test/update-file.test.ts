@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { unfinishedFor, updateFile } from "../src/files.js";
+import { unfinishedFor, updateFile } from "../src/files.ts";
 
 describe("updateFile", () => {
   let folder: string;

@@ -1,9 +1,9 @@
 import { parentPort } from "node:worker_threads";
 import { reasonOf } from "@bft/basics/cli-error";
 import { loadCluster } from "@bft/replica";
-import { chartLines } from "./chart/text.js";
-import { chartOf } from "./chart/trace.js";
-import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.js";
+import { chartLines } from "./chart/text.ts";
+import { chartOf } from "./chart/trace.ts";
+import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.ts";
 
 /** Runs in a worker thread, because reading the traces can freeze the dashboard for over a second. */
 async function answerTo({ dir, seq, newest, columns }: ChartRequest): Promise<ChartAnswer> {

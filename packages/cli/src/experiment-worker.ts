@@ -3,9 +3,9 @@ import { parentPort } from "node:worker_threads";
 import { measure } from "@bft/sim/perf";
 import { findFilesWith } from "@bft/testing/base/bundled";
 import { allowCustomModules, allowService } from "@bft/testing/user-code/custom-code";
-import { workloadOf } from "./bench/workload.js";
-import { bundled } from "./command-line/bundled.js";
-import type { Measured, Task } from "./experiment/pool.js";
+import { workloadOf } from "./bench/workload.ts";
+import { bundled } from "./command-line/bundled.ts";
+import type { Measured, Task } from "./experiment/pool.ts";
 
 /** A worker thread of `bft experiment`. */
 findFilesWith(bundled);

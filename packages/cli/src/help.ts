@@ -1,7 +1,7 @@
 import { type Command, Help } from "@oclif/core";
-import { allCommandsLines, commandLines, overviewLines, topicLines } from "./command-line/help-lines.js";
-import { type Line, painter, wantsColour } from "./terminal/line.js";
-import { columnsOf, wantsAscii } from "./terminal/rows.js";
+import { allCommandsLines, commandLines, overviewLines, topicLines } from "./command-line/help-lines.ts";
+import { type Line, painter, wantsColour } from "./terminal/line.ts";
+import { columnsOf, wantsAscii } from "./terminal/rows.ts";
 
 /** Beyond this, sentences are hard to read. */
 const COLUMNS_MAX = 120;

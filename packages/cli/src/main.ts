@@ -1,7 +1,7 @@
 import { findFilesWith } from "@bft/testing/base/bundled";
 import { listenToUserCode } from "@bft/testing/user-code/warnings";
-import { bundled } from "./command-line/bundled.js";
-import { runCommandLine } from "./command-line/command-line.js";
+import { bundled } from "./command-line/bundled.ts";
+import { runCommandLine } from "./command-line/command-line.ts";
 
 findFilesWith(bundled);
 listenToUserCode((line) => {

@@ -4,7 +4,7 @@ import { acceptSupervisor } from "@bft/modules/supervised";
 import { findFilesWith } from "@bft/testing/base/bundled";
 import type { MutantFate } from "@bft/testing/mutants/report";
 import { MutantTrial, type TrialMessage, type TrialOrder } from "@bft/testing/mutants/trial";
-import { bundled } from "./command-line/bundled.js";
+import { bundled } from "./command-line/bundled.ts";
 
 /** A process of `bft test --mutants`. It searches one copy after the other, until the command ends it. */
 findFilesWith(bundled);

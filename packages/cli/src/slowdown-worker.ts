@@ -2,7 +2,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { type AttackOptions, attackOf, measureSlowdown } from "@bft/sim";
 import { findFilesWith } from "@bft/testing/base/bundled";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
-import { bundled } from "./command-line/bundled.js";
+import { bundled } from "./command-line/bundled.ts";
 
 /** A worker thread of `bft sim slowdown`. */
 findFilesWith(bundled);

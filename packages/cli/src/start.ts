@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { acceptSupervisor, SUPERVISED } from "@bft/modules/supervised";
-import { runCached } from "./command-line/code-cache.js";
-import { isUnderNohup, NOHUP } from "./command-line/nohup.js";
-import { needsSupervisor, supervise } from "./command-line/supervisor.js";
+import { runCached } from "./command-line/code-cache.ts";
+import { isUnderNohup, NOHUP } from "./command-line/nohup.ts";
+import { needsSupervisor, supervise } from "./command-line/supervisor.ts";
 
 // bin/bft.js runs this program, as CommonJS. It loads little, because a supervisor needs none of the commands.
 const argv = process.argv.slice(2);
@@ -15,7 +15,7 @@ delete process.env[NOHUP];
 const quick = quickProgramFor(argv);
 if (!isSupervised && (duties.watchesCode || duties.ignoresHangUp)) void supervise(duties, argv.includes("--json"));
 else if (quick !== null) runCached(join(__dirname, "quick", `${quick}.cjs`));
-else void import("./main.js");
+else void import("./main.ts");
 
 /** People wait for these commands again and again, so each has a program of its own in quick/ (docs/adr/0001). */
 function quickProgramFor([first, ...others]: readonly string[]): string | null {

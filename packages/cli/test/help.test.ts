@@ -1,6 +1,6 @@
 import { type Command, Config, loadHelpClass } from "@oclif/core";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
+import { inProject } from "../../../test/support/project.ts";
 
 const COLUMNS = 80;
 

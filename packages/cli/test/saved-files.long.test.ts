@@ -8,11 +8,11 @@ import { builtModule, splitOrigin } from "@bft/modules";
 import { buildUserService, createCluster, mergedHeaderLine, readMerged } from "@bft/replica";
 import { drawPlan, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { inManual } from "../../../test/support/project.js";
-import { verifyEvidence } from "../src/evidence/evidence.js";
-import { loadScenario } from "../src/scenario/load.js";
-import { subjectOf } from "../src/sim/subject.js";
-import { InputLines } from "../src/submit/input.js";
+import { inManual } from "../../../test/support/project.ts";
+import { verifyEvidence } from "../src/evidence/evidence.ts";
+import { loadScenario } from "../src/scenario/load.ts";
+import { subjectOf } from "../src/sim/subject.ts";
+import { InputLines } from "../src/submit/input.ts";
 
 /** Returns all examples in a language on a page of the documentation. They use the key ü instead of x. */
 function examples(page: PageName, language: string): readonly string[] {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { asksForChange, flagNotForNodes, refuseUnfitFlags } from "../src/lifecycle/settings.js";
+import { asksForChange, flagNotForNodes, refuseUnfitFlags } from "../src/lifecycle/settings.ts";
 
 const asking = (settings: object) => ({ dir: ".bft", fresh: false, ...settings });
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
-import { batchNamed } from "./support/forge.js";
-import { OneFileReplica, reasonsIn } from "./support/hosted.js";
+import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.ts";
+import { batchNamed } from "./support/forge.ts";
+import { OneFileReplica, reasonsIn } from "./support/hosted.ts";
 
 const drawn = (...rounds: string[]) => new Drawn("bullshark", rounds);
 /** Replica 1 leads round 2, replica 2 round 4, and replica 3 round 6. */

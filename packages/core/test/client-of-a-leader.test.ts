@@ -1,6 +1,6 @@
 import type { Client, ReplicaId, View } from "@bft/core";
 import { expect } from "chai";
-import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
+import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.ts";
 
 /** Returns a client of three replicas that accepts a single reply and treats the replica that answered last as the leader. */
 const clientOfThree = () => clientWith({ replicas: 3, answers: 1, liars: 0, quorum: 2, asks: "who-answered" }, [0, 1, 2]);

@@ -14,9 +14,9 @@ import {
 } from "@bft/core";
 import type { Reply, Request } from "@bft/core/pbft";
 import { expect } from "chai";
-import { accepted, begun, clientWith, OK, replyOf, submit, targets } from "./support/clients.js";
-import { type Envelope, TestCluster } from "./support/cluster.js";
-import { byReplica, digestOf, ports, prepareOf, requestOf, signAs } from "./support/forge.js";
+import { accepted, begun, clientWith, OK, replyOf, submit, targets } from "./support/clients.ts";
+import { type Envelope, TestCluster } from "./support/cluster.ts";
+import { byReplica, digestOf, ports, prepareOf, requestOf, signAs } from "./support/forge.ts";
 
 const dropped = (effects: readonly ClientEffect[]) =>
   effects.flatMap((effect) => (effect.kind === "dropped" ? [effect.reason] : []));

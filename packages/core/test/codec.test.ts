@@ -4,7 +4,7 @@ import { type PbftMessage, pbftCodec } from "@bft/core/pbft";
 import { raftCodec } from "@bft/core/raft";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { SEEDS } from "../../../test/support/profile.js";
+import { SEEDS } from "../../../test/support/profile.ts";
 import {
   batchNamed,
   certificateOf,
@@ -15,8 +15,8 @@ import {
   prepareOf,
   requestOf,
   viewChangeOf,
-} from "./support/forge.js";
-import { anyMessage } from "./support/messages.js";
+} from "./support/forge.ts";
+import { anyMessage } from "./support/messages.ts";
 
 const refusal = (payload: Uint8Array) => {
   const decoded = pbftCodec.decode(payload);

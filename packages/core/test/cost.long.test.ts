@@ -14,8 +14,8 @@ import { MULTIPAXOS } from "@bft/core/multipaxos";
 import { PBFT } from "@bft/core/pbft";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import { TestCluster } from "./support/cluster.js";
-import { CrashCluster } from "./support/crash-cluster.js";
+import { TestCluster } from "./support/cluster.ts";
+import { CrashCluster } from "./support/crash-cluster.ts";
 
 /** Counts the characters read from a store. This measures how much work a service does, however fast the machine is. */
 class CountingStore extends PrefixStore {

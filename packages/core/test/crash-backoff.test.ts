@@ -1,10 +1,10 @@
 import type { ReplicaId, View } from "@bft/core";
 import { expect } from "chai";
-import { ElectionBackoff } from "../src/runtime/crash-tolerant/state.js";
-import { LonePaxos, messagesIn } from "./multipaxos/lone.js";
-import { leading } from "./raft/lone.js";
-import { ports } from "./support/forge.js";
-import { messagesIn as raftMessagesIn } from "./support/lone-replica.js";
+import { ElectionBackoff } from "../src/runtime/crash-tolerant/state.ts";
+import { LonePaxos, messagesIn } from "./multipaxos/lone.ts";
+import { leading } from "./raft/lone.ts";
+import { ports } from "./support/forge.ts";
+import { messagesIn as raftMessagesIn } from "./support/lone-replica.ts";
 
 describe("a leader without a majority", () => {
   it("speaks less and less often, so that others can be elected, but never falls silent for good", () => {

@@ -1,10 +1,10 @@
 import { type Client, loadAsAttachment, range } from "@bft/core";
 import { expect } from "chai";
-import { ActiveClients, loadIn } from "../src/runtime/replication/active-clients.js";
-import { appendOf, elect, lone, requestOf as raftRequestOf } from "./raft/lone.js";
-import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
-import { batchOf, requestOf, slotOf } from "./support/forge.js";
-import { Lone, messagesIn } from "./support/lone.js";
+import { ActiveClients, loadIn } from "../src/runtime/replication/active-clients.ts";
+import { appendOf, elect, lone, requestOf as raftRequestOf } from "./raft/lone.ts";
+import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.ts";
+import { batchOf, requestOf, slotOf } from "./support/forge.ts";
+import { Lone, messagesIn } from "./support/lone.ts";
 
 const loadOf = (clients: number, othersBytes = 0) => loadAsAttachment({ clients, othersBytes });
 

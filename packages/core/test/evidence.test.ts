@@ -16,8 +16,8 @@ import {
   prePrepareOf,
   prepareOf,
   viewChangeOf,
-} from "./support/forge.js";
-import { portsOf } from "./support/keys.js";
+} from "./support/forge.ts";
+import { portsOf } from "./support/keys.ts";
 
 const [a, b] = [digestOf("a"), digestOf("b")];
 const context = { protocol: PBFT, replicas: 4, verify: ports.verify };

@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { fairRequests, RequestPool } from "../src/runtime/replication/request-pool.js";
-import { SETTINGS } from "./support/settings.js";
+import { fairRequests, RequestPool } from "../src/runtime/replication/request-pool.ts";
+import { SETTINGS } from "./support/settings.ts";
 
 describe("a client's fair number of unanswered requests", () => {
   it("fits into the pool of a replica that still holds the last answered batch", () => {

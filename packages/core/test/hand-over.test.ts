@@ -3,9 +3,9 @@ import { MULTIPAXOS } from "@bft/core/multipaxos";
 import { protocolNamed } from "@bft/core/protocols";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import { TestCluster } from "./support/cluster.js";
-import { CrashCluster } from "./support/crash-cluster.js";
-import { PAGE } from "./support/page.js";
+import { TestCluster } from "./support/cluster.ts";
+import { CrashCluster } from "./support/crash-cluster.ts";
+import { PAGE } from "./support/page.ts";
 
 /** Far less than any timeout of a replica or a client. */
 const SOON_MS = 50;

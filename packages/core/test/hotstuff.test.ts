@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { encodeWire } from "../src/base/wire/cbor.js";
-import type { Message } from "../src/runtime/one-file/interface.js";
-import { canonical } from "../src/runtime/one-file/replica/values.js";
-import { batchNamed, ports } from "./support/forge.js";
-import { certified, OneFileReplica } from "./support/hosted.js";
+import { encodeWire } from "../src/base/wire/cbor.ts";
+import type { Message } from "../src/runtime/one-file/interface.ts";
+import { canonical } from "../src/runtime/one-file/replica/values.ts";
+import { batchNamed, ports } from "./support/forge.ts";
+import { certified, OneFileReplica } from "./support/hosted.ts";
 
 type Qc = ReturnType<typeof certified> | null;
 

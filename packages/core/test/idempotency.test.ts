@@ -12,7 +12,7 @@ import {
   succeeded,
 } from "@bft/core";
 import { expect } from "chai";
-import { TestCluster } from "./support/cluster.js";
+import { TestCluster } from "./support/cluster.ts";
 
 class Replica {
   readonly whole = new MerkleStore();

@@ -9,9 +9,9 @@ import {
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { TestCluster } from "./support/cluster.js";
-import { CrashCluster } from "./support/crash-cluster.js";
-import { ports } from "./support/forge.js";
+import { TestCluster } from "./support/cluster.ts";
+import { CrashCluster } from "./support/crash-cluster.ts";
+import { ports } from "./support/forge.ts";
 
 type Initial = SavedState["state"];
 type Cluster = TestCluster | CrashCluster<MessageBase>;

@@ -13,12 +13,12 @@ import { MULTIPAXOS } from "@bft/core/multipaxos";
 import { PBFT } from "@bft/core/pbft";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import { TestCluster } from "./support/cluster.js";
-import { CrashCluster } from "./support/crash-cluster.js";
-import { byReplica, requestOf } from "./support/forge.js";
-import { portsOf } from "./support/keys.js";
-import { droppedIn, Lone } from "./support/lone.js";
-import { SETTINGS } from "./support/settings.js";
+import { TestCluster } from "./support/cluster.ts";
+import { CrashCluster } from "./support/crash-cluster.ts";
+import { byReplica, requestOf } from "./support/forge.ts";
+import { portsOf } from "./support/keys.ts";
+import { droppedIn, Lone } from "./support/lone.ts";
+import { SETTINGS } from "./support/settings.ts";
 
 const VOTES = ["pre-prepare", "prepare", "commit", "view-change", "new-view"];
 

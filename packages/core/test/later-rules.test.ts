@@ -9,14 +9,14 @@ import {
   type Service,
 } from "@bft/core";
 import { expect } from "chai";
-import { missingMarks } from "../src/runtime/earlier-releases/upgrade.js";
-import { ActiveClients } from "../src/runtime/replication/active-clients.js";
-import { continuedAfter, ReplicatedState } from "../src/runtime/replication/replicated-state.js";
-import { RequestPool } from "../src/runtime/replication/request-pool.js";
-import { executeRequests } from "../src/runtime/replication/requests.js";
-import { ports, requestOf } from "./support/forge.js";
-import { joinBy } from "./support/joins.js";
-import { SETTINGS } from "./support/settings.js";
+import { missingMarks } from "../src/runtime/earlier-releases/upgrade.ts";
+import { ActiveClients } from "../src/runtime/replication/active-clients.ts";
+import { continuedAfter, ReplicatedState } from "../src/runtime/replication/replicated-state.ts";
+import { RequestPool } from "../src/runtime/replication/request-pool.ts";
+import { executeRequests } from "../src/runtime/replication/requests.ts";
+import { ports, requestOf } from "./support/forge.ts";
+import { joinBy } from "./support/joins.ts";
+import { SETTINGS } from "./support/settings.ts";
 
 /** The replicated state of four replicas, and a function that executes the next batch. */
 function cluster(hasLaterRules: boolean) {

@@ -2,10 +2,10 @@ import { deepStrictEqual } from "node:assert";
 import { bytesEqual, decodeWire, encodeWire, fromHex, utf8Length, type WireValue, wireInteger } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyLengthText } from "../../../test/support/long-texts.js";
-import { SEEDS } from "../../../test/support/profile.js";
-import { quotedLength } from "../src/base/wire/text.js";
-import { plainDecode } from "./support/plain-decoder.js";
+import { anyLengthText } from "../../../test/support/long-texts.ts";
+import { SEEDS } from "../../../test/support/profile.ts";
+import { quotedLength } from "../src/base/wire/text.ts";
+import { plainDecode } from "./support/plain-decoder.ts";
 
 function plainUtf8Length(text: string): number {
   let bytes = text.length;

@@ -1,7 +1,7 @@
 import { doubtAboutKinds, type Protocol, whyNoMessageKinds } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { protocolOfModule } from "../src/runtime/one-file/protocol.js";
+import { protocolOfModule } from "../src/runtime/one-file/protocol.ts";
 
 describe("the kinds of message that a link fault names", () => {
   it("must all be kinds of the protocol", () => {

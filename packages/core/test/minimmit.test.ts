@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import minimmit from "../src/protocols/one-file/minimmit.js";
-import { certified, OneFileReplica, reasonsIn } from "./support/hosted.js";
+import minimmit from "../src/protocols/one-file/minimmit.ts";
+import { certified, OneFileReplica, reasonsIn } from "./support/hosted.ts";
 
 addProtocol("./minimmit.js", minimmit);
 const replica = () => new OneFileReplica("./minimmit.js", 5, undefined, { replicas: 6 });

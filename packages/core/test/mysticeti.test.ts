@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
-import { OneFileReplica, reasonsIn } from "./support/hosted.js";
+import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.ts";
+import { OneFileReplica, reasonsIn } from "./support/hosted.ts";
 
 const drawn = (...rounds: string[]) => new Drawn("mysticeti", rounds);
 const verdicts = (...rounds: string[]) => verdictsOf(drawn(...rounds).observer());

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { codeOperations, NO_OPERATION, operationText } from "../src/index.js";
+import { codeOperations, NO_OPERATION, operationText } from "../src/index.ts";
 
 describe("the text of an operation in charts and on the dashboard", () => {
   it("says what bft itself has asked for, and repeats everything else", () => {

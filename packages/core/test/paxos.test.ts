@@ -1,9 +1,9 @@
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import paxos from "../src/protocols/one-file/paxos.js";
-import type { Batch } from "../src/runtime/one-file/interface.js";
-import { batchNamed } from "./support/forge.js";
-import { OneFileReplica } from "./support/hosted.js";
+import paxos from "../src/protocols/one-file/paxos.ts";
+import type { Batch } from "../src/runtime/one-file/interface.ts";
+import { batchNamed } from "./support/forge.ts";
+import { OneFileReplica } from "./support/hosted.ts";
 
 addProtocol("./paxos.js", paxos);
 const replica = (id: number) => new OneFileReplica("./paxos.js", id, undefined, { replicas: 5, faults: 2 });

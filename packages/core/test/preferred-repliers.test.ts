@@ -1,6 +1,6 @@
 import type { Client } from "@bft/core";
 import { expect } from "chai";
-import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.js";
+import { accepted, clientWith, replyOf, submit, targets } from "./support/clients.ts";
 
 /** Submits a request. Returns the IDs of the replicas that should reply to it, or null if all should. */
 function askedOf(client: Client): readonly number[] | null {

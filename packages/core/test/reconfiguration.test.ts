@@ -15,9 +15,9 @@ import {
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { CrashCluster, type CrashClusterOptions } from "./support/crash-cluster.js";
-import { ports } from "./support/forge.js";
-import { portsOf } from "./support/keys.js";
+import { CrashCluster, type CrashClusterOptions } from "./support/crash-cluster.ts";
+import { ports } from "./support/forge.ts";
+import { portsOf } from "./support/keys.ts";
 
 const OPERATOR = "signed-by-the-operator";
 const service: Service = {

@@ -1,10 +1,10 @@
 import type { Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { CrashCluster } from "./support/crash-cluster.js";
-import { messagesIn } from "./support/lone-replica.js";
-import { PAGE } from "./support/page.js";
-import { SETTINGS } from "./support/settings.js";
+import { CrashCluster } from "./support/crash-cluster.ts";
+import { messagesIn } from "./support/lone-replica.ts";
+import { PAGE } from "./support/page.ts";
+import { SETTINGS } from "./support/settings.ts";
 
 for (const name of ["pbft", PAGE, "hotstuff", "tendermint"])
   describe(`the rules in recovery/ (${name})`, () => {

@@ -1,10 +1,10 @@
 import { decodeWire, encodeNode, encodeWire, MerkleStore, type OperationResult, type Service, type Snapshot } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../test/support/characters.js";
-import { begun, clientWith, replyOf } from "./support/clients.js";
-import { TestCluster } from "./support/cluster.js";
-import { ports } from "./support/forge.js";
+import { anyCharacter } from "../../../test/support/characters.ts";
+import { begun, clientWith, replyOf } from "./support/clients.ts";
+import { TestCluster } from "./support/cluster.ts";
+import { ports } from "./support/forge.ts";
 
 /** Former bugs in the handling of data. Each test failed before its bug was fixed. */
 describe("regressions: data from clients and services", () => {

@@ -1,8 +1,8 @@
 import type { ClientId, SeqNum, SessionId, Timestamp } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { ReplicatedState } from "../src/runtime/replication/replicated-state.js";
-import { ports } from "./support/forge.js";
+import { ReplicatedState } from "../src/runtime/replication/replicated-state.ts";
+import { ports } from "./support/forge.ts";
 
 const WINDOW = 3;
 

@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { range } from "../src/base/collections.js";
-import type { Signed } from "../src/base/messages.js";
-import type { ReplicaConfig } from "../src/runtime/replication/config.js";
-import type { Request } from "../src/runtime/replication/messages.js";
-import { RequestPool, requestKey } from "../src/runtime/replication/request-pool.js";
-import { requestOf } from "./support/client-messages.js";
+import { range } from "../src/base/collections.ts";
+import type { Signed } from "../src/base/messages.ts";
+import type { ReplicaConfig } from "../src/runtime/replication/config.ts";
+import type { Request } from "../src/runtime/replication/messages.ts";
+import { RequestPool, requestKey } from "../src/runtime/replication/request-pool.ts";
+import { requestOf } from "./support/client-messages.ts";
 
 const CONFIG = { replicas: 4, clientWindow: 64, batchOperationsMax: 64, batchBytesMax: 100_000 } as ReplicaConfig;
 

@@ -1,7 +1,7 @@
 import { decodeWire, encodeWire, fromHex, type ScanLimits, type WireValue, wireInteger } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../test/support/characters.js";
+import { anyCharacter } from "../../../test/support/characters.ts";
 
 const LIMITS: ScanLimits = { depthMax: 6, itemsMax: 1000 };
 function scan(bytes: Uint8Array, limits: ScanLimits) {

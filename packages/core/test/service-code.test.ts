@@ -14,9 +14,9 @@ import {
   type Service,
 } from "@bft/core";
 import { expect } from "chai";
-import { ArrivingState } from "../src/runtime/crash-tolerant/state-parts.js";
-import { leafGroups } from "../src/state/store/merkle.js";
-import { portsOf } from "./support/keys.js";
+import { ArrivingState } from "../src/runtime/crash-tolerant/state-parts.ts";
+import { leafGroups } from "../src/state/store/merkle.ts";
+import { portsOf } from "./support/keys.ts";
 
 const digestOf = (code: string) => `${code.length}:${code.codePointAt(0)}`;
 

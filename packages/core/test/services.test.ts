@@ -13,7 +13,7 @@ import {
 } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { TestCluster } from "./support/cluster.js";
+import { TestCluster } from "./support/cluster.ts";
 
 const service = (name: string) => SERVICES.get(name) as Service;
 

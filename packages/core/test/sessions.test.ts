@@ -16,11 +16,11 @@ import { MULTIPAXOS } from "@bft/core/multipaxos";
 import type { LastSession, Request } from "@bft/core/pbft";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import { accepted, clientWith, OK, replyOf, submit, targets } from "./support/clients.js";
-import { TestCluster } from "./support/cluster.js";
-import { CrashCluster } from "./support/crash-cluster.js";
-import { batchOf, byReplica, requestOf, signAs, slotOf } from "./support/forge.js";
-import { droppedIn, Lone, messagesIn } from "./support/lone.js";
+import { accepted, clientWith, OK, replyOf, submit, targets } from "./support/clients.ts";
+import { TestCluster } from "./support/cluster.ts";
+import { CrashCluster } from "./support/crash-cluster.ts";
+import { batchOf, byReplica, requestOf, signAs, slotOf } from "./support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "./support/lone.ts";
 
 const SESSION = 7 as SessionId;
 /**

@@ -1,8 +1,8 @@
 import { type Client, SESSIONS, sharingSession } from "@bft/core";
 import type { Request } from "@bft/core/pbft";
 import { expect } from "chai";
-import { isShared, sessionAfter } from "../src/runtime/replication/shared-request.js";
-import { clientWith } from "./support/clients.js";
+import { isShared, sessionAfter } from "../src/runtime/replication/shared-request.ts";
+import { clientWith } from "./support/clients.ts";
 
 function requestOf(client: Client, shared: boolean): Request {
   const sent = client.step({ kind: "submit", operations: ["a", "b"], shared }).find((effect) => effect.kind === "send");

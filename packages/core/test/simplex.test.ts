@@ -1,8 +1,8 @@
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import simplex from "../src/protocols/one-file/simplex.js";
-import { batchNamed } from "./support/forge.js";
-import { certified, OneFileReplica } from "./support/hosted.js";
+import simplex from "../src/protocols/one-file/simplex.ts";
+import { batchNamed } from "./support/forge.ts";
+import { certified, OneFileReplica } from "./support/hosted.ts";
 
 addProtocol("./simplex.js", simplex);
 const [A, B] = [batchNamed("a"), batchNamed("b")];

@@ -1,11 +1,11 @@
 import { byzantineQuorums, SERVICES } from "@bft/core";
 import { expect } from "chai";
-import { ActiveClients } from "../src/runtime/replication/active-clients.js";
-import { ReplicatedState } from "../src/runtime/replication/replicated-state.js";
-import { RequestPool } from "../src/runtime/replication/request-pool.js";
-import { executeRequests } from "../src/runtime/replication/requests.js";
-import { requestOf } from "./support/forge.js";
-import { SETTINGS } from "./support/settings.js";
+import { ActiveClients } from "../src/runtime/replication/active-clients.ts";
+import { ReplicatedState } from "../src/runtime/replication/replicated-state.ts";
+import { RequestPool } from "../src/runtime/replication/request-pool.ts";
+import { executeRequests } from "../src/runtime/replication/requests.ts";
+import { requestOf } from "./support/forge.ts";
+import { SETTINGS } from "./support/settings.ts";
 
 const request = (session, timestamp, other = {}) => ({
   ...requestOf("incr n 1").message,

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { copyBytes, newBytes } from "../src/base/bytes.js";
+import { copyBytes, newBytes } from "../src/base/bytes.ts";
 
 const LENGTHS = [0, 1, 64, 300, 512, 513, 4096, 4097];
 

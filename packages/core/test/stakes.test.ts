@@ -1,9 +1,9 @@
 import { agreedTime, byzantineQuorums, faultyStake, mostFaulty, quorumsIn, range, readStakes, stakeOf } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { accepted, clientWith, replyOf, submit } from "./support/clients.js";
-import { batchNamed } from "./support/forge.js";
-import { certified, OneFileReplica, replicaWith, signedBy, vote } from "./support/hosted.js";
+import { accepted, clientWith, replyOf, submit } from "./support/clients.ts";
+import { batchNamed } from "./support/forge.ts";
+import { certified, OneFileReplica, replicaWith, signedBy, vote } from "./support/hosted.ts";
 
 const CLUSTER = { replicas: 4, faults: 3, stakes: [4, 3, 2, 1] };
 

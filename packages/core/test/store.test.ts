@@ -16,7 +16,7 @@ import {
 } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { ports } from "./support/forge.js";
+import { ports } from "./support/forge.ts";
 
 const { hash } = ports;
 

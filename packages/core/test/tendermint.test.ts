@@ -1,10 +1,10 @@
 import type { Signed } from "@bft/core";
 import { expect } from "chai";
-import type { Message } from "../src/runtime/one-file/interface.js";
-import type { ProtocolMessage } from "../src/runtime/one-file/replica/messages.js";
-import { EMPTY_DIGEST } from "../src/runtime/replication/batch.js";
-import { batchNamed, requestOf } from "./support/forge.js";
-import { certified, OneFileReplica, saying } from "./support/hosted.js";
+import type { Message } from "../src/runtime/one-file/interface.ts";
+import type { ProtocolMessage } from "../src/runtime/one-file/replica/messages.ts";
+import { EMPTY_DIGEST } from "../src/runtime/replication/batch.ts";
+import { batchNamed, requestOf } from "./support/forge.ts";
+import { certified, OneFileReplica, saying } from "./support/hosted.ts";
 
 const [a, b] = [batchNamed("a"), batchNamed("b")];
 const HEIGHT = 1;

@@ -1,8 +1,8 @@
 import { utf8Length } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../test/support/characters.js";
-import { quotedLength } from "../src/base/wire/text.js";
+import { anyCharacter } from "../../../test/support/characters.ts";
+import { quotedLength } from "../src/base/wire/text.ts";
 
 describe("quotedLength", () => {
   it("returns the number of bytes in the output of `JSON.stringify`", async () => {

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { range } from "../src/base/collections.js";
-import type { ReplicaId } from "../src/base/ids.js";
-import { Turns } from "../src/runtime/recovery/turns.js";
+import { range } from "../src/base/collections.ts";
+import type { ReplicaId } from "../src/base/ids.ts";
+import { Turns } from "../src/runtime/recovery/turns.ts";
 
 describe("the turns of the replicas that help one that is behind", () => {
   it("gives each replica two intervals in a round, even if two liars keep offering themselves", () => {

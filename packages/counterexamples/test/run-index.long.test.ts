@@ -2,8 +2,8 @@ import { ascending, groupBy, objectOf } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { contentOf, drawPlan, type Plan, simulate, type World } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../test/support/profile.js";
-import { RunIndex, RunRecording } from "../src/index.js";
+import { seeds } from "../../../test/support/profile.ts";
+import { RunIndex, RunRecording } from "../src/index.ts";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
 

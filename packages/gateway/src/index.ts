@@ -1,8 +1,8 @@
-export { bodyOf } from "./http/body.js";
-export { whyForeign } from "./http/foreign.js";
-export { openapi } from "./http/openapi.js";
-export { httpServer } from "./http/server.js";
-export { listen } from "./listen.js";
-export { redisServer } from "./redis/server.js";
-export { healthOf, Requests } from "./requests.js";
-export { clusterTime } from "./time.js";
+export { bodyOf } from "./http/body.ts";
+export { whyForeign } from "./http/foreign.ts";
+export { openapi } from "./http/openapi.ts";
+export { httpServer } from "./http/server.ts";
+export { listen } from "./listen.ts";
+export { redisServer } from "./redis/server.ts";
+export { healthOf, Requests } from "./requests.ts";
+export { clusterTime } from "./time.ts";

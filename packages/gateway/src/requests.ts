@@ -12,7 +12,7 @@ import {
   quorumOf,
   ReplacedError,
 } from "@bft/replica";
-import { type Expiry, expiryOf } from "./expiry.js";
+import { type Expiry, expiryOf } from "./expiry.ts";
 
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;

@@ -5,12 +5,12 @@ import { mock } from "node:test";
 import { idempotencyOperation } from "@bft/core";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { expect } from "chai";
-import { until } from "../../../test/support/lab.js";
-import { whyForeign } from "../src/http/foreign.js";
-import { openapi } from "../src/http/openapi.js";
-import { httpServer } from "../src/http/server.js";
-import { GAVE_UP_MS, Requests } from "../src/requests.js";
-import { closed, LIMITS, lastWords, OneReplica, portOf } from "./support.js";
+import { until } from "../../../test/support/lab.ts";
+import { whyForeign } from "../src/http/foreign.ts";
+import { openapi } from "../src/http/openapi.ts";
+import { httpServer } from "../src/http/server.ts";
+import { GAVE_UP_MS, Requests } from "../src/requests.ts";
+import { closed, LIMITS, lastWords, OneReplica, portOf } from "./support.ts";
 
 interface Answer {
   readonly status: number | undefined;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { replies, startRedis, transcript } from "./support.js";
+import { replies, startRedis, transcript } from "./support.ts";
 
 /** Each conversation starts with an empty database. Deadlines are far in the future, so that no answer depends on the time. */
 const CONVERSATIONS: Readonly<Record<string, string>> = {

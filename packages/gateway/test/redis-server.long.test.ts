@@ -6,10 +6,10 @@ import { runInNewContext } from "node:vm";
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { matcher } from "../src/redis/glob.js";
-import { CommandParser, ProtocolError } from "../src/redis/parser.js";
-import { GAVE_UP_MS } from "../src/requests.js";
-import { encoded, lastWords, OneReplica, readReplies, replies, startRedis, transcript } from "./support.js";
+import { matcher } from "../src/redis/glob.ts";
+import { CommandParser, ProtocolError } from "../src/redis/parser.ts";
+import { GAVE_UP_MS } from "../src/requests.ts";
+import { encoded, lastWords, OneReplica, readReplies, replies, startRedis, transcript } from "./support.ts";
 
 type Started = Awaited<ReturnType<typeof startRedis>>;
 

@@ -1,9 +1,9 @@
 import { ClusterError } from "@bft/basics/errors";
 import { type ClusterConfig, ReplacedError } from "@bft/replica";
 import { expect } from "chai";
-import { expiryOf } from "../src/expiry.js";
-import { healthOf, Requests } from "../src/requests.js";
-import { LIMITS, OneReplica } from "./support.js";
+import { expiryOf } from "../src/expiry.ts";
+import { healthOf, Requests } from "../src/requests.ts";
+import { LIMITS, OneReplica } from "./support.ts";
 
 /** A cluster whose first requests fail with these errors. */
 class Failing extends OneReplica {

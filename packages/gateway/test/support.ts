@@ -3,8 +3,8 @@ import { type AddressInfo, connect, type NetConnectOpts, type Server, type Socke
 import { finished } from "node:stream/promises";
 import { callOrdered, clientId, MerkleStore, PrefixStore, SERVICES, type SeqNum, type Service } from "@bft/core";
 import type { SubmitOutcome } from "@bft/replica";
-import { type RedisOptions, redisServer } from "../src/redis/server.js";
-import { Requests, type Submitting } from "../src/requests.js";
+import { type RedisOptions, redisServer } from "../src/redis/server.ts";
+import { Requests, type Submitting } from "../src/requests.ts";
 
 export const LIMITS = { batchOperationsMax: 1024, batchBytesMax: 1 << 18 } as const;
 

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect } from "chai";
-import { SurplusConnections } from "../src/surplus.js";
-import { portOf } from "./support.js";
+import { SurplusConnections } from "../src/surplus.ts";
+import { portOf } from "./support.ts";
 
 describe("the connections beyond the limit of a gateway's port", () => {
   it("are bounded too: the oldest gets its refusal, and makes room", async () => {

@@ -1,7 +1,7 @@
 import type { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { clusterTime } from "../src/time.js";
-import { OneReplica, replies, startRedis } from "./support.js";
+import { clusterTime } from "../src/time.ts";
+import { OneReplica, replies, startRedis } from "./support.ts";
 
 const HOUR = 3_600_000;
 

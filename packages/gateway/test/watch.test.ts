@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import { expect } from "chai";
-import { encoded, OneReplica, readReplies, startRedis } from "./support.js";
+import { encoded, OneReplica, readReplies, startRedis } from "./support.ts";
 
 const [ABORTED, EXECUTED] = ["*-1\r\n", "*1\r\n+PONG\r\n"];
 

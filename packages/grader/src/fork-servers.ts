@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { shellWord } from "@bft/basics/errors";
 import { range } from "@bft/core";
 import { type Program, ProgramError } from "@bft/sim/program";
-import { filesOf } from "./limits.js";
+import { filesOf } from "./limits.ts";
 
 /**
  * The copies from one server have their objects at the same addresses.

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { range } from "@bft/core";
 import { judge, type ProgramProtocol } from "@bft/sim/program";
-import type { Programs } from "./programs.js";
-import { STAGES } from "./stages/index.js";
-import { planOf, type StageTest } from "./stages/script.js";
+import type { Programs } from "./programs.ts";
+import { STAGES } from "./stages/index.ts";
+import { planOf, type StageTest } from "./stages/script.ts";
 
 /** Selects tests by their numbers, which count from 1. Null selects all. */
 export type Choice = Readonly<{ stage: number | null; test: number | null; world: number | null; seed: number }>;

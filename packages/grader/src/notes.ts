@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, readSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { LIMITS, type ProgramFiles } from "./limits.js";
+import { LIMITS, type ProgramFiles } from "./limits.ts";
 
 const CUT = `(bft shows only the first ${LIMITS.notesBytes >> 20} MB of what a program writes to stderr)`;
 

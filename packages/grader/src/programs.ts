@@ -19,10 +19,10 @@ import {
   UnrunnableError,
   whyUnusable,
 } from "@bft/sim/program";
-import { type ForkServer, ForkServers, serverCommand } from "./fork-servers.js";
-import { filesOf, LIMITS, PLACES, type ProgramFiles, type Reason } from "./limits.js";
-import { lastNotesIn, notesReader, obstacleIn } from "./notes.js";
-import { batchesOf, type NamedPipe, type Pipe, peek, pipesIn, writeLine } from "./pipes.js";
+import { type ForkServer, ForkServers, serverCommand } from "./fork-servers.ts";
+import { filesOf, LIMITS, PLACES, type ProgramFiles, type Reason } from "./limits.ts";
+import { lastNotesIn, notesReader, obstacleIn } from "./notes.ts";
+import { batchesOf, type NamedPipe, type Pipe, peek, pipesIn, writeLine } from "./pipes.ts";
 
 /** Copies that start in advance. A world needs at least four, and they can start while the last world runs. */
 const SPARE = 5;
@@ -82,7 +82,7 @@ export class Programs {
 
   constructor({
     spare = SPARE,
-    watchdog = new URL("./watchdog.js", import.meta.url),
+    watchdog = new URL("./watchdog.ts", import.meta.url),
     forkServer,
     hearsObstacles = false,
   }: ProgramsOptions = {}) {

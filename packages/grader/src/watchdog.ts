@@ -2,8 +2,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import { workerData } from "node:worker_threads";
 import { namesIn, numbersIn } from "@bft/basics/files";
 import { procText, threadsOf } from "@bft/basics/proc";
-import { filesOf, LIMITS, PLACES, type Reason } from "./limits.js";
-import { cutIfLong } from "./notes.js";
+import { filesOf, LIMITS, PLACES, type Reason } from "./limits.ts";
+import { cutIfLong } from "./notes.ts";
 
 /**
  * A worker thread of `bft grade`. The main thread is blocked while it waits for a program.

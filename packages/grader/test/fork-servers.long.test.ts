@@ -4,10 +4,10 @@ import path from "node:path";
 import { orNull, shellWord } from "@bft/basics/errors";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { until } from "../../../test/support/lab.js";
-import { inProject } from "../../../test/support/project.js";
-import { serverCommand } from "../src/fork-servers.js";
-import { Programs } from "../src/programs.js";
+import { until } from "../../../test/support/lab.ts";
+import { inProject } from "../../../test/support/project.ts";
+import { serverCommand } from "../src/fork-servers.ts";
+import { Programs } from "../src/programs.ts";
 
 describe("the command of a fork server", () => {
   it("keeps the program's Python, options and arguments", () => {

@@ -1,6 +1,6 @@
 import { programProtocol } from "@bft/sim/program";
 import { expect } from "chai";
-import { type Choice, ungraded } from "../src/grade.js";
+import { type Choice, ungraded } from "../src/grade.ts";
 
 const ALL: Choice = { stage: null, test: null, world: null, seed: 7 };
 

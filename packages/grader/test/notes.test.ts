@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, rmSync, statSync, truncateSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { filesOf, LIMITS } from "../src/limits.js";
-import { cutIfLong, notesReader, panicIn, withoutFrames } from "../src/notes.js";
+import { filesOf, LIMITS } from "../src/limits.ts";
+import { cutIfLong, notesReader, panicIn, withoutFrames } from "../src/notes.ts";
 
 describe("the standard error of a graded program", () => {
   it("is passed on up to the limit, and then says once that it was cut", () => {

@@ -1,6 +1,6 @@
 import { HangError, UnrunnableError } from "@bft/sim/program";
 import { expect } from "chai";
-import { Programs } from "../src/programs.js";
+import { Programs } from "../src/programs.ts";
 
 const LOGS = `while read -r line; do printf '[INFO] before\\n{"level":"info"}\\n[]\\nafter\\n'; done`;
 const INIT = '{"type":"init","id":2,"seed":1}';

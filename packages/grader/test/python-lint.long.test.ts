@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
+import { inProject } from "../../../test/support/project.ts";
 
 const python = (...args: readonly string[]) => spawnSync("/usr/bin/python3", args, { encoding: "utf8" });
 

@@ -15,9 +15,9 @@ import {
   type ValueProof,
   ValueProofs,
 } from "@bft/core/classics";
-import { commonLies } from "./common.js";
-import { askingLie, customLie } from "./custom-lie.js";
-import { type Behaviour, inGroup, type Liar, type Lie, type Lies } from "./lie.js";
+import { commonLies } from "./common.ts";
+import { askingLie, customLie } from "./custom-lie.ts";
+import { type Behaviour, inGroup, type Liar, type Lie, type Lies } from "./lie.ts";
 
 /** Where a message goes, and the signatures that the liar can show there. */
 type Occasion = Readonly<{ to: ReplicaId; round: number; proofs: ValueProofs }>;

@@ -16,8 +16,8 @@ import {
   type Timestamp,
   WIRE_LIMITS,
 } from "@bft/core";
-import { signAs } from "./base/keys.js";
-import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds, startTimer } from "./lie.js";
+import { signAs } from "./base/keys.ts";
+import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds, startTimer } from "./lie.ts";
 
 type ClientEffects = readonly ClientEffect[];
 

@@ -16,7 +16,7 @@ import {
   successorOf,
   without,
 } from "@bft/core";
-import { fuzz } from "./fuzz.js";
+import { fuzz } from "./fuzz.ts";
 import {
   type Behaviour,
   type Effects,
@@ -27,8 +27,8 @@ import {
   type Lies,
   startTimer,
   withoutMessages,
-} from "./lie.js";
-import { twin } from "./twin.js";
+} from "./lie.ts";
+import { twin } from "./twin.ts";
 
 const RECORDS_BEFORE_AMNESIA_MAX = 32;
 const REPLAYABLE_MAX = 64;

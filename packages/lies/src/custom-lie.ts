@@ -1,6 +1,6 @@
 import { bytesEqual, type MessageBase, type SignedOf, stakesField } from "@bft/core";
-import { ANY_TIME, type Liar, type Lie } from "./lie.js";
-import type { Lie as CustomLie, Message } from "./lie-interface.js";
+import { ANY_TIME, type Liar, type Lie } from "./lie.ts";
+import type { Lie as CustomLie, Message } from "./lie-interface.ts";
 
 /** Returns a new copy of the lie. The command line sets this function, because the simulator reads no files. */
 let read = (_path: string): CustomLie => {

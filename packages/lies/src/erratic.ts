@@ -1,6 +1,6 @@
 import { type Effect, loadAsAttachment, type MessageBase, type Signed } from "@bft/core";
-import { EXCESS } from "./excess.js";
-import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, startTimer } from "./lie.js";
+import { EXCESS } from "./excess.ts";
+import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, startTimer } from "./lie.ts";
 
 // These lies tell the truth, but vary their delay by a rhythm that the seed draws. A constant delay looks like a slow
 // link. A rhythm aims at whatever adapts to the latency: a client's window, or its choice of the replicas that reply.

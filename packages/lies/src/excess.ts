@@ -14,7 +14,7 @@ import {
   WIRE_LIMITS,
 } from "@bft/core";
 import { type Batch, claimOf, makeBatch } from "@bft/core/pbft";
-import { type Behaviour, type Effects, firstTimeCheck, hasFired, inGroup, type Liar, type Lie, startTimer } from "./lie.js";
+import { type Behaviour, type Effects, firstTimeCheck, hasFired, inGroup, type Liar, type Lie, startTimer } from "./lie.ts";
 
 // These lies say little that is false. They make correct replicas store, send, compute or wait too much.
 export const EXCESS = "sizes and floods";

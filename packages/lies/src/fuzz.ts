@@ -9,7 +9,7 @@ import {
   rootDigest,
   treeOf,
 } from "@bft/core";
-import { type Behaviour, type Liar, replicaIds } from "./lie.js";
+import { type Behaviour, type Liar, replicaIds } from "./lie.ts";
 
 /** With lies in more rounds, the protocol would not reach interesting states. */
 const FAULTY_ROUNDS = 0.2;

@@ -1,5 +1,5 @@
 export { sha256 } from "#sha256";
-export { asReceived, type MacRule, signAs, simPorts } from "./base/keys.js";
+export { asReceived, type MacRule, signAs, simPorts } from "./base/keys.ts";
 export {
   CLIENT_BEHAVIOURS,
   CLIENT_DELAYS,
@@ -8,11 +8,11 @@ export {
   createClientBehaviour,
   NO_OPS,
   THIEF,
-} from "./clients.js";
-export { commonLies } from "./common.js";
-export { lieOf, readLiesWith } from "./custom-lie.js";
-export { EXCESS, EXCESS_NAMES } from "./excess.js";
-export { falseCopy } from "./false-copy.js";
+} from "./clients.ts";
+export { commonLies } from "./common.ts";
+export { lieOf, readLiesWith } from "./custom-lie.ts";
+export { EXCESS, EXCESS_NAMES } from "./excess.ts";
+export { falseCopy } from "./false-copy.ts";
 export {
   type Behaviour,
   type BehaviourInfo,
@@ -24,8 +24,8 @@ export {
   type Lie,
   replicaIds,
   withoutMessages,
-} from "./lie.js";
-export { Inventor } from "./one-file/inventor.js";
-export { LINK_LIES } from "./one-file/links.js";
-export { addLies, behaviourOf, behavioursOf, liesFor, simulatedLiar } from "./protocols/registry.js";
-export { secondReplica, twin } from "./twin.js";
+} from "./lie.ts";
+export { Inventor } from "./one-file/inventor.ts";
+export { LINK_LIES } from "./one-file/links.ts";
+export { addLies, behaviourOf, behavioursOf, liesFor, simulatedLiar } from "./protocols/registry.ts";
+export { secondReplica, twin } from "./twin.ts";

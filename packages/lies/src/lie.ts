@@ -19,7 +19,7 @@ import {
   without,
 } from "@bft/core";
 import type { Request } from "@bft/core/pbft";
-import { signAs } from "./base/keys.js";
+import { signAs } from "./base/keys.ts";
 
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
 type Ids = readonly ReplicaId[];

@@ -1,6 +1,6 @@
 import type { Effect, MessageBase, ReplicaId, Signed } from "@bft/core";
-import { EXCESS } from "./excess.js";
-import { type Behaviour, hasFired, inGroup, type Liar, type Lie, startTimer } from "./lie.js";
+import { EXCESS } from "./excess.ts";
+import { type Behaviour, hasFired, inGroup, type Liar, type Lie, startTimer } from "./lie.ts";
 
 // This lie tells only the truth, but slowly. `bft sim slowdown` measures what it costs.
 

@@ -1,5 +1,5 @@
 import { type Input, type MessageBase, NOTHING_SAVED } from "@bft/core";
-import { type Behaviour, type Effects, isMessage, type Liar } from "./lie.js";
+import { type Behaviour, type Effects, isMessage, type Liar } from "./lie.ts";
 
 /** Gives inputs to a second replica inside a liar, and returns its messages and timers. */
 export type SecondReplica<M extends MessageBase> = (...received: readonly Input<M>[]) => Effects<M>;

@@ -1,9 +1,9 @@
 import { type Digest, replicaPrincipal } from "@bft/core";
 import { type PbftSigned, readBatch } from "@bft/core/pbft";
 import { expect } from "chai";
-import { batchNamed, prePrepareOf } from "../../core/test/support/forge.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { clusterWith, digestsOf, ofKind, refusals, watched } from "./support.js";
+import { batchNamed, prePrepareOf } from "../../core/test/support/forge.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { clusterWith, digestsOf, ofKind, refusals, watched } from "./support.ts";
 
 const KINDS = ["prepare", "commit"] as const;
 const REPLICA_0 = replicaPrincipal(0 as never);

@@ -1,9 +1,9 @@
 import { encodeNode, type Snapshot, toHex } from "@bft/core";
 import { expect } from "chai";
-import type { TestCluster } from "../../core/test/support/cluster.js";
-import { ports } from "../../core/test/support/forge.js";
-import { filled, liarIn, meddleAlso, type ReceivedCluster, served, survivesAnything } from "./received.js";
-import { ofKind, refusals } from "./support.js";
+import type { TestCluster } from "../../core/test/support/cluster.ts";
+import { ports } from "../../core/test/support/forge.ts";
+import { filled, liarIn, meddleAlso, type ReceivedCluster, served, survivesAnything } from "./received.ts";
+import { ofKind, refusals } from "./support.ts";
 
 const LIAR = 1;
 

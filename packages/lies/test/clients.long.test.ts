@@ -13,14 +13,14 @@ import {
 import { type PbftMessage, pbftCodec, type Request } from "@bft/core/pbft";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { type Envelope, TestCluster } from "../../core/test/support/cluster.js";
-import { byReplica } from "../../core/test/support/forge.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { anyMessage } from "../../core/test/support/messages.js";
-import { FIRST_SESSION } from "../../core/test/support/session.js";
-import { CLIENT_BEHAVIOURS, type ClientBehaviour, type ClientLiarContext, createClientBehaviour } from "../src/clients.js";
-import { meddleAlso, received } from "./received.js";
-import { watched } from "./support.js";
+import { type Envelope, TestCluster } from "../../core/test/support/cluster.ts";
+import { byReplica } from "../../core/test/support/forge.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { anyMessage } from "../../core/test/support/messages.ts";
+import { FIRST_SESSION } from "../../core/test/support/session.ts";
+import { CLIENT_BEHAVIOURS, type ClientBehaviour, type ClientLiarContext, createClientBehaviour } from "../src/clients.ts";
+import { meddleAlso, received } from "./received.ts";
+import { watched } from "./support.ts";
 
 const LIAR = 1;
 const SHAPE = { self: clientId(LIAR), replicas: 4, window: 16 };

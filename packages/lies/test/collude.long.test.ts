@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { EMPTY_DIGEST } from "@bft/core";
 import { expect } from "chai";
-import type { TestCluster } from "../../core/test/support/cluster.js";
-import { clusterWith, digestsOf, executedDigests, ofKind, watched } from "./support.js";
+import type { TestCluster } from "../../core/test/support/cluster.ts";
+import { clusterWith, digestsOf, executedDigests, ofKind, watched } from "./support.ts";
 
 /** Sequence numbers at which correct replicas executed different batches. */
 function disagreements(cluster: TestCluster): number[] {

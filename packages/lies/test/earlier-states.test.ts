@@ -11,7 +11,7 @@ import {
   type Timestamp,
 } from "@bft/core";
 import { expect } from "chai";
-import { EarlierStates } from "../src/pbft/replies.js";
+import { EarlierStates } from "../src/pbft/replies.ts";
 
 const KV = SERVICES.get("kv") as Service;
 const CLIENT = 0 as ClientId;

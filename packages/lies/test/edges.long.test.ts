@@ -2,10 +2,10 @@ import { encodeWire, fromHex, type SeqNum, toHex, type View, wireInteger } from 
 import { type Prepare, pbftCodec } from "@bft/core/pbft";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { digestOf } from "../../core/test/support/forge.js";
-import { EDGE_VALUES, integersIn, withBytesAt } from "../src/common.js";
-import { cutOff, filled, liarIn, meddleAlso, served, survivesAnything } from "./received.js";
-import { executedDigests } from "./support.js";
+import { digestOf } from "../../core/test/support/forge.ts";
+import { EDGE_VALUES, integersIn, withBytesAt } from "../src/common.ts";
+import { cutOff, filled, liarIn, meddleAlso, served, survivesAnything } from "./received.ts";
+import { executedDigests } from "./support.ts";
 
 const PREPARE: Prepare = { kind: "prepare", view: 3 as View, seq: 300 as SeqNum, digest: digestOf("a batch") };
 

@@ -2,7 +2,7 @@ import type { TraceEvent } from "@bft/core";
 import { addProtocol, protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
+import { inProject } from "../../../test/support/project.ts";
 
 const SHORT: Pins = { ...CALM, scene: "none", f: 1, replicas: 4, clients: 2, requests: 8, trouble: 1_200, "delay-ms": 2 };
 const USUAL: Pins = { service: "kv", bursts: 0, checkpoint: 4, "timeout-ms": 1_000, "retry-ms": 300, healed: "few", steps: 0 };

@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { type Digest, MerkleStore, rootDigest, type SeqNum } from "@bft/core";
 import { expect } from "chai";
-import { sha256 } from "../src/base/sha256.js";
-import { falseCopy } from "../src/false-copy.js";
+import { sha256 } from "../src/base/sha256.ts";
+import { falseCopy } from "../src/false-copy.ts";
 
 describe("a liar that gives new replicas a copy of the state", () => {
   it("changes the data or the sessions of clients, or claims another sequence number", () => {

@@ -1,11 +1,11 @@
 import { type Digest, type ReplicaConfig, replicaPrincipal, type SeqNum, type SignedOf, type View } from "@bft/core";
 import { type Checkpoint, type PbftMessage, type PbftSigned, type Prepare, pbftCodec, type ViewChange } from "@bft/core/pbft";
 import { expect } from "chai";
-import { seeds } from "../../../test/support/profile.js";
-import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { liarIn, served, survivesAnything } from "./received.js";
-import { clusterWith, contextOf, createPbftBehaviour, executedDigests } from "./support.js";
+import { seeds } from "../../../test/support/profile.ts";
+import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { liarIn, served, survivesAnything } from "./received.ts";
+import { clusterWith, contextOf, createPbftBehaviour, executedDigests } from "./support.ts";
 
 const SELF = 2;
 const OTHERS = [0, 1, 3];

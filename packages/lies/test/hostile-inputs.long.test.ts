@@ -6,12 +6,12 @@ import { type PbftMessage, type PbftSigned, pbftCodec, pbftReplica } from "@bft/
 import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { TestCluster } from "../../core/test/support/cluster.js";
-import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.js";
-import { batchOf, requestOf } from "../../core/test/support/forge.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { anyMessage } from "../../core/test/support/messages.js";
-import { contextOf, createPbftBehaviour } from "./support.js";
+import { TestCluster } from "../../core/test/support/cluster.ts";
+import type { Behaviour, PbftEffect } from "../../core/test/support/cluster-types.ts";
+import { batchOf, requestOf } from "../../core/test/support/forge.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { anyMessage } from "../../core/test/support/messages.ts";
+import { contextOf, createPbftBehaviour } from "./support.ts";
 
 type PbftInput = Parameters<Behaviour>[0];
 

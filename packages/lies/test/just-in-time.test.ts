@@ -1,11 +1,11 @@
 import type { ReplicaConfig } from "@bft/core";
 import { PBFT } from "@bft/core/pbft";
 import { expect } from "chai";
-import type { Envelope, TestCluster } from "../../core/test/support/cluster.js";
-import { backupTimers, delaying, type Tactics } from "../src/pbft/just-in-time.js";
-import { PbftLiar } from "../src/pbft/tools.js";
-import { survivesAnything } from "./received.js";
-import { clusterWith, contextOf, ofKind, watched } from "./support.js";
+import type { Envelope, TestCluster } from "../../core/test/support/cluster.ts";
+import { backupTimers, delaying, type Tactics } from "../src/pbft/just-in-time.ts";
+import { PbftLiar } from "../src/pbft/tools.ts";
+import { survivesAnything } from "./received.ts";
+import { clusterWith, contextOf, ofKind, watched } from "./support.ts";
 
 const TIMEOUT_MS = 1000;
 const ORDERS_AT_ONCE: Tactics = {

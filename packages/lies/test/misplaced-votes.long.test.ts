@@ -2,10 +2,10 @@ import { Random } from "@bft/basics/random";
 import { replicaPrincipal } from "@bft/core";
 import type { Claimed, ClaimedCertificate, Commit, PbftMessage } from "@bft/core/pbft";
 import { expect } from "chai";
-import { portsOf } from "../../core/test/support/keys.js";
-import { misplaced } from "../src/pbft/misplaced-votes.js";
-import { cutOff, liarIn, type ReceivedCluster, served, survivesAnything } from "./received.js";
-import { executedDigests, ofKind, refusals } from "./support.js";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { misplaced } from "../src/pbft/misplaced-votes.ts";
+import { cutOff, liarIn, type ReceivedCluster, served, survivesAnything } from "./received.ts";
+import { executedDigests, ofKind, refusals } from "./support.ts";
 
 const isGenuine = ({ signerId, payload, signature }: Claimed<PbftMessage>) => {
   const signer = replicaPrincipal(signerId as never);

@@ -1,9 +1,9 @@
 import { type Principal, replicaPrincipal } from "@bft/core";
 import { type Claimed, type FetchBatch, type Request, readBatch } from "@bft/core/pbft";
 import { expect } from "chai";
-import type { Envelope } from "../../core/test/support/cluster.js";
-import { byReplica, ports } from "../../core/test/support/forge.js";
-import { clusterWith, ofKind, refusals } from "./support.js";
+import type { Envelope } from "../../core/test/support/cluster.ts";
+import { byReplica, ports } from "../../core/test/support/forge.ts";
+import { clusterWith, ofKind, refusals } from "./support.ts";
 
 /** The requests in the batch of a proposal. */
 function requestsIn({ signed }: ReturnType<typeof ofKind<"pre-prepare">>[number]): readonly Claimed<Request>[] {

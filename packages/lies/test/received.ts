@@ -11,10 +11,10 @@ import {
 import { type PbftMessage, type PbftSigned, pbftCodec, pbftReplica } from "@bft/core/pbft";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import type { Envelope, PbftEffect, TestCluster } from "../../core/test/support/cluster.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { anyMessage } from "../../core/test/support/messages.js";
-import { clusterWith, contextOf, createPbftBehaviour, type LyingCluster, type LyingOptions, watched } from "./support.js";
+import type { Envelope, PbftEffect, TestCluster } from "../../core/test/support/cluster.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { anyMessage } from "../../core/test/support/messages.ts";
+import { clusterWith, contextOf, createPbftBehaviour, type LyingCluster, type LyingOptions, watched } from "./support.ts";
 
 /** Decodes a message and checks its signature, as the receiver's host does. Returns an empty list if the host refuses it. */
 export function received(envelope: Envelope): readonly Envelope[] {

@@ -1,7 +1,7 @@
 import { type PbftSigned, readBatch } from "@bft/core/pbft";
 import { expect } from "chai";
-import { liarIn, meddleAlso, served, survivesAnything } from "./received.js";
-import { ofKind } from "./support.js";
+import { liarIn, meddleAlso, served, survivesAnything } from "./received.ts";
+import { ofKind } from "./support.ts";
 
 describe("lies to clients", () => {
   it("`wrong-timestamp` shifts the timestamp of each reply by one", () => {

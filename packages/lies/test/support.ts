@@ -2,10 +2,10 @@ import { Random } from "@bft/basics/random";
 import { type ReplicaConfig, type ReplicaId, replicaPrincipal, SERVICES, type Service } from "@bft/core";
 import type { PbftMessage, PbftSigned } from "@bft/core/pbft";
 import { behaviourOf, type LiarContext } from "@bft/lies";
-import { type Envelope, TestCluster } from "../../core/test/support/cluster.js";
-import type { Behaviour, ClusterOptions } from "../../core/test/support/cluster-types.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { Safety } from "../../core/test/support/safety.js";
+import { type Envelope, TestCluster } from "../../core/test/support/cluster.ts";
+import type { Behaviour, ClusterOptions } from "../../core/test/support/cluster-types.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { Safety } from "../../core/test/support/safety.ts";
 
 export interface LyingOptions extends Omit<ClusterOptions, "ports"> {
   /** Seed of the liars' random choices. */

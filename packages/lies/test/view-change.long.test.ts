@@ -1,10 +1,10 @@
 import { type Digest, primaryOf, type View } from "@bft/core";
 import { makeBatch, type NewView, type ViewChange } from "@bft/core/pbft";
 import { expect } from "chai";
-import type { TestCluster } from "../../core/test/support/cluster.js";
-import { portsOf } from "../../core/test/support/keys.js";
-import { cutOff, liarIn, meddleAlso, type ReceivedCluster, served, survivesAnything } from "./received.js";
-import { executedDigests, ofKind, refusals } from "./support.js";
+import type { TestCluster } from "../../core/test/support/cluster.ts";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { cutOff, liarIn, meddleAlso, type ReceivedCluster, served, survivesAnything } from "./received.ts";
+import { executedDigests, ofKind, refusals } from "./support.ts";
 
 const ports = portsOf({ role: "replica", id: 0 as never });
 const NULL = makeBatch([], ports).digest;

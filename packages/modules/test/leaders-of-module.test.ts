@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { UserModule } from "../src/user-module/load.js";
+import { UserModule } from "../src/user-module/load.ts";
 
 describe("a user's DAG protocol", () => {
   it("keeps its leaderOf, without which no leader would show as skipped or undecided", () => {

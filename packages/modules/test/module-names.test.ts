@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { builtModule, comparableCode } from "../src/user-module/build.js";
-import { namedFunctions } from "../src/user-module/functions.js";
-import { UserModule } from "../src/user-module/load.js";
+import { builtModule, comparableCode } from "../src/user-module/build.ts";
+import { namedFunctions } from "../src/user-module/functions.ts";
+import { UserModule } from "../src/user-module/load.ts";
 
 describe("the names in a user's module", () => {
   let folder: string;

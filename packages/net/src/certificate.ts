@@ -1,5 +1,5 @@
 // @peculiar/x509 needs this.
-import { wallNow } from "./clock.js";
+import { wallNow } from "./clock.ts";
 import "reflect-metadata";
 import { X509CertificateGenerator } from "@peculiar/x509";
 

@@ -10,10 +10,10 @@ import {
   replicaPrincipal,
   type Successor,
 } from "@bft/core";
-import { Endpoint, type EndpointOptions } from "./endpoint.js";
-import { encodeEnvelopeFrame } from "./envelope.js";
-import type { CloseReason } from "./framed-socket.js";
-import { Link, type PeerAddress } from "./link.js";
+import { Endpoint, type EndpointOptions } from "./endpoint.ts";
+import { encodeEnvelopeFrame } from "./envelope.ts";
+import type { CloseReason } from "./framed-socket.ts";
+import { Link, type PeerAddress } from "./link.ts";
 
 type ClientDriverMessage = ClientMessage | Successor;
 

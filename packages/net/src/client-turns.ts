@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
-import { systemClock } from "./clock.js";
-import { setRealImmediate } from "./real-time.js";
+import { systemClock } from "./clock.ts";
+import { setRealImmediate } from "./real-time.ts";
 
 /** `shareMs` is this connection's share of the turn. */
 type Work = (shareMs: number) => void;

@@ -1,7 +1,7 @@
 import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
-import { setRealTimer } from "./real-time.js";
-import { countingSleep, TimeOfDay } from "./time-of-day.js";
+import { setRealTimer } from "./real-time.ts";
+import { countingSleep, TimeOfDay } from "./time-of-day.ts";
 
 export interface Clock {
   /** Milliseconds since a fixed moment. Never goes backwards. */

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { CLIENTS_TURN_MS, LINK_LIMITS, type Principal } from "@bft/core";
-import { type Clock, systemClock } from "./clock.js";
-import type { Encryption } from "./encryption.js";
-import { SESSION_BYTES, type Self } from "./handshake.js";
+import { type Clock, systemClock } from "./clock.ts";
+import type { Encryption } from "./encryption.ts";
+import { SESSION_BYTES, type Self } from "./handshake.ts";
 
 export const DEFAULT_LIMITS = {
   ...LINK_LIMITS,

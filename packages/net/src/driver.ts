@@ -11,17 +11,17 @@ import {
   replicaPrincipal,
   type SignedOf,
 } from "@bft/core";
-import { type RunningTimer, timeOfDay } from "./clock.js";
-import { DEFAULT_LIMITS } from "./context.js";
-import { type Member, memberName } from "./crypto/keyring.js";
-import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.js";
-import { decodeEnvelope, encodeEnvelopeFrame } from "./envelope.js";
-import { FRAME_HEADER_BYTES } from "./frame.js";
-import type { FramedSocket } from "./framed-socket.js";
-import { Link, type PeerAddress } from "./link.js";
-import { type DurableLog, Outbox } from "./outbox.js";
-import { Server, type ServerOptions } from "./server.js";
-import { Timekeeper } from "./timekeeper.js";
+import { type RunningTimer, timeOfDay } from "./clock.ts";
+import { DEFAULT_LIMITS } from "./context.ts";
+import { type Member, memberName } from "./crypto/keyring.ts";
+import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.ts";
+import { decodeEnvelope, encodeEnvelopeFrame } from "./envelope.ts";
+import { FRAME_HEADER_BYTES } from "./frame.ts";
+import type { FramedSocket } from "./framed-socket.ts";
+import { Link, type PeerAddress } from "./link.ts";
+import { type DurableLog, Outbox } from "./outbox.ts";
+import { Server, type ServerOptions } from "./server.ts";
+import { Timekeeper } from "./timekeeper.ts";
 
 /** Makes a replica lie. Returns the effects to carry out instead of the `honest` ones. */
 export type Behaviour<M extends MessageBase> = (input: Input<M>, honest: readonly Effect<M>[]) => readonly Effect<M>[];

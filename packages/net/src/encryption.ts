@@ -52,6 +52,6 @@ export function bindingOf(socket: Socket): Uint8Array {
 }
 
 export async function newSecureContext(): Promise<SecureContext> {
-  const { newCertificate } = await import("./certificate.js");
+  const { newCertificate } = await import("./certificate.ts");
   return tls().createSecureContext({ ...TLS, ...(await newCertificate()) });
 }

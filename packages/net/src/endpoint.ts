@@ -1,9 +1,9 @@
 import { type Input, type MessageBase, type Principal, principalName, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { NamedTimers } from "./clock.js";
-import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
-import type { FramedSocket } from "./framed-socket.js";
-import type { Link, LinkStatus, TimeAhead } from "./link.js";
-import { type ReceiveRules, receive } from "./receive.js";
+import { NamedTimers } from "./clock.ts";
+import { type ConnectionOptions, contextOf, type NetContext } from "./context.ts";
+import type { FramedSocket } from "./framed-socket.ts";
+import type { Link, LinkStatus, TimeAhead } from "./link.ts";
+import { type ReceiveRules, receive } from "./receive.ts";
 
 export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions, ReceiveRules<M> {
   readonly observer?: EndpointObserver<M>;

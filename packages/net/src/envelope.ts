@@ -1,8 +1,8 @@
 import { clientId, copyBytes, newBytes, type Principal, replicaId, type Signed } from "@bft/core";
-import { type Member, OPERATOR, PROTOCOL_VERSION } from "./crypto/keyring.js";
-import type { Macs } from "./crypto/macs.js";
-import { SIGNATURE_BYTES } from "./crypto/scheme.js";
-import { FRAME_HEADER_BYTES } from "./frame.js";
+import { type Member, OPERATOR, PROTOCOL_VERSION } from "./crypto/keyring.ts";
+import type { Macs } from "./crypto/macs.ts";
+import { SIGNATURE_BYTES } from "./crypto/scheme.ts";
+import { FRAME_HEADER_BYTES } from "./frame.ts";
 
 /** The body of a frame after the handshake. docs/adr/0011 has its layout. */
 export type Envelope = Pick<Signed, "signer" | "signature" | "payload" | "attachment">;

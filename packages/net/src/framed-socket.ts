@@ -1,11 +1,11 @@
 import type { Socket } from "node:net";
-import { replyTurns, requestTurnsOf } from "./client-turns.js";
-import { timeOfDay } from "./clock.js";
-import type { NetContext } from "./context.js";
-import type { Macs } from "./crypto/macs.js";
-import { bindingOf } from "./encryption.js";
-import { sealFrame } from "./envelope.js";
-import { encodeFrame, FrameParser, type FrameQueue, type LinkQueue } from "./frame.js";
+import { replyTurns, requestTurnsOf } from "./client-turns.ts";
+import { timeOfDay } from "./clock.ts";
+import type { NetContext } from "./context.ts";
+import type { Macs } from "./crypto/macs.ts";
+import { bindingOf } from "./encryption.ts";
+import { sealFrame } from "./envelope.ts";
+import { encodeFrame, FrameParser, type FrameQueue, type LinkQueue } from "./frame.ts";
 import {
   type Agreed,
   HANDSHAKE_FRAME_BYTES_MAX,
@@ -13,9 +13,9 @@ import {
   type HandshakeRefusalCode,
   refusalFrame,
   type ToldByPeer,
-} from "./handshake.js";
-import { realNextTick, setRealImmediate } from "./real-time.js";
-import { CLOSE_MS } from "./time-of-day.js";
+} from "./handshake.ts";
+import { realNextTick, setRealImmediate } from "./real-time.ts";
+import { CLOSE_MS } from "./time-of-day.ts";
 
 export type CloseReason =
   | HandshakeRefusalCode

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { bytesEqual, INTEGER_MAX, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { CLUSTER_ID_BYTES, type Keyring, type Member } from "./crypto/keyring.js";
-import { type Macs, newKeyAgreement } from "./crypto/macs.js";
-import { SIGNATURE_BYTES } from "./crypto/scheme.js";
-import { memberOf, ROLE_CODES } from "./envelope.js";
+import { CLUSTER_ID_BYTES, type Keyring, type Member } from "./crypto/keyring.ts";
+import { type Macs, newKeyAgreement } from "./crypto/macs.ts";
+import { SIGNATURE_BYTES } from "./crypto/scheme.ts";
+import { memberOf, ROLE_CODES } from "./envelope.ts";
 
 /** Each connection starts with a signed challenge. docs/adr/0011 has the layout of these frames, and the reasons. */
 const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as const;

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { affectsKind } from "@bft/basics/faults";
 import { getOrCreate, type ReplicaId } from "@bft/core";
-import { type Clock, systemClock } from "./clock.js";
-import type { OutgoingFilter } from "./driver.js";
+import { type Clock, systemClock } from "./clock.ts";
+import type { OutgoingFilter } from "./driver.ts";
 
 export const LINK_DELAY_MS_MAX = 60_000;
 

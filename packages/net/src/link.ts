@@ -1,10 +1,10 @@
 import { isIP, type Socket } from "node:net";
 import { type ReplicaId, replicaPrincipal } from "@bft/core";
-import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
-import { dial } from "./encryption.js";
-import { LinkQueue } from "./frame.js";
-import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.js";
-import { dialling } from "./handshake.js";
+import { type ConnectionOptions, contextOf, type NetContext } from "./context.ts";
+import { dial } from "./encryption.ts";
+import { LinkQueue } from "./frame.ts";
+import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.ts";
+import { dialling } from "./handshake.ts";
 
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
 

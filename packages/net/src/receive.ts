@@ -8,9 +8,9 @@ import {
   type Principal,
   type SignedOf,
 } from "@bft/core";
-import type { Keyring } from "./crypto/keyring.js";
-import type { Macs } from "./crypto/macs.js";
-import { decodeEnvelope, type EnvelopeRefusalCode } from "./envelope.js";
+import type { Keyring } from "./crypto/keyring.ts";
+import type { Macs } from "./crypto/macs.ts";
+import { decodeEnvelope, type EnvelopeRefusalCode } from "./envelope.ts";
 
 /** The peer that delivered the frame gets the blame for a refusal, whoever the signer is. */
 export type ReceiveRefusal =

@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { bytesEqual, type Principal, principalName } from "@bft/core";
-import { type NetContext, tokenBucket } from "./context.js";
-import type { Keyring, Member } from "./crypto/keyring.js";
-import { accepted, newSecureContext } from "./encryption.js";
-import { FrameQueue } from "./frame.js";
-import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.js";
-import { accepting, type ProvenDialler } from "./handshake.js";
-import { usualOwnerOf } from "./taken-port.js";
+import { type NetContext, tokenBucket } from "./context.ts";
+import type { Keyring, Member } from "./crypto/keyring.ts";
+import { accepted, newSecureContext } from "./encryption.ts";
+import { FrameQueue } from "./frame.ts";
+import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.ts";
+import { accepting, type ProvenDialler } from "./handshake.ts";
+import { usualOwnerOf } from "./taken-port.ts";
 
 /** If a peer dials a cluster that has ended, it gets the frame `answer`, which names the next cluster. */
 export type EndedCluster = Readonly<{ keyring: Keyring; answer: Uint8Array }>;

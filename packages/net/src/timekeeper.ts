@@ -1,7 +1,7 @@
 import { agreedTime, type ReplicaId, stakeOf, stakeOfOne, totalStake } from "@bft/core";
-import type { Clock } from "./clock.js";
-import type { Link } from "./link.js";
-import { CLOSE_MS, type TimeOfDay, timeByClocks } from "./time-of-day.js";
+import type { Clock } from "./clock.ts";
+import type { Link } from "./link.ts";
+import { CLOSE_MS, type TimeOfDay, timeByClocks } from "./time-of-day.ts";
 
 /** Also the time limit for an answer. */
 const ASK_EVERY_MS = 500;

@@ -1,10 +1,10 @@
 import type { ClientEffect, ClientInput, ClientMessage, Codec, ReplicaId, SignedOf } from "@bft/core";
 import { ClientDriver, type PeerAddress, portsOf } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, HOST, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.js";
-import { closeRaw, listenAs, type RawPeer } from "./support/raw-peer.js";
-import { type ToyMessage, toyCodec, toySigned } from "./support/toy.js";
-import { until } from "./support/wait.js";
+import { client, closeAll, HOST, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.ts";
+import { closeRaw, listenAs, type RawPeer } from "./support/raw-peer.ts";
+import { type ToyMessage, toyCodec, toySigned } from "./support/toy.ts";
+import { until } from "./support/wait.ts";
 
 const keys = new ToyKeys(3, 1);
 

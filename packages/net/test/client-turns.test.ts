@@ -1,6 +1,6 @@
 import { CLIENTS_TURN_MS } from "@bft/core";
 import { expect } from "chai";
-import { ClientTurns } from "../src/client-turns.js";
+import { ClientTurns } from "../src/client-turns.ts";
 
 describe("the work that follows the reads of a turn", () => {
   it("runs in order, before what it causes, and leaves new work to the next turn", async () => {

@@ -1,6 +1,6 @@
 import type { Codec, MessageBase } from "@bft/core";
 import { expect } from "chai";
-import { withDecodeCache } from "../src/client-driver.js";
+import { withDecodeCache } from "../src/client-driver.ts";
 
 describe("a codec with a decode cache", () => {
   const counting = () => {

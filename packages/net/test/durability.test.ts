@@ -1,8 +1,8 @@
 import type { DurableLog } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, HeldLog, startOne, startPair, ToyKeys, type ToyReplica } from "./support/cluster.js";
-import { closeRaw, dialProven, type ProvenPeer } from "./support/raw-peer.js";
-import { turns, until } from "./support/wait.js";
+import { client, closeAll, HeldLog, startOne, startPair, ToyKeys, type ToyReplica } from "./support/cluster.ts";
+import { closeRaw, dialProven, type ProvenPeer } from "./support/raw-peer.ts";
+import { turns, until } from "./support/wait.ts";
 
 const keys = new ToyKeys(2, 2);
 

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { dialAsOperator, OPERATOR, type PeerAddress } from "@bft/net";
 import { expect } from "chai";
-import { accepted, dial, newSecureContext } from "../src/encryption.js";
-import { client, closeAll, HOST, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.js";
-import { closeRaw, dialRaw, hello, helloFields } from "./support/raw-peer.js";
-import { until } from "./support/wait.js";
+import { accepted, dial, newSecureContext } from "../src/encryption.ts";
+import { client, closeAll, HOST, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.ts";
+import { closeRaw, dialRaw, hello, helloFields } from "./support/raw-peer.ts";
+import { until } from "./support/wait.ts";
 
 const keys = new ToyKeys(2, 2);
 const relays: Server[] = [];

@@ -1,9 +1,9 @@
 import type { ClientEffect, ClientInput, ClientMessage, Codec } from "@bft/core";
 import { askWhetherNew, ClientDriver, dialAsOperator, encodeEnvelopeFrame, type Keyring, OPERATOR, portsOf } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, replica, startOne, ToyKeys } from "./support/cluster.js";
-import { toyCodec, toySigned } from "./support/toy.js";
-import { until } from "./support/wait.js";
+import { client, closeAll, replica, startOne, ToyKeys } from "./support/cluster.ts";
+import { toyCodec, toySigned } from "./support/toy.ts";
+import { until } from "./support/wait.ts";
 
 const keys = new ToyKeys(2, 1);
 /** The id of the cluster that has ended. */

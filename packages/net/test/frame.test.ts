@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { encodeFrame, FrameParser } from "@bft/net";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { FrameQueue, LinkQueue } from "../src/frame.js";
+import { FrameQueue, LinkQueue } from "../src/frame.ts";
 
 /** Feeds `chunks` to a parser one by one. Returns copies of all frames up to the first refusal. */
 function parse(

@@ -1,8 +1,8 @@
 import { fromHex } from "@bft/core";
 import { OPERATOR } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, HOST, listen, replica, startOne, ToyKeys, type ToyReplica } from "./support/cluster.js";
-import { ManualClock } from "./support/manual-clock.js";
+import { client, closeAll, HOST, listen, replica, startOne, ToyKeys, type ToyReplica } from "./support/cluster.ts";
+import { ManualClock } from "./support/manual-clock.ts";
 import {
   acceptRaw,
   closeRaw,
@@ -15,8 +15,8 @@ import {
   proof,
   type RawPeer,
   welcome,
-} from "./support/raw-peer.js";
-import { turns, until } from "./support/wait.js";
+} from "./support/raw-peer.ts";
+import { turns, until } from "./support/wait.ts";
 
 const keys = new ToyKeys(2, 2);
 const client0 = keys.keyring(client(0));

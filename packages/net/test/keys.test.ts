@@ -14,7 +14,7 @@ import {
   writeKeyFile,
 } from "@bft/net";
 import { expect } from "chai";
-import { MIXED_ORDER_KEY } from "./support/crypto-vectors.js";
+import { MIXED_ORDER_KEY } from "./support/crypto-vectors.ts";
 
 const scheme = selectScheme("auto");
 const replica0: PrincipalKey = { principal: replicaPrincipal(replicaId(0)), ...generateKeyPair(scheme) };

@@ -2,11 +2,11 @@ import { range } from "@bft/core";
 import { systemClock } from "@bft/net";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { SEEDS } from "../../../test/support/profile.js";
-import { client, closeAll, replica, startOne, ToyKeys } from "./support/cluster.js";
-import { ManualClock } from "./support/manual-clock.js";
-import { closeRaw, dialAsCopy, dialProven, dialRaw, hello, helloFields, proof, type RawPeer } from "./support/raw-peer.js";
-import { turns, until } from "./support/wait.js";
+import { SEEDS } from "../../../test/support/profile.ts";
+import { client, closeAll, replica, startOne, ToyKeys } from "./support/cluster.ts";
+import { ManualClock } from "./support/manual-clock.ts";
+import { closeRaw, dialAsCopy, dialProven, dialRaw, hello, helloFields, proof, type RawPeer } from "./support/raw-peer.ts";
+import { turns, until } from "./support/wait.ts";
 
 const keys = new ToyKeys(2, 3);
 

@@ -1,8 +1,8 @@
 import { LinkFaults, SOUND_LINK } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, listen, ToyKeys } from "./support/cluster.js";
-import { closeRaw, dialProven } from "./support/raw-peer.js";
-import { turns, until } from "./support/wait.js";
+import { client, closeAll, listen, ToyKeys } from "./support/cluster.ts";
+import { closeRaw, dialProven } from "./support/raw-peer.ts";
+import { turns, until } from "./support/wait.ts";
 
 describe("link faults in a host", () => {
   const keys = new ToyKeys(2, 1);

@@ -1,7 +1,7 @@
 import { LINK_DELAY_MS_MAX, type LinkFault, LinkFaults, type LinkFaultsOptions, SOUND_LINK } from "@bft/net";
 import { expect } from "chai";
-import { client, replica } from "./support/cluster.js";
-import { ManualClock } from "./support/manual-clock.js";
+import { client, replica } from "./support/cluster.ts";
+import { ManualClock } from "./support/manual-clock.ts";
 
 const QUIET = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
 

@@ -3,10 +3,10 @@ import { Duplex } from "node:stream";
 import { replicaId } from "@bft/core";
 import { askWhetherNew, ListenError } from "@bft/net";
 import { expect } from "chai";
-import { DEFAULT_LIMITS, type NetContext } from "../src/context.js";
-import { encodeFrame, FrameQueue } from "../src/frame.js";
-import { FramedSocket } from "../src/framed-socket.js";
-import type { Handshake } from "../src/handshake.js";
+import { DEFAULT_LIMITS, type NetContext } from "../src/context.ts";
+import { encodeFrame, FrameQueue } from "../src/frame.ts";
+import { FramedSocket } from "../src/framed-socket.ts";
+import type { Handshake } from "../src/handshake.ts";
 import {
   client,
   closeAll,
@@ -18,10 +18,10 @@ import {
   startPair,
   ToyKeys,
   type ToyReplica,
-} from "./support/cluster.js";
-import { ManualClock } from "./support/manual-clock.js";
-import { closeRaw, dialProven, listenAs, listenRaw, type RawPeer } from "./support/raw-peer.js";
-import { turn, turns, until } from "./support/wait.js";
+} from "./support/cluster.ts";
+import { ManualClock } from "./support/manual-clock.ts";
+import { closeRaw, dialProven, listenAs, listenRaw, type RawPeer } from "./support/raw-peer.ts";
+import { turn, turns, until } from "./support/wait.ts";
 
 const keys = new ToyKeys(3, 2);
 

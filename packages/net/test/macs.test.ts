@@ -1,11 +1,11 @@
 import { createHash, createHmac } from "node:crypto";
 import { type PeerAddress, portsOf } from "@bft/net";
 import { expect } from "chai";
-import { hmacWith } from "../src/crypto/macs.js";
-import { client, closeAll, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.js";
-import { closeRaw, dialProven } from "./support/raw-peer.js";
-import { toyCodec, toySigned } from "./support/toy.js";
-import { until } from "./support/wait.js";
+import { hmacWith } from "../src/crypto/macs.ts";
+import { client, closeAll, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.ts";
+import { closeRaw, dialProven } from "./support/raw-peer.ts";
+import { toyCodec, toySigned } from "./support/toy.ts";
+import { until } from "./support/wait.ts";
 
 const isPong = (payload: Uint8Array) => payload[0] === toyCodec.encode({ kind: "pong", n: 0 })[0];
 /** Replicas answer with pongs, which carry MACs. All other messages are signed. */

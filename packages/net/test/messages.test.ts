@@ -1,10 +1,10 @@
 import { clientId } from "@bft/core";
 import { encodeEnvelopeFrame, encodeFrame, type OutgoingFilter, portsOf } from "@bft/net";
 import { expect } from "chai";
-import { client, closeAll, listen, replica, startAll, startOne, startPair, ToyKeys } from "./support/cluster.js";
-import { closeRaw, dialProven } from "./support/raw-peer.js";
-import { toyCodec, toySigned, UNREAD } from "./support/toy.js";
-import { turns, until } from "./support/wait.js";
+import { client, closeAll, listen, replica, startAll, startOne, startPair, ToyKeys } from "./support/cluster.ts";
+import { closeRaw, dialProven } from "./support/raw-peer.ts";
+import { toyCodec, toySigned, UNREAD } from "./support/toy.ts";
+import { turns, until } from "./support/wait.ts";
 
 const keys = new ToyKeys(3, 3);
 

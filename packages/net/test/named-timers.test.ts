@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { NamedTimers } from "../src/clock.js";
-import { ManualClock } from "./support/manual-clock.js";
+import { NamedTimers } from "../src/clock.ts";
+import { ManualClock } from "./support/manual-clock.ts";
 
 /** Creates timers and records when they fire. */
 function bench(): { clock: ManualClock; timers: NamedTimers; fired: string[] } {

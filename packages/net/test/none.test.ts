@@ -1,6 +1,6 @@
 import { generateKeyPair, selectScheme } from "@bft/net";
 import { expect } from "chai";
-import { failedSelfTest } from "../src/crypto/select.js";
+import { failedSelfTest } from "../src/crypto/select.ts";
 
 describe("the signature scheme `none`", () => {
   const scheme = selectScheme("none");

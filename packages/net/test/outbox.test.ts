@@ -1,6 +1,6 @@
 import type { LogEntry } from "@bft/core";
 import { expect } from "chai";
-import { Outbox } from "../src/outbox.js";
+import { Outbox } from "../src/outbox.ts";
 
 describe("the outbox", () => {
   const record = (n: number): LogEntry => ({ kind: "persist", record: Uint8Array.of(n), sync: true });

@@ -1,8 +1,8 @@
 import { encodeEnvelopeFrame, FRAME_HEADER_BYTES, portsOf } from "@bft/net";
 import { expect } from "chai";
-import { receive } from "../src/receive.js";
-import { client, replica, ToyKeys } from "./support/cluster.js";
-import { toyCodec, toySigned } from "./support/toy.js";
+import { receive } from "../src/receive.ts";
+import { client, replica, ToyKeys } from "./support/cluster.ts";
+import { toyCodec, toySigned } from "./support/toy.ts";
 
 describe("receiving a frame", () => {
   it("copies an attachment out of the input buffer", () => {

@@ -1,9 +1,9 @@
 import { selectScheme } from "@bft/net";
 import { verify as nobleVerify } from "@noble/ed25519";
 import { expect } from "chai";
-import { nodeScheme } from "../src/crypto/ed25519.js";
-import type { SignatureScheme } from "../src/crypto/scheme.js";
-import { failedSelfTest } from "../src/crypto/select.js";
+import { nodeScheme } from "../src/crypto/ed25519.ts";
+import type { SignatureScheme } from "../src/crypto/scheme.ts";
+import { failedSelfTest } from "../src/crypto/select.ts";
 
 describe("the self-test of a signature scheme", () => {
   const honest = selectScheme("noble");

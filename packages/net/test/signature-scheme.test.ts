@@ -2,8 +2,8 @@ import { fromHex, toHex } from "@bft/core";
 import { generateKeyPair, selectScheme } from "@bft/net";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { nodeScheme, vetPublicKey } from "../src/crypto/ed25519.js";
-import { MIXED_ORDER_KEY, RFC_8032, SMALL_ORDER_ENCODINGS, VECTORS } from "./support/crypto-vectors.js";
+import { nodeScheme, vetPublicKey } from "../src/crypto/ed25519.ts";
+import { MIXED_ORDER_KEY, RFC_8032, SMALL_ORDER_ENCODINGS, VECTORS } from "./support/crypto-vectors.ts";
 
 const schemes = [selectScheme("auto"), nodeScheme(), selectScheme("noble")];
 

@@ -1,7 +1,7 @@
 import { agreedTime, range } from "@bft/core";
 import { expect } from "chai";
-import { sleepCountingClock } from "../src/clock.js";
-import { countingSleep, TimeOfDay, timeByClocks, watchForSleep } from "../src/time-of-day.js";
+import { sleepCountingClock } from "../src/clock.ts";
+import { countingSleep, TimeOfDay, timeByClocks, watchForSleep } from "../src/time-of-day.ts";
 
 const HOUR = 3_600_000;
 

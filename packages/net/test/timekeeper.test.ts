@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { range, replicaId, without } from "@bft/core";
 import { expect } from "chai";
-import { TimeOfDay } from "../src/time-of-day.js";
-import { Timekeeper } from "../src/timekeeper.js";
-import { ManualClock } from "./support/manual-clock.js";
+import { TimeOfDay } from "../src/time-of-day.ts";
+import { Timekeeper } from "../src/timekeeper.ts";
+import { ManualClock } from "./support/manual-clock.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -5,8 +5,8 @@ import { ClusterError, dirFlag, orNull, reasonOf } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
 import { ClusterPaths, connected, lockHolder, readJsonLines, spawnDetached, writeJsonLine } from "@bft/replica";
 import * as v from "valibot";
-import { endGroup, killLeftovers } from "./process-groups.js";
-import type { Reply, Requests } from "./supervisor/serve.js";
+import { endGroup, killLeftovers } from "./process-groups.ts";
+import type { Reply, Requests } from "./supervisor/serve.ts";
 
 /** The supervisor writes a line each second while it works on a request. */
 const SILENT_MS = 20_000;

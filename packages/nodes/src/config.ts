@@ -6,7 +6,7 @@ import { entryAt } from "@bft/basics/own-files";
 import { byzantineQuorums, isCustomModule, jsonIn, majorityQuorums, type QuorumSystem } from "@bft/core";
 import { ClusterPaths, isOfNodes, VERSION_WITH_NODES } from "@bft/replica";
 import * as v from "valibot";
-import { problemOf } from "./answers.js";
+import { problemOf } from "./answers.ts";
 
 /** One process relays all links, and their number grows with the square of this. */
 export const NODES_MAX = 16;

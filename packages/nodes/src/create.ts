@@ -12,10 +12,10 @@ import {
   VERSION_WITH_NODES,
   writeWithCopy,
 } from "@bft/replica";
-import { inodeOf, NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
-import { applyGenesisChoices, type GenesisChoices } from "./genesis-file.js";
-import { layoutOf, portCount } from "./layout.js";
-import { loadSystem, requireApp, requireProgram, runUnlessAborted } from "./system.js";
+import { inodeOf, NODES_MAX, type NodeCluster, type NodesConfig } from "./config.ts";
+import { applyGenesisChoices, type GenesisChoices } from "./genesis-file.ts";
+import { layoutOf, portCount } from "./layout.ts";
+import { loadSystem, requireApp, requireProgram, runUnlessAborted } from "./system.ts";
 
 /** What the user chooses about a new cluster of nodes. */
 export interface NodesOptions extends Staked {

@@ -14,13 +14,13 @@ import {
 import { join, relative } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { distinct } from "@bft/core";
-import { copyIn, FirstCopy, stampOf } from "./first-copy.js";
-import { isWithin, leadsOutOf, listingOf, requireOwnFolder } from "./own-folder.js";
-import { partsToWrite } from "./power/blocks.js";
-import { callsIn } from "./power/calls.js";
-import { type Fate, type FirstFolder, fateOf, mightBeUnsynced, type SparingReason } from "./power/fate.js";
-import { type Folder, type Followed, follow } from "./power/follow.js";
-import { endTracking, linesOf, type TrackedDisk, tracesOf } from "./tracked-disk.js";
+import { copyIn, FirstCopy, stampOf } from "./first-copy.ts";
+import { isWithin, leadsOutOf, listingOf, requireOwnFolder } from "./own-folder.ts";
+import { partsToWrite } from "./power/blocks.ts";
+import { callsIn } from "./power/calls.ts";
+import { type Fate, type FirstFolder, fateOf, mightBeUnsynced, type SparingReason } from "./power/fate.ts";
+import { type Folder, type Followed, follow } from "./power/follow.ts";
+import { endTracking, linesOf, type TrackedDisk, tracesOf } from "./tracked-disk.ts";
 
 /** On a full disk, strace might have failed to record a sync. */
 const FREE_BYTES_MIN = 16 << 20;

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
 import { getOrCreate } from "@bft/core";
-import { fileOfProgram } from "./system.js";
+import { fileOfProgram } from "./system.ts";
 
 // A version of CometBFT can print the number of an earlier one, as 0.38.27 does, and a chain needn't print any.
 // But Go writes the versions of all modules into each program, in the form that `go version -m` shows.

@@ -4,9 +4,9 @@ import { dirname, join, relative } from "node:path";
 import { textIfThere } from "@bft/basics/files";
 import { jsonIn } from "@bft/core";
 import * as v from "valibot";
-import { filesBelow } from "./own-folder.js";
-import { partsToWrite } from "./power/blocks.js";
-import { FILE_BYTES_MAX } from "./power/fate.js";
+import { filesBelow } from "./own-folder.ts";
+import { partsToWrite } from "./power/blocks.ts";
+import { FILE_BYTES_MAX } from "./power/fate.ts";
 
 // The copy of a folder with which tracking begins. All names are relative to that folder.
 

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { decodeText } from "@bft/basics/decode";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { readUpTo, textIfThere } from "@bft/basics/files";
-import { objectOfRaw, rawMembersOf } from "./abci/json.js";
-import { oneLine } from "./answers.js";
-import { DEFAULT_PARAMS, type Genesis, NANOS_PER_MS, readGenesis } from "./engine/genesis.js";
-import type { Ledger } from "./engine/ledger.js";
-import type { Cluster, Node } from "./interface.js";
+import { objectOfRaw, rawMembersOf } from "./abci/json.ts";
+import { oneLine } from "./answers.ts";
+import { DEFAULT_PARAMS, type Genesis, NANOS_PER_MS, readGenesis } from "./engine/genesis.ts";
+import type { Ledger } from "./engine/ledger.ts";
+import type { Cluster, Node } from "./interface.ts";
 
 /** A finding's file contains the genesis, and has a limit of its own. */
 const GENESIS_BYTES_MAX = 16 << 20;

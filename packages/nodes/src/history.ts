@@ -2,10 +2,10 @@ import { natural } from "@bft/basics/decode";
 import { ascending, range } from "@bft/core";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import type { Answers } from "./answers.js";
-import { LiarStanding, lieFactSchemas } from "./lies/standing.js";
-import { acknowledgedSchema, type Request, Requests } from "./requests.js";
-import { amnesiaSchema, Wipes, wipeSchema } from "./wipes.js";
+import type { Answers } from "./answers.ts";
+import { LiarStanding, lieFactSchemas } from "./lies/standing.ts";
+import { acknowledgedSchema, type Request, Requests } from "./requests.ts";
+import { amnesiaSchema, Wipes, wipeSchema } from "./wipes.ts";
 
 /** Hashes are compared for this many of each replica's latest heights. */
 export const HEIGHTS_MAX = 10_000;

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { jsonIn } from "@bft/core";
 import { LOOPBACK } from "@bft/replica";
-import { oneLine } from "./answers.js";
-import type { Node } from "./interface.js";
+import { oneLine } from "./answers.ts";
+import type { Node } from "./interface.ts";
 
 /** A block of CometBFT can have 100 MB, and base64 adds a third. */
 const ANSWER_BYTES_MAX = 160 << 20;

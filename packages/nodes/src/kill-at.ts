@@ -5,9 +5,9 @@ import { ClusterError, orNull } from "@bft/basics/errors";
 import { KILL_WITHIN_MS, type KillOptions, type KillPoint } from "@bft/basics/faults";
 import { sizeOfFile } from "@bft/basics/files";
 import { distinct, truthy } from "@bft/core";
-import { oneLine } from "./answers.js";
-import { LogReader } from "./log-reader.js";
-import { fileWrittenIn } from "./slow-disk.js";
+import { oneLine } from "./answers.ts";
+import { LogReader } from "./log-reader.ts";
+import { fileWrittenIn } from "./slow-disk.ts";
 
 const POLL_MS = 20;
 const RECENT_BYTES = 16 << 10;

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { range, stakeOfOne } from "@bft/core";
 import { ClusterPaths, LOOPBACK } from "@bft/replica";
-import type { NodesConfig } from "./config.js";
-import { httpOf } from "./http.js";
-import type { Cluster, Node, NodeSystem } from "./interface.js";
-import { runProgram } from "./system.js";
+import type { NodesConfig } from "./config.ts";
+import { httpOf } from "./http.ts";
+import type { Cluster, Node, NodeSystem } from "./interface.ts";
+import { runProgram } from "./system.ts";
 
 // The ports of all replicas and twins come first, and then those of the relays.
 const PORTS_PER_NODE = 5;

@@ -2,11 +2,11 @@ import { bft } from "@bft/basics/commands";
 import { orNull } from "@bft/basics/errors";
 import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
 import { manualPage } from "@bft/basics/manual";
-import { whyOtherEngine } from "./engine-version.js";
-import type { Cluster, NodeSystem } from "./interface.js";
-import { whyNoPowerFailure } from "./power-self-test.js";
-import { whyNoSlowDisk } from "./slow-disk.js";
-import { canRun } from "./system.js";
+import { whyOtherEngine } from "./engine-version.ts";
+import type { Cluster, NodeSystem } from "./interface.ts";
+import { whyNoPowerFailure } from "./power-self-test.ts";
+import { whyNoSlowDisk } from "./slow-disk.ts";
+import { canRun } from "./system.ts";
 
 // Why a node's file, or this host, doesn't allow a fault. Null means that it does.
 

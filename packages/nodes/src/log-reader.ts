@@ -1,6 +1,6 @@
 import { readSync } from "node:fs";
 import { openFile, sizeOfFile } from "@bft/basics/files";
-import { oneLine } from "./answers.js";
+import { oneLine } from "./answers.ts";
 
 const PIECE_BYTES = 4 << 20;
 const LAST_PIECES_MAX = 64;

@@ -3,12 +3,12 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
 import * as v from "valibot";
-import { FLAGS } from "./abci/messages.js";
-import { asBuffer } from "./abci/protobuf.js";
-import { problemOf } from "./answers.js";
-import type { ExtendedCommit, LyingValidator, ValidatorLie } from "./interface.js";
-import type { AppLie, LieVariant } from "./lies/lie.js";
-import { defaultExportIn, placeOfIssue } from "./system.js";
+import { FLAGS } from "./abci/messages.ts";
+import { asBuffer } from "./abci/protobuf.ts";
+import { problemOf } from "./answers.ts";
+import type { ExtendedCommit, LyingValidator, ValidatorLie } from "./interface.ts";
+import type { AppLie, LieVariant } from "./lies/lie.ts";
+import { defaultExportIn, placeOfIssue } from "./system.ts";
 
 /** The function runs in the supervisor, so an endless loop would halt all links. */
 const CALL_MS = 10_000;

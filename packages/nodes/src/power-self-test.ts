@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reasonOf } from "@bft/basics/errors";
-import { oneLine } from "./answers.js";
-import { discardUnsynced } from "./discard.js";
-import { beginWithoutCopy, diskOfNode, trackingWords } from "./tracked-disk.js";
+import { oneLine } from "./answers.ts";
+import { discardUnsynced } from "./discard.ts";
+import { beginWithoutCopy, diskOfNode, trackingWords } from "./tracked-disk.ts";
 
 const TRY_MS = 20_000;
 /** Writes a file, syncs it, renames it, and overwrites it without a sync. */

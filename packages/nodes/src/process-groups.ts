@@ -8,7 +8,7 @@ import { namesIn, openFile, replaceFile } from "@bft/basics/files";
 import { beginsLike } from "@bft/basics/own-files";
 import { until } from "@bft/basics/until";
 import { ClusterPaths, folderOf, isElsewhere, lockHolder, lookUpProcess } from "@bft/replica";
-import type { Command } from "./interface.js";
+import type { Command } from "./interface.ts";
 
 const POLL_MS = 10;
 const KILLED_WITHIN_MS = 10_000;

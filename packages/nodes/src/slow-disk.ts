@@ -3,7 +3,7 @@ import { readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { distinct, range } from "@bft/core";
-import { oneLine } from "./answers.js";
+import { oneLine } from "./answers.ts";
 
 // strace delays a program's writes. It starts the program itself, because attaching to one would often need root.
 

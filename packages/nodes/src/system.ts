@@ -7,10 +7,10 @@ import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
 import { builtModule, exportsInNode, placeOfField } from "@bft/modules";
 import * as v from "valibot";
-import { oneLine, problemOf } from "./answers.js";
-import type { NodeSystem } from "./interface.js";
-import cometbft from "./systems/cometbft.js";
-import etcd from "./systems/etcd.js";
+import { oneLine, problemOf } from "./answers.ts";
+import type { NodeSystem } from "./interface.ts";
+import cometbft from "./systems/cometbft.ts";
+import etcd from "./systems/etcd.ts";
 
 const BUILT_IN = new Map<string, NodeSystem>(Object.entries({ cometbft, etcd }));
 export const NODE_NAMES = [...BUILT_IN.keys()];

@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readSync, realpathSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { namesIn, openFile, textIfThere } from "@bft/basics/files";
-import { copyFiles, copyIn } from "./first-copy.js";
-import { filesBelow, requireOwnFolder } from "./own-folder.js";
-import { FOLLOWED_CALLS } from "./power/follow.js";
+import { copyFiles, copyIn } from "./first-copy.ts";
+import { filesBelow, requireOwnFolder } from "./own-folder.ts";
+import { FOLLOWED_CALLS } from "./power/follow.ts";
 
 // A copy of a folder, and a trace of each later write and sync, tell what a power failure leaves (ADR 183).
 

@@ -1,9 +1,9 @@
 import { type QuorumSystem, type Staked, stakeOf } from "@bft/core";
 import type { LinkFault } from "@bft/net";
-import type { Answers } from "./answers.js";
-import type { Fact, Loss } from "./history.js";
-import type { HurtLiar } from "./lies/standing.js";
-import type { ToldLie } from "./lies/told.js";
+import type { Answers } from "./answers.ts";
+import type { Fact, Loss } from "./history.ts";
+import type { HurtLiar } from "./lies/standing.ts";
+import type { ToldLie } from "./lies/told.ts";
 
 /** What was last read from a replica or a twin. */
 export interface NodeView {

@@ -1,5 +1,5 @@
 import { type QuorumSystem, range, type Staked, stakeOf, stakeOfOne, sum, totalStake } from "@bft/core";
-import type { NodeSystem, Voter } from "./interface.js";
+import type { NodeSystem, Voter } from "./interface.ts";
 
 /**
  * The quorums of the voters that a node names now. Voters that are none of our replicas share one more stake, after

@@ -2,7 +2,7 @@ import { natural } from "@bft/basics/decode";
 import type { RestartOptions } from "@bft/basics/faults";
 import { ascending, type QuorumSystem, stakeOf } from "@bft/core";
 import * as v from "valibot";
-import type { NodeSystem } from "./interface.js";
+import type { NodeSystem } from "./interface.ts";
 
 /** A node can have one block more than bft has read, and can have voted on the block after that. */
 const UNSEEN_HEIGHTS = 2;

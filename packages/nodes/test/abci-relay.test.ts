@@ -3,10 +3,10 @@ import { connect as connectHttp2, createServer as createHttp2Server } from "node
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect } from "chai";
-import type { CallHandler, CallHandlers } from "../src/abci/calls.js";
-import { METHODS } from "../src/abci/messages.js";
-import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../src/abci/protobuf.js";
-import { openAbciRelay } from "../src/abci/relay.js";
+import type { CallHandler, CallHandlers } from "../src/abci/calls.ts";
+import { METHODS } from "../src/abci/messages.ts";
+import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../src/abci/protobuf.ts";
+import { openAbciRelay } from "../src/abci/relay.ts";
 
 const frameOf = (number: number, body: Buffer | string) => withLength(encodeField(number, Buffer.from(body)));
 const FLUSH = frameOf(2, NO_BYTES);

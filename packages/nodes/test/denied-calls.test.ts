@@ -2,8 +2,8 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { DeniedCalls } from "../src/supervisor/denied-calls.js";
-import { diskOfNode } from "../src/tracked-disk.js";
+import { DeniedCalls } from "../src/supervisor/denied-calls.ts";
+import { diskOfNode } from "../src/tracked-disk.ts";
 
 describe("a system call that tracking has denied", () => {
   let dir: string;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { whyOtherEngine } from "../src/engine-version.js";
+import { whyOtherEngine } from "../src/engine-version.ts";
 
 describe("the cometbft of a liar, whose chain has its own", () => {
   let dir: string;

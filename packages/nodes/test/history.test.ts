@@ -1,7 +1,7 @@
 import { byzantineQuorums, majorityQuorums } from "@bft/core";
 import { expect } from "chai";
-import { digestOf, forkText, HEIGHTS_MAX, History } from "../src/history.js";
-import type { Moment } from "../src/wipes.js";
+import { digestOf, forkText, HEIGHTS_MAX, History } from "../src/history.ts";
+import type { Moment } from "../src/wipes.ts";
 
 function read(history: History, replica: number, height: number, hash: string, accused: readonly number[] = []): void {
   const evidence = accused.map((id) => ({ replica: id, height: height - 1 }));

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import type { Node } from "../src/interface.js";
-import { writeOrigin } from "../src/simulation/homes.js";
+import type { Node } from "../src/interface.ts";
+import { writeOrigin } from "../src/simulation/homes.ts";
 
 describe("the genesis and the key of a simulated node", () => {
   let dir: string;

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Phrases, phraseOf } from "../src/phrases.js";
-import { fileWrittenIn, withLikelyNames } from "../src/slow-disk.js";
+import { Phrases, phraseOf } from "../src/phrases.ts";
+import { fileWrittenIn, withLikelyNames } from "../src/slow-disk.ts";
 
 describe("the lines at which a node can be killed", () => {
   it("have no time, number, colour or field", () => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { defaultExportIn } from "../src/system.js";
+import { defaultExportIn } from "../src/system.ts";
 
 describe("a node's file", () => {
   const dir = realpathSync(mkdtempSync(join(tmpdir(), "bft-node-file-")));

@@ -2,7 +2,7 @@ import { linkSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { mountPointsIn, requireCopyable, requireOwnFolder, requireWipeable } from "../src/own-folder.js";
+import { mountPointsIn, requireCopyable, requireOwnFolder, requireWipeable } from "../src/own-folder.ts";
 
 describe("a node's folder with a link", () => {
   let dir: string;

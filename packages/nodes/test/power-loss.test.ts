@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { callsIn } from "../src/power/calls.js";
-import type { FollowedFile } from "../src/power/file.js";
-import { follow } from "../src/power/follow.js";
-import { type Change, lossOf } from "../src/power/loss.js";
+import { callsIn } from "../src/power/calls.ts";
+import type { FollowedFile } from "../src/power/file.ts";
+import { follow } from "../src/power/follow.ts";
+import { type Change, lossOf } from "../src/power/loss.ts";
 
 const write = (at: number | "end", text: string): Change => ({ kind: "write", at, bytes: Buffer.from(text) });
 

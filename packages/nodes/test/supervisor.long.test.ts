@@ -6,13 +6,13 @@ import { buffer } from "node:stream/consumers";
 import { byzantineQuorums, range } from "@bft/core";
 import { SOUND_LINK } from "@bft/net";
 import { expect } from "chai";
-import type { Cluster, Node, NodeSystem } from "../src/interface.js";
-import { endingOf } from "../src/supervisor/endings.js";
-import { NodeReader } from "../src/supervisor/node-reader.js";
-import { pipe } from "../src/supervisor/pipe.js";
-import { socketsIn } from "../src/supervisor/sockets.js";
-import { sideFor } from "../src/supervisor/twins.js";
-import { quorumsOfVoters } from "../src/voters.js";
+import type { Cluster, Node, NodeSystem } from "../src/interface.ts";
+import { endingOf } from "../src/supervisor/endings.ts";
+import { NodeReader } from "../src/supervisor/node-reader.ts";
+import { pipe } from "../src/supervisor/pipe.ts";
+import { socketsIn } from "../src/supervisor/sockets.ts";
+import { sideFor } from "../src/supervisor/twins.ts";
+import { quorumsOfVoters } from "../src/voters.ts";
 
 describe("reading a hostile node", () => {
   const system: NodeSystem = {

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect } from "chai";
-import { UNUSED_RELAYS } from "../src/supervisor/relays.js";
-import { serve } from "../src/supervisor/serve.js";
+import { UNUSED_RELAYS } from "../src/supervisor/relays.ts";
+import { serve } from "../src/supervisor/serve.ts";
 
 /** The supervisor's reply to a change of links, and how many changes have reached the relays. */
 async function asked(kind: string, peak: number, wasUsed: boolean) {

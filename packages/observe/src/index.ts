@@ -1,4 +1,4 @@
-export { CHECKER_GROUPS, GUARANTEES } from "./checkers/catalogue.js";
+export { CHECKER_GROUPS, GUARANTEES } from "./checkers/catalogue.ts";
 export {
   type Checker,
   type ClusterFacts,
@@ -9,26 +9,26 @@ export {
   type Timing,
   type Violation,
   type Witness,
-} from "./checkers/checker.js";
-export { deliveredOnce, sameDecisions, singleVotes } from "./checkers/decisions.js";
-export { type Harm, harmOf, INVARIANT, invariantIn, isLead, riskOf } from "./checkers/harm.js";
-export { Knowledge } from "./checkers/knowledge.js";
-export { lagMsOf } from "./checkers/liveness.js";
-export { orderFrom } from "./checkers/pbft/new-view.js";
-export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
-export { longestWaitMs } from "./checkers/timing.js";
-export { type VoteStatement, votesIn } from "./checkers/votes.js";
-export { type InstanceRun, Instances } from "./instances/instances.js";
-export { pitfallsIn } from "./instances/pitfalls.js";
-export { correctIn } from "./instances/run.js";
-export type { InstanceBreach } from "./instances/verdict.js";
-export type { Watch } from "./linearizability/budget.js";
-export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
-export { type HistoryFile, parseHistory } from "./linearizability/file.js";
-export { answered, callsIn, type History, type HistoryOperation, historyOf } from "./linearizability/history.js";
-export { type Beginning, ExecutedOrder } from "./linearizability/known-order.js";
-export { type Model, modelOf, type State } from "./linearizability/model.js";
-export { valueText } from "./linearizability/notation/reader.js";
-export { Checks } from "./protocols/checks.js";
-export type { ProtocolChecks } from "./protocols/protocol-checks.js";
-export { addChecks, checksOf } from "./protocols/registry.js";
+} from "./checkers/checker.ts";
+export { deliveredOnce, sameDecisions, singleVotes } from "./checkers/decisions.ts";
+export { type Harm, harmOf, INVARIANT, invariantIn, isLead, riskOf } from "./checkers/harm.ts";
+export { Knowledge } from "./checkers/knowledge.ts";
+export { lagMsOf } from "./checkers/liveness.ts";
+export { orderFrom } from "./checkers/pbft/new-view.ts";
+export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.ts";
+export { longestWaitMs } from "./checkers/timing.ts";
+export { type VoteStatement, votesIn } from "./checkers/votes.ts";
+export { type InstanceRun, Instances } from "./instances/instances.ts";
+export { pitfallsIn } from "./instances/pitfalls.ts";
+export { correctIn } from "./instances/run.ts";
+export type { InstanceBreach } from "./instances/verdict.ts";
+export type { Watch } from "./linearizability/budget.ts";
+export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.ts";
+export { type HistoryFile, parseHistory } from "./linearizability/file.ts";
+export { answered, callsIn, type History, type HistoryOperation, historyOf } from "./linearizability/history.ts";
+export { type Beginning, ExecutedOrder } from "./linearizability/known-order.ts";
+export { type Model, modelOf, type State } from "./linearizability/model.ts";
+export { valueText } from "./linearizability/notation/reader.ts";
+export { Checks } from "./protocols/checks.ts";
+export type { ProtocolChecks } from "./protocols/protocol-checks.ts";
+export { addChecks, checksOf } from "./protocols/registry.ts";

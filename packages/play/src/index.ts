@@ -1,6 +1,6 @@
-export { addressOfBoard } from "./board/address.js";
-export { captionOf, doubtAbout } from "./board/captions.js";
-export { countText, notesOf, wordsBeside } from "./board/cell-words.js";
+export { addressOfBoard } from "./board/address.ts";
+export { captionOf, doubtAbout } from "./board/captions.ts";
+export { countText, notesOf, wordsBeside } from "./board/cell-words.ts";
 export {
   attackOn,
   BOARD_LEVELS,
@@ -10,11 +10,11 @@ export {
   openingOf,
   RULE_LESSONS,
   wholeOf,
-} from "./board/levels.js";
-export type { OwnBoard, Retrial } from "./board/own.js";
-export type { LiveState } from "./live.js";
-export { contentsOf, keyOf } from "./run/contents.js";
-export type { Recording } from "./run/recording.js";
-export { factsOf } from "./run/run.js";
-export { addressOfLevel, TRAITOR_CHAPTER } from "./traitor/address.js";
-export { LEVELS } from "./traitor/levels.js";
+} from "./board/levels.ts";
+export type { OwnBoard, Retrial } from "./board/own.ts";
+export type { LiveState } from "./live.ts";
+export { contentsOf, keyOf } from "./run/contents.ts";
+export type { Recording } from "./run/recording.ts";
+export { factsOf } from "./run/run.ts";
+export { addressOfLevel, TRAITOR_CHAPTER } from "./traitor/address.ts";
+export { LEVELS } from "./traitor/levels.ts";

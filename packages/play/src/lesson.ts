@@ -1,10 +1,10 @@
 import { clamp } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
-import { Player } from "./player.js";
-import { momentOf } from "./run/moment.js";
-import { orderText, type Setup } from "./run/orders.js";
-import type { Run } from "./run/run.js";
-import { CHAPTERS, type Chapter, type Fact, type Guess, type Step } from "./text/chapters.js";
+import { Player } from "./player.ts";
+import { momentOf } from "./run/moment.ts";
+import { orderText, type Setup } from "./run/orders.ts";
+import type { Run } from "./run/run.ts";
+import { CHAPTERS, type Chapter, type Fact, type Guess, type Step } from "./text/chapters.ts";
 
 /** A chapter, and how far the reader has come in it. */
 export class Lesson {

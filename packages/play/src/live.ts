@@ -2,11 +2,11 @@ import { truthy } from "@bft/core";
 import type { BehaviourInfo } from "@bft/lies";
 import type { Chart } from "@bft/observe/chart";
 import type { Order } from "@bft/sim/interactive";
-import { PageState } from "./page-state.js";
-import { Playback } from "./playback.js";
-import { orderText } from "./run/orders.js";
-import { runOf } from "./run/recording.js";
-import { type Facts, type Groups, type ReplicaState, Run } from "./run/run.js";
+import { PageState } from "./page-state.ts";
+import { Playback } from "./playback.ts";
+import { orderText } from "./run/orders.ts";
+import { runOf } from "./run/recording.ts";
+import { type Facts, type Groups, type ReplicaState, Run } from "./run/run.ts";
 
 export interface LiveState {
   readonly facts: Facts;

@@ -1,5 +1,5 @@
-import { type Link, linkText, readLink } from "./run/orders.js";
-import { store, storedList } from "./storage.js";
+import { type Link, linkText, readLink } from "./run/orders.ts";
+import { store, storedList } from "./storage.ts";
 
 /** So many steps of Undo survive. */
 const RUNS_MAX = 100;

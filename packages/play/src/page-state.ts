@@ -1,7 +1,7 @@
 import type { BehaviourInfo } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
-import type { Playback } from "./playback.js";
-import { draw } from "./screen.js";
+import type { Playback } from "./playback.ts";
+import { draw } from "./screen.tsx";
 
 /** The state of a page on which people can disrupt a cluster. */
 export abstract class PageState {

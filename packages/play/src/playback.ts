@@ -1,7 +1,7 @@
 import { ascending, clamp } from "@bft/core";
-import type { Run } from "./run/run.js";
-import { LINGER_MS } from "./run/simulation.js";
-import { captionAt, turningPoints } from "./text/caption.js";
+import type { Run } from "./run/run.ts";
+import { LINGER_MS } from "./run/simulation.ts";
+import { captionAt, turningPoints } from "./text/caption.ts";
 
 /** Milliseconds of story time (`StoryClock`) per real millisecond. At this pace, a message flies for one second. */
 const PACE = 0.1;

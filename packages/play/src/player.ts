@@ -1,8 +1,8 @@
 import type { Order } from "@bft/sim/interactive";
-import { Playback, StoryClock } from "./playback.js";
-import { type Comparison, compare, type Ending } from "./run/comparison.js";
-import { type Link, type Setup, type TimedOrder, translated } from "./run/orders.js";
-import { Simulation, START } from "./run/simulation.js";
+import { Playback, StoryClock } from "./playback.ts";
+import { type Comparison, compare, type Ending } from "./run/comparison.ts";
+import { type Link, type Setup, type TimedOrder, translated } from "./run/orders.ts";
+import { Simulation, START } from "./run/simulation.ts";
 
 /**
  * After each order of the reader, such as `kill 0`, the simulated cluster runs until nothing more happens, and the page

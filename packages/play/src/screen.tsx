@@ -1,6 +1,6 @@
 import { type ComponentChild, render } from "preact";
-import { keepingFocus, watchInput } from "./focus.js";
-import type { Playback } from "./playback.js";
+import { keepingFocus, watchInput } from "./focus.ts";
+import type { Playback } from "./playback.ts";
 
 /** People who prefer reduced motion see each moment for this long. */
 const STILL_MS = 1_200;

@@ -1,4 +1,4 @@
-import { replaceAddress } from "./address-bar.js";
+import { replaceAddress } from "./address-bar.ts";
 
 /** The id of the element with the address at which a page opens if its own address has no `#`. `main.tsx` reads it. */
 const START = "start";

@@ -3,14 +3,14 @@ import { behavioursOf } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
 import { expect } from "chai";
 import { type Arbitrary, array, assert, constantFrom, integer, oneof, property, record, subarray } from "fast-check";
-import { matrix, scaled } from "../../../test/support/profile.js";
-import { Lesson } from "../src/lesson.js";
-import { momentOf } from "../src/run/moment.js";
-import { factsOf, type Run } from "../src/run/run.js";
-import { captionAt } from "../src/text/caption.js";
-import { CHAPTERS } from "../src/text/chapters.js";
-import { verdictsAt } from "../src/text/verdict.js";
-import { falseSentences, hasTooManyLiars, Log } from "./claims.js";
+import { matrix, scaled } from "../../../test/support/profile.ts";
+import { Lesson } from "../src/lesson.ts";
+import { momentOf } from "../src/run/moment.ts";
+import { factsOf, type Run } from "../src/run/run.ts";
+import { captionAt } from "../src/text/caption.ts";
+import { CHAPTERS } from "../src/text/chapters.ts";
+import { verdictsAt } from "../src/text/verdict.ts";
+import { falseSentences, hasTooManyLiars, Log } from "./claims.ts";
 
 /** What a reader of each chapter should learn. */
 const ANSWERS = [["3 of 4"], ["Yes, but later"], ["Yes"], ["PBFT"], ["No, she must wait"], ["No"], ["No", "No"], ["Nobody"]];

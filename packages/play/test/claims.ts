@@ -1,9 +1,9 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import type { Player } from "../src/player.js";
-import { orderText } from "../src/run/orders.js";
-import type { Run } from "../src/run/run.js";
-import { isMisleading, type Simulation } from "../src/run/simulation.js";
+import type { Player } from "../src/player.ts";
+import { orderText } from "../src/run/orders.ts";
+import type { Run } from "../src/run/run.ts";
+import { isMisleading, type Simulation } from "../src/run/simulation.ts";
 
 type Kind = TraceEvent["kind"];
 type Of<K extends Kind> = Extract<TraceEvent, { readonly kind: K }>;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { contraryVotesIn, hasRoomForCount, layoutFor } from "../src/view/layout.js";
+import { contraryVotesIn, hasRoomForCount, layoutFor } from "../src/view/layout.ts";
 
 describe("the picture on a phone", () => {
   for (const replicas of [3, 4])

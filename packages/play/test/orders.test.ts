@@ -2,7 +2,7 @@ import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { lieOf, readLiesWith } from "@bft/lies";
 import { expect } from "chai";
 import { assert, constantFrom, property, string } from "fast-check";
-import { type Link, linkText, readLink, translated } from "../src/run/orders.js";
+import { type Link, linkText, readLink, translated } from "../src/run/orders.ts";
 
 const link: Link = {
   setup: { protocol: "pbft", faults: 1, seed: 7 },

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { array, assert, double, property } from "fast-check";
-import { StoryClock } from "../src/playback.js";
-import type { Message, Run } from "../src/run/run.js";
+import { StoryClock } from "../src/playback.ts";
+import type { Message, Run } from "../src/run/run.ts";
 
 function clockOf(start: number, messages: readonly Pick<Message, "sent" | "arrives">[]): StoryClock {
   return new StoryClock(start, [{ messages } as Run]);

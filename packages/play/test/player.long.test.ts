@@ -2,12 +2,12 @@ import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { differenceFrom, parseTranscript, simulate, tracedRun } from "@bft/sim";
 import type { Order } from "@bft/sim/interactive";
 import { expect } from "chai";
-import { Player } from "../src/player.js";
-import { momentOf } from "../src/run/moment.js";
-import { type Link, linkText, readLink } from "../src/run/orders.js";
-import { captionAt } from "../src/text/caption.js";
-import { CHAPTERS } from "../src/text/chapters.js";
-import { verdictsAt } from "../src/text/verdict.js";
+import { Player } from "../src/player.ts";
+import { momentOf } from "../src/run/moment.ts";
+import { type Link, linkText, readLink } from "../src/run/orders.ts";
+import { captionAt } from "../src/text/caption.ts";
+import { CHAPTERS } from "../src/text/chapters.ts";
+import { verdictsAt } from "../src/text/verdict.ts";
 
 function playerOf(protocol = "pbft", faults = 1): Player {
   return new Player({ protocol, faults, seed: 1 });

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import type { Chart } from "../../observe/src/chart/chart.js";
-import { Playback } from "../src/playback.js";
-import { runOf } from "../src/run/recording.js";
-import { factsOf, Run } from "../src/run/run.js";
-import { captionAt } from "../src/text/caption.js";
+import type { Chart } from "../../observe/src/chart/chart.ts";
+import { Playback } from "../src/playback.ts";
+import { runOf } from "../src/run/recording.ts";
+import { factsOf, Run } from "../src/run/run.ts";
+import { captionAt } from "../src/text/caption.ts";
 
 describe("a recorded run", () => {
   it("shows a crash before the messages that it caused, even if they belong to the same phase", () => {

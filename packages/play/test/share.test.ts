@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { linkText, readLink } from "../src/run/orders.js";
-import { isWebAddress } from "../src/share.js";
+import { linkText, readLink } from "../src/run/orders.ts";
+import { isWebAddress } from "../src/share.ts";
 
 describe("sharing", () => {
   it("offers a link only if other people can open it", () => {

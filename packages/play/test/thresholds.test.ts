@@ -1,8 +1,8 @@
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import { loadFiveOfSix } from "../../../test/support/five-of-six.js";
-import { factsOf } from "../src/run/run.js";
-import { freePlay } from "../src/text/chapters.js";
+import { loadFiveOfSix } from "../../../test/support/five-of-six.ts";
+import { factsOf } from "../src/run/run.ts";
+import { freePlay } from "../src/text/chapters.ts";
 
 describe("the page about a file that decides with more votes than a quorum", () => {
   it("teaches the declared threshold", () => {

@@ -1,9 +1,9 @@
 import { judge, type Passage, play } from "@bft/core/classics";
 import { expect } from "chai";
-import { addressOfLevel, levelIn } from "../src/traitor/address.js";
-import { Game } from "../src/traitor/game.js";
-import { LEVELS } from "../src/traitor/levels.js";
-import { allAttacks } from "../src/traitor/moves.js";
+import { addressOfLevel, levelIn } from "../src/traitor/address.ts";
+import { Game } from "../src/traitor/game.ts";
+import { LEVELS } from "../src/traitor/levels.ts";
+import { allAttacks } from "../src/traitor/moves.ts";
 
 const gameAt = (level: number) => new Game(LEVELS[level - 1] ?? expect.fail(`there is no level ${level}`));
 const click = (game: Game, turn: number) => game.change(game.turns[turn] as Passage);

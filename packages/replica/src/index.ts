@@ -1,6 +1,6 @@
-export { AdminClient, NotOperatorError, type StatusAnswer, UnreachableError, whyUnreachable } from "./admin/client.js";
-export { type LinkChange, RIVALS_MAX, readJsonLines, writeJsonLine } from "./admin/protocol.js";
-export type { RecentBatch } from "./admin/recent-batch.js";
+export { AdminClient, NotOperatorError, type StatusAnswer, UnreachableError, whyUnreachable } from "./admin/client.ts";
+export { type LinkChange, RIVALS_MAX, readJsonLines, writeJsonLine } from "./admin/protocol.ts";
+export type { RecentBatch } from "./admin/recent-batch.ts";
 export {
   POOL_FULL,
   poolDropsOf,
@@ -8,15 +8,15 @@ export {
   type ReplicaEvent,
   type ReplicaLink,
   type ReplicaStatus,
-} from "./admin/status.js";
-export { CallError, Calls, canWrite } from "./client/calls.js";
-export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
-export { type ClientResult, CUT_ADVICE, withCutsMarked } from "./client/cut-answers.js";
-export { followExecuted } from "./client/executed.js";
-export * from "./client/folder-client.js";
-export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.js";
-export { NoQuorumError, whyDownNote } from "./client/request-failures.js";
-export { changeServiceCode } from "./client/service-upgrade.js";
+} from "./admin/status.ts";
+export { CallError, Calls, canWrite } from "./client/calls.ts";
+export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.ts";
+export { type ClientResult, CUT_ADVICE, withCutsMarked } from "./client/cut-answers.ts";
+export { followExecuted } from "./client/executed.ts";
+export * from "./client/folder-client.ts";
+export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.ts";
+export { NoQuorumError, whyDownNote } from "./client/request-failures.ts";
+export { changeServiceCode } from "./client/service-upgrade.ts";
 export {
   CLIENTS_MAX,
   type ClusterConfig,
@@ -33,8 +33,8 @@ export {
   rulesForClients,
   VERSION_WITH_NODES,
   whyNotRead,
-} from "./cluster/config.js";
-export * from "./cluster/custom-module.js";
+} from "./cluster/config.ts";
+export * from "./cluster/custom-module.ts";
 export {
   type ClusterChanges,
   changeCluster,
@@ -44,20 +44,20 @@ export {
   loadCluster,
   replicasIn,
   writeWithCopy,
-} from "./cluster/directory.js";
+} from "./cluster/directory.ts";
 export {
   keepManifestOutOfGit,
   keepNodeOutOfGit,
   keepOperatorOutOfGit,
   keepOutOfGit,
-} from "./cluster/git-ignore.js";
-export { newInstanceNumber } from "./cluster/instance-numbers.js";
-export { keysIn } from "./cluster/keys.js";
-export { adoptLiar, keepLiar, keptLiars, type Liar } from "./cluster/liars.js";
-export * from "./cluster/new-cluster.js";
-export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.js";
-export * from "./cluster/paths.js";
-export { foreignFilesIn, makeRoomForCluster, removeCluster } from "./cluster/replace.js";
+} from "./cluster/git-ignore.ts";
+export { newInstanceNumber } from "./cluster/instance-numbers.ts";
+export { keysIn } from "./cluster/keys.ts";
+export { adoptLiar, keepLiar, keptLiars, type Liar } from "./cluster/liars.ts";
+export * from "./cluster/new-cluster.ts";
+export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.ts";
+export * from "./cluster/paths.ts";
+export { foreignFilesIn, makeRoomForCluster, removeCluster } from "./cluster/replace.ts";
 export {
   buildUserService,
   changedSource,
@@ -68,9 +68,9 @@ export {
   serviceInUse,
   serviceOf,
   sourcesInUse,
-} from "./cluster/service.js";
-export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.js";
-export { ANSWER_TIMEOUT_MS, answerTimeoutOf, answerTimeoutWith, crowdingOf } from "./cluster/timeouts.js";
+} from "./cluster/service.ts";
+export { keepSpared, type SparedFiles, sparedIn } from "./cluster/spared.ts";
+export { ANSWER_TIMEOUT_MS, answerTimeoutOf, answerTimeoutWith, crowdingOf } from "./cluster/timeouts.ts";
 export {
   type Fork,
   type KeptVerdict,
@@ -81,19 +81,19 @@ export {
   keptInstanceVerdict,
   keptVerdicts,
   type Lineage,
-} from "./cluster/verdicts.js";
-export { ClusterTrace } from "./collection/cluster-trace.js";
-export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
-export { dropLifeline, holdLifeline, type Lifeline, openLifeline } from "./control/lifeline.js";
-export * from "./control/start-and-stop.js";
-export { usableCores } from "./cores.js";
-export { traceNow, wallNow } from "./disk/host-clock.js";
-export { markAsRebooted } from "./disk/segmented-log.js";
-export { readSuperblock } from "./disk/superblock.js";
-export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./earlier-clusters/earlier-clusters.js";
-export { convertFormat2 } from "./earlier-releases/format-2/convert.js";
-export { crossExamine } from "./evidence/cross-examination.js";
-export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
+} from "./cluster/verdicts.ts";
+export { ClusterTrace } from "./collection/cluster-trace.ts";
+export { collect, type MissingPart, type Wanted } from "./collection/collect.ts";
+export { dropLifeline, holdLifeline, type Lifeline, openLifeline } from "./control/lifeline.ts";
+export * from "./control/start-and-stop.ts";
+export { usableCores } from "./cores.ts";
+export { traceNow, wallNow } from "./disk/host-clock.ts";
+export { markAsRebooted } from "./disk/segmented-log.ts";
+export { readSuperblock } from "./disk/superblock.ts";
+export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./earlier-clusters/earlier-clusters.ts";
+export { convertFormat2 } from "./earlier-releases/format-2/convert.ts";
+export { crossExamine } from "./evidence/cross-examination.ts";
+export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.ts";
 export {
   addressText,
   bearerOf,
@@ -107,10 +107,10 @@ export {
   serveSocket,
   tokenCheck,
   whyTaken,
-} from "./ports.js";
-export { type ClusterProcess, processesOf } from "./processes/find.js";
-export { HeldFile } from "./processes/held-file.js";
-export { folderOf, isElsewhere, lockHolder, lookUpProcess, takeLock } from "./processes/lock.js";
+} from "./ports.ts";
+export { type ClusterProcess, processesOf } from "./processes/find.ts";
+export { HeldFile } from "./processes/held-file.ts";
+export { folderOf, isElsewhere, lockHolder, lookUpProcess, takeLock } from "./processes/lock.ts";
 export {
   ENGINE,
   otherUserText,
@@ -119,17 +119,17 @@ export {
   replicaProcess,
   resultsDependOn,
   whyStopped,
-} from "./processes/process-file.js";
-export { requireThreads, whyNoThreads } from "./processes/threads.js";
-export * from "./reconfiguration/backup.js";
-export * from "./reconfiguration/change-members.js";
-export { markKind } from "./recording/format.js";
-export * from "./replay/replay.js";
-export { type LoggedProgress, loggedProgress } from "./replica/logged-progress.js";
-export type { Acknowledged } from "./trace/answers.js";
-export { TraceFollower } from "./trace/follower.js";
-export { showsLie, showsLieBefore } from "./trace/lies.js";
-export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";
-export { measuredClock } from "./trace/replica-clock.js";
-export type { TraceWindow } from "./trace/segments.js";
-export type { TraceSummary } from "./trace/trace-reader.js";
+} from "./processes/process-file.ts";
+export { requireThreads, whyNoThreads } from "./processes/threads.ts";
+export * from "./reconfiguration/backup.ts";
+export * from "./reconfiguration/change-members.ts";
+export { markKind } from "./recording/format.ts";
+export * from "./replay/replay.ts";
+export { type LoggedProgress, loggedProgress } from "./replica/logged-progress.ts";
+export type { Acknowledged } from "./trace/answers.ts";
+export { TraceFollower } from "./trace/follower.ts";
+export { showsLie, showsLieBefore } from "./trace/lies.ts";
+export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.ts";
+export { measuredClock } from "./trace/replica-clock.ts";
+export type { TraceWindow } from "./trace/segments.ts";
+export type { TraceSummary } from "./trace/trace-reader.ts";

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { quotaOfCores } from "../src/cores.js";
+import { quotaOfCores } from "../src/cores.ts";
 
 function quotaWith(groups: string | null, files: Readonly<Record<string, string>>): number {
   return quotaOfCores((file) => (file === "/proc/self/cgroup" ? groups : (files[file.replace("/sys/fs/cgroup/", "")] ?? null)));

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { ENGINE } from "../src/processes/process-file.js";
-import { noteEngine, refuseChangedResults } from "../src/replica/engine-note.js";
+import { ENGINE } from "../src/processes/process-file.ts";
+import { noteEngine, refuseChangedResults } from "../src/replica/engine-note.ts";
 
 describe("a replay of a user's service", () => {
   let folder: string;

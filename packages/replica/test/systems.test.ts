@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { bootId } from "../src/disk/host-clock.js";
-import { readLogEnd, writeLogEnd } from "../src/disk/segmented-log.js";
-import { lookUpByPs } from "../src/processes/ps.js";
-import { Folders } from "./support/folders.js";
+import { bootId } from "../src/disk/host-clock.ts";
+import { readLogEnd, writeLogEnd } from "../src/disk/segmented-log.ts";
+import { lookUpByPs } from "../src/processes/ps.ts";
+import { Folders } from "./support/folders.ts";
 
 describe("on a system without /proc", () => {
   const folders = new Folders();

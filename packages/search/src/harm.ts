@@ -1,9 +1,9 @@
 import { Checks, harmOf, isLead, type Violation } from "@bft/observe";
 import { factsOf, invariantsOf, type Pins, type Plan, unlessCut } from "@bft/sim";
-import { unlessBroken } from "./driver/errors.js";
-import { judged } from "./driver/referee.js";
-import { merged, type Survey } from "./driver/survey.js";
-import { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
+import { unlessBroken } from "./driver/errors.ts";
+import { judged } from "./driver/referee.ts";
+import { merged, type Survey } from "./driver/survey.ts";
+import { type Found, Portfolio, type SearchOptions } from "./portfolio.ts";
 
 /** A finding that ends in harm, or at a limit. Its plan leaves out the checkers of the inner rules that it breaks. */
 export type Harmful = Found & {

@@ -1,12 +1,12 @@
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import minimmit from "../../core/src/protocols/one-file/minimmit.js";
-import { GuidedSearch } from "../src/driver/guided.js";
-import { allowedBy } from "../src/driver/options.js";
-import { ADVERSARIES } from "../src/targets/plain/adversaries/table.js";
-import { PlainTarget } from "../src/targets/plain/target.js";
-import { withUncheckedField } from "./unchecked-field.js";
+import minimmit from "../../core/src/protocols/one-file/minimmit.ts";
+import { GuidedSearch } from "../src/driver/guided.ts";
+import { allowedBy } from "../src/driver/options.ts";
+import { ADVERSARIES } from "../src/targets/plain/adversaries/table.ts";
+import { PlainTarget } from "../src/targets/plain/target.ts";
+import { withUncheckedField } from "./unchecked-field.ts";
 
 const VIEWS_MAX = 2_000;
 

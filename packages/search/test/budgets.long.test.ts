@@ -1,12 +1,11 @@
-import { readFileSync } from "node:fs";
 import { quorumsIn, range, stakeOf, without } from "@bft/core";
 import { addProtocol, protocolNamed } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { drawPlan, lyingReplicas, type Pins, type Plan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { SEED, scaled } from "../../../test/support/profile.js";
-import { inProject } from "../../../test/support/project.js";
+import { FINDS, knownFinding } from "../../../test/support/known-finding.ts";
+import { defaultExportOf, oneFileSource } from "../../../test/support/one-file.ts";
+import { SEED, scaled } from "../../../test/support/profile.ts";
 
 type Edit = readonly [before: string, after: string];
 
@@ -16,14 +15,12 @@ const waitingFor = (stake: string): Edit => ["...later])) >= quorum", `...later]
 const STAKES = [4, 3, 2, 1, 3, 3];
 
 async function variant(name: string, of: string, ...edits: readonly Edit[]): Promise<string> {
-  let source = readFileSync(inProject(`packages/core/dist/protocols/one-file/${of}.js`), "utf8");
+  let source = oneFileSource(of);
   for (const [before, after] of edits) {
     expect(source).to.contain(before);
     source = source.replace(before, after);
   }
-  // Node can't resolve a source map from a data URL.
-  const code = source.replace(/^\/\/# sourceMappingURL=.*$/m, "");
-  addProtocol(`./${name}.js`, (await import(`data:text/javascript,${encodeURIComponent(code)}`)).default);
+  addProtocol(`./${name}.js`, await defaultExportOf(source));
   return `./${name}.js`;
 }
 

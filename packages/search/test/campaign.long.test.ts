@@ -1,10 +1,10 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import type { Target } from "../src/driver/contract.js";
-import type { Finding, Route } from "../src/driver/finding.js";
-import { GuidedSearch } from "../src/driver/guided.js";
-import { Repeats } from "../src/driver/repeats.js";
-import { viewSearchFor } from "../src/targets/index.js";
+import type { Target } from "../src/driver/contract.ts";
+import type { Finding, Route } from "../src/driver/finding.ts";
+import { GuidedSearch } from "../src/driver/guided.ts";
+import { Repeats } from "../src/driver/repeats.ts";
+import { viewSearchFor } from "../src/targets/index.ts";
 
 const targetOf = (protocol: string) => viewSearchFor({ protocol, f: 1 }, { seed: 1 }).target;
 

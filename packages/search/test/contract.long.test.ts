@@ -1,14 +1,14 @@
 import { InvariantError } from "@bft/core";
 import { type Freedom, programSearchFor, viewSearchFor } from "@bft/search";
 import { expect } from "chai";
-import { matrix } from "../../../test/support/profile.js";
-import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
-import { protocolOf } from "../../sim/test/program/support.js";
-import type { Target } from "../src/driver/contract.js";
-import { GuidedSearch } from "../src/driver/guided.js";
-import { planFor } from "../src/driver/plan.js";
-import { FOCUSED } from "../src/tuning/styles.js";
-import { Swarm } from "../src/tuning/swarm.js";
+import { matrix } from "../../../test/support/profile.ts";
+import { SmallTendermint } from "../../sim/test/program/small-tendermint.ts";
+import { protocolOf } from "../../sim/test/program/support.ts";
+import type { Target } from "../src/driver/contract.ts";
+import { GuidedSearch } from "../src/driver/guided.ts";
+import { planFor } from "../src/driver/plan.ts";
+import { FOCUSED } from "../src/tuning/styles.ts";
+import { Swarm } from "../src/tuning/swarm.ts";
 
 const OPTIONS = { seed: 1, mayGrow: true };
 

@@ -1,6 +1,6 @@
 import { CrashPoints } from "@bft/search";
 import { expect } from "chai";
-import { SEEDS, scaled } from "../../../test/support/profile.js";
+import { SEEDS, scaled } from "../../../test/support/profile.ts";
 
 function usedIn(protocol: string, runs: number, crashes?: number) {
   return SEEDS.flatMap((seed) => {

@@ -2,20 +2,20 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { explore, planFor } from "@bft/search";
 import { type Plan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
-import type { Batch, Replica } from "../../core/src/runtime/one-file/interface.js";
-import { graphOf } from "../src/complete/graph.js";
-import { replicasOf } from "../src/complete/replicas.js";
-import { type Cluster, clustersOf, runTo, scripted } from "../src/complete/search.js";
-import { findSteps } from "../src/complete/steps.js";
-import type { Cause } from "../src/replicas/processes.js";
-import { classesOf, combinePlainly, searchPlainly } from "./plain.js";
+import { inProject } from "../../../test/support/project.ts";
+import type { Batch, Replica } from "../../core/src/runtime/one-file/interface.ts";
+import { graphOf } from "../src/complete/graph.ts";
+import { replicasOf } from "../src/complete/replicas.ts";
+import { type Cluster, clustersOf, runTo, scripted } from "../src/complete/search.ts";
+import { findSteps } from "../src/complete/steps.ts";
+import type { Cause } from "../src/replicas/processes.ts";
+import { classesOf, combinePlainly, searchPlainly } from "./plain.ts";
 
 const PBFT = { protocol: "pbft", f: 1 };
 const PAGE: string = "./packages/core/src/protocols/one-file/pbft.ts";
 addProtocol(
   PAGE,
-  ((await import(inProject("packages/core/dist/protocols/one-file/pbft.js"))) as { readonly default: CustomProtocol }).default,
+  ((await import(inProject("packages/core/src/protocols/one-file/pbft.ts"))) as { readonly default: CustomProtocol }).default,
 );
 
 type Pins = Parameters<typeof planFor>[0];

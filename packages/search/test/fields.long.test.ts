@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { expect } from "chai";
-import { matrix, SEED, scaled } from "../../../test/support/profile.js";
-import { inProject } from "../../../test/support/project.js";
-import { PLANTED, withUncheckedField } from "./unchecked-field.js";
+import { matrix, SEED, scaled } from "../../../test/support/profile.ts";
+import { inProject } from "../../../test/support/project.ts";
+import { PLANTED, withUncheckedField } from "./unchecked-field.ts";
 
 const ICC = inProject("test/fixtures/protocols/icc.js");
 const TEMPLATES = ["pbft", "tendermint", "hotstuff", "simplex", "minimmit", "two-paths", "bullshark", "mysticeti"];
@@ -25,7 +25,7 @@ const OUT_OF_REACH: Readonly<Record<string, string>> = {
 };
 
 async function loaded(name: string): Promise<CustomProtocol> {
-  return (await import(name === "icc" ? ICC : inProject(`packages/core/dist/protocols/one-file/${name}.js`))).default;
+  return (await import(name === "icc" ? ICC : inProject(`packages/core/src/protocols/one-file/${name}.ts`))).default;
 }
 
 function searched(name: string, module: CustomProtocol, views: number, options = {}) {

@@ -2,9 +2,9 @@ import { isLead } from "@bft/observe";
 import { type Harmful, HarmSearch, type SearchOptions } from "@bft/search";
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
-import { Checks } from "../../observe/src/protocols/checks.js";
-import { factsOf } from "../../sim/src/run/facts.js";
-import { added } from "../../sim/test/flaws/play.js";
+import { Checks } from "../../observe/src/protocols/checks.ts";
+import { factsOf } from "../../sim/src/run/facts.ts";
+import { added } from "../../sim/test/flaws/play.ts";
 
 /** The clock counts the calls, so that the result doesn't depend on the machine. */
 function searched(options: SearchOptions, protocol: string, replicas: number) {

@@ -4,10 +4,10 @@ import { explainPlan } from "@bft/counterexamples";
 import { type Finding, type Harmful, HarmSearch, viewSearchFor } from "@bft/search";
 import { ask, at, keptTranscript, type Plan, parseTranscript, replayOf, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import pbft from "../../core/src/protocols/one-file/pbft.js";
-import type { StateOf, Table } from "../../core/src/runtime/one-file/declared.js";
-import { quietPlan } from "../../sim/src/plan/plan.js";
-import { added } from "../../sim/test/flaws/play.js";
+import pbft from "../../core/src/protocols/one-file/pbft.ts";
+import type { StateOf, Table } from "../../core/src/runtime/one-file/declared.ts";
+import { quietPlan } from "../../sim/src/plan/plan.ts";
+import { added } from "../../sim/test/flaws/play.ts";
 
 type Lock = Readonly<{ height: number; lockedRound: number; lockedDigest: string | null }>;
 

@@ -3,10 +3,10 @@ import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { ProgramError, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { protocolOf } from "../../sim/test/program/support.js";
-import { Strategy } from "../src/driver/strategy.js";
-import { BlockTree } from "../src/targets/programs/chains/block-tree.js";
-import { Inventor } from "../src/targets/programs/inventor.js";
+import { protocolOf } from "../../sim/test/program/support.ts";
+import { Strategy } from "../src/driver/strategy.ts";
+import { BlockTree } from "../src/targets/programs/chains/block-tree.ts";
+import { Inventor } from "../src/targets/programs/inventor.ts";
 
 type Parsed = ReturnType<typeof JSON.parse>;
 

@@ -2,9 +2,9 @@ import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { workSoFar } from "@bft/sim/work";
 import { expect } from "chai";
-import { Campaign } from "../src/campaign.js";
-import { JudgingShare } from "../src/driver/judging-share.js";
-import { TUNING } from "../src/tuning/table.js";
+import { Campaign } from "../src/campaign.ts";
+import { JudgingShare } from "../src/driver/judging-share.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 describe("the share of suspected stalls in the search of a one-file protocol", () => {
   const usual = { ...TUNING.campaign };

@@ -2,8 +2,8 @@ import { addProtocol } from "@bft/core/protocols";
 import { type Finding, planFor, viewSearchFor } from "@bft/search";
 import { drawPlan, oneWayReplicas, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { type Mistake, primaryBackup } from "../../../test/support/primary-backup.js";
-import { OneWayLinks } from "../src/samplers/one-way-links.js";
+import { type Mistake, primaryBackup } from "../../../test/support/primary-backup.ts";
+import { OneWayLinks } from "../src/samplers/one-way-links.ts";
 
 function protocolWith(mistake: Mistake): string {
   const name = `./primary-backup-${mistake.replaceAll(" ", "-")}.js`;

@@ -1,10 +1,10 @@
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
-import { beginningOf, Cluster } from "../src/targets/plain/cluster.js";
-import { Latecomers } from "../src/targets/plain/overturn/latecomers.js";
-import { Stances } from "../src/targets/plain/overturn/stance.js";
-import { Setting } from "../src/targets/plain/setting.js";
+import { inProject } from "../../../test/support/project.ts";
+import { beginningOf, Cluster } from "../src/targets/plain/cluster.ts";
+import { Latecomers } from "../src/targets/plain/overturn/latecomers.ts";
+import { Stances } from "../src/targets/plain/overturn/stance.ts";
+import { Setting } from "../src/targets/plain/setting.ts";
 
 const PROTOCOL = "./jolteon-with-latecomers.js";
 const ALL = [0, 1, 2, 3];

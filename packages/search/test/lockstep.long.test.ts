@@ -3,7 +3,7 @@ import { planOf, STAGES } from "@bft/grader";
 import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
 import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
-import { protocolOf } from "../../sim/test/program/support.js";
+import { protocolOf } from "../../sim/test/program/support.ts";
 
 const FORGOTTEN = [
   "saves no proposal",

@@ -5,13 +5,13 @@ import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { type Finding, planFor, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { SEEDS, scaled } from "../../../test/support/profile.js";
-import { Strategy } from "../src/driver/strategy.js";
-import { processesOf, signedBy } from "../src/replicas/processes.js";
-import { AsynchronousMachineView } from "../src/targets/machines/asynchronous.js";
-import { MachineCluster } from "../src/targets/machines/cluster.js";
-import { PbftForger } from "../src/targets/machines/pbft-forger.js";
-import { TUNING } from "../src/tuning/table.js";
+import { SEEDS, scaled } from "../../../test/support/profile.ts";
+import { Strategy } from "../src/driver/strategy.ts";
+import { processesOf, signedBy } from "../src/replicas/processes.ts";
+import { AsynchronousMachineView } from "../src/targets/machines/asynchronous.ts";
+import { MachineCluster } from "../src/targets/machines/cluster.ts";
+import { PbftForger } from "../src/targets/machines/pbft-forger.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 function searched(pins: Pins, views: number, liars: number | undefined, seed: number) {
   const search = viewSearchFor(pins, { seed, liars });

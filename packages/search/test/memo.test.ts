@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Memo } from "../src/targets/plain/memo.js";
+import { Memo } from "../src/targets/plain/memo.ts";
 
 describe("the memory of hashes", () => {
   const values = () => [1, "1", null, [], {}, [1], { 0: 1 }, [[1], 2], [[1, 2]], { a: { b: 1 }, c: 2 }, { a: { b: 1, c: 2 } }];

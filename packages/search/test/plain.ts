@@ -1,10 +1,10 @@
 import { getOrCreate } from "@bft/core";
 import type { Plan } from "@bft/sim";
-import { type Graph, holds } from "../src/complete/graph.js";
-import type { Message, Said } from "../src/complete/messages.js";
-import type { Replicas, State } from "../src/complete/replicas.js";
-import { contentsOf } from "../src/replicas/contents.js";
-import { type Cause, firingOf, RESTART, run, START, saidIn } from "../src/replicas/processes.js";
+import { type Graph, holds } from "../src/complete/graph.ts";
+import type { Message, Said } from "../src/complete/messages.ts";
+import type { Replicas, State } from "../src/complete/replicas.ts";
+import { contentsOf } from "../src/replicas/contents.ts";
+import { type Cause, firingOf, RESTART, run, START, saidIn } from "../src/replicas/processes.ts";
 
 /** What others can see of a replica. */
 interface Visible {

@@ -1,6 +1,6 @@
 import { Portfolio } from "@bft/search";
 import { expect } from "chai";
-import { Repeats } from "../src/driver/repeats.js";
+import { Repeats } from "../src/driver/repeats.ts";
 
 /** Each look at the clock takes `tickMs`. */
 function portfolioOf(protocol: string, options: Partial<ConstructorParameters<typeof Portfolio>[1]>, tickMs: number) {

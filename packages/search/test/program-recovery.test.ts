@@ -2,9 +2,9 @@ import { programSearchFor } from "@bft/search";
 import { type Plan, simulate } from "@bft/sim";
 import { ProgramError, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { scripted, sending, timer } from "../../sim/test/program/scripted.js";
-import { type Finding, failing } from "../src/driver/finding.js";
-import { lastingStall } from "../src/targets/programs/plainer.js";
+import { scripted, sending, timer } from "../../sim/test/program/scripted.ts";
+import { type Finding, failing } from "../src/driver/finding.ts";
+import { lastingStall } from "../src/targets/programs/plainer.ts";
 
 describe("a program that can't restart", () => {
   const fragile = () =>

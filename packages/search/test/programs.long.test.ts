@@ -4,11 +4,11 @@ import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search
 import { type Pins, PROBES, parseTranscript, shrinkSteps, simulate, writeTranscript } from "@bft/sim";
 import { judge, type Program, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { SEEDS, scaled } from "../../../test/support/profile.js";
-import { SmallEngine } from "../../sim/test/program/small-engine.js";
-import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
-import { protocolOf } from "../../sim/test/program/support.js";
+import { FINDS, knownFinding } from "../../../test/support/known-finding.ts";
+import { SEEDS, scaled } from "../../../test/support/profile.ts";
+import { SmallEngine } from "../../sim/test/program/small-engine.ts";
+import { SmallTendermint } from "../../sim/test/program/small-tendermint.ts";
+import { protocolOf } from "../../sim/test/program/support.ts";
 
 const SAFETY = { without: ["liveness"] };
 const RUNS_MAX = 300;

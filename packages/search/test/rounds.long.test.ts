@@ -5,13 +5,13 @@ import { harmOf } from "@bft/observe";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { SEEDS, scaled } from "../../../test/support/profile.js";
-import bullshark from "../../core/src/protocols/one-file/bullshark.js";
-import mysticeti from "../../core/src/protocols/one-file/mysticeti.js";
-import { added } from "../../sim/test/flaws/play.js";
-import { DagSetting } from "../src/targets/dag/setting.js";
-import { TUNING } from "../src/tuning/table.js";
+import { FINDS, knownFinding } from "../../../test/support/known-finding.ts";
+import { SEEDS, scaled } from "../../../test/support/profile.ts";
+import bullshark from "../../core/src/protocols/one-file/bullshark.ts";
+import mysticeti from "../../core/src/protocols/one-file/mysticeti.ts";
+import { added } from "../../sim/test/flaws/play.ts";
+import { DagSetting } from "../src/targets/dag/setting.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 function searched(pins: Pins, tries: number, seed = 1) {
   const search = viewSearchFor({ f: 1, without: ["same-leaders"], ...pins }, { seed });

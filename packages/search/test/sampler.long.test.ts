@@ -3,8 +3,8 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { drawPlan, type Plan, simulate, simulating } from "@bft/sim";
 import { expect } from "chai";
-import { findingIn } from "../src/driver/finding.js";
-import { Sampler } from "../src/samplers/sampler.js";
+import { findingIn } from "../src/driver/finding.ts";
+import { Sampler } from "../src/samplers/sampler.ts";
 
 class OnePlan extends Sampler {
   readonly counts = {};

@@ -2,12 +2,12 @@ import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { countWork } from "@bft/sim/work";
 import { expect } from "chai";
-import type { Target } from "../src/driver/contract.js";
-import { GuidedSearch } from "../src/driver/guided.js";
-import { Rarities } from "../src/driver/rarities.js";
-import { viewSearchFor } from "../src/targets/index.js";
-import type { Shares } from "../src/tuning/driver.js";
-import { TUNING } from "../src/tuning/table.js";
+import type { Target } from "../src/driver/contract.ts";
+import { GuidedSearch } from "../src/driver/guided.ts";
+import { Rarities } from "../src/driver/rarities.ts";
+import { viewSearchFor } from "../src/targets/index.ts";
+import type { Shares } from "../src/tuning/driver.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 type Attempt = Parameters<Target<string>["play"]>[1];
 

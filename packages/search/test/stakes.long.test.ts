@@ -1,15 +1,14 @@
-import { readFileSync } from "node:fs";
 import { range, stakeOf, totalStake } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
 import { explore, type Finding, type Idea, viewSearchFor } from "@bft/search";
 import { drawPlan, lyingReplicas, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { seeds } from "../../../test/support/profile.js";
-import { inProject } from "../../../test/support/project.js";
-import { quietPlan } from "../../sim/src/plan/plan.js";
-import { parseScenario } from "../../sim/src/scenario/parse/scenario.js";
-import { protocolOf } from "../../sim/test/program/support.js";
+import { FINDS, knownFinding } from "../../../test/support/known-finding.ts";
+import { defaultExportOf, oneFileSource } from "../../../test/support/one-file.ts";
+import { seeds } from "../../../test/support/profile.ts";
+import { quietPlan } from "../../sim/src/plan/plan.ts";
+import { parseScenario } from "../../sim/src/scenario/parse/scenario.ts";
+import { protocolOf } from "../../sim/test/program/support.ts";
 
 const PINS = { protocol: "tendermint", stakes: [4, 3, 2, 1] };
 
@@ -24,12 +23,10 @@ async function counting(name: string, rule: string): Promise<string> {
     }
     if (${isEnough("precommit")}) return replica.execute(proposal.batch);
   `;
-  const source = readFileSync(inProject("packages/core/dist/protocols/one-file/tendermint.js"), "utf8");
+  const source = oneFileSource("tendermint");
   const changed = source.replace("// L47 and L65", `${rules}$&`);
   expect(changed).not.to.equal(source);
-  // Node can't resolve a source map from a data URL.
-  const code = changed.replace(/^\/\/# sourceMappingURL=.*$/m, "");
-  addProtocol(`./${name}.js`, (await import(`data:text/javascript,${encodeURIComponent(code)}`)).default);
+  addProtocol(`./${name}.js`, await defaultExportOf(changed));
   return `./${name}.js`;
 }
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { StallShare } from "../src/driver/stall-share.js";
+import { StallShare } from "../src/driver/stall-share.ts";
 
 const MS = { run: 100, suspicion: 300, confirmation: 6_000 };
 

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { getOrCreate, isObject, mapFields, range } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { Fields, Message, Replica } from "../src/targets/plain/envelopes.js";
+import type { Fields, Message, Replica } from "../src/targets/plain/envelopes.ts";
 
 export const PLANTED = "the planted crash";
 

@@ -2,9 +2,9 @@ import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
 import { workSoFar } from "@bft/sim/work";
 import { expect } from "chai";
-import { Urgency } from "../src/driver/urgency.js";
-import { Portfolio } from "../src/portfolio.js";
-import { TUNING } from "../src/tuning/table.js";
+import { Urgency } from "../src/driver/urgency.ts";
+import { Portfolio } from "../src/portfolio.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 describe("a suspected stall", () => {
   const usual = { ...TUNING.confirmations };

@@ -5,25 +5,25 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { FINDS, knownFinding } from "../../../test/support/known-finding.js";
-import { seeds } from "../../../test/support/profile.js";
-import { inProject } from "../../../test/support/project.js";
-import type { Flight } from "../../sim/src/world/world.js";
-import { DELAY_MS_MAX } from "../src/driver/plan.js";
-import { Strategy } from "../src/driver/strategy.js";
-import { beginningOf, executedIn, NOBODY, type Snapshot, stepsOf } from "../src/targets/plain/cluster.js";
-import { replayedTo } from "../src/targets/plain/confirm.js";
-import { votesIn } from "../src/targets/plain/envelopes.js";
-import { PlainNode } from "../src/targets/plain/node.js";
-import { INITIAL_STATE } from "../src/targets/plain/node-state.js";
-import { againstDecision, againstFavourite } from "../src/targets/plain/overturn/goal.js";
-import { Overturn } from "../src/targets/plain/overturn/overturn.js";
-import { rewound } from "../src/targets/plain/overturn/rewind.js";
-import { replayed } from "../src/targets/plain/replay.js";
-import { scriptOf } from "../src/targets/plain/script.js";
-import { Setting } from "../src/targets/plain/setting.js";
-import { SmallSteps } from "../src/targets/plain/small-steps/small-steps.js";
-import { TUNING } from "../src/tuning/table.js";
+import { FINDS, knownFinding } from "../../../test/support/known-finding.ts";
+import { seeds } from "../../../test/support/profile.ts";
+import { inProject } from "../../../test/support/project.ts";
+import type { Flight } from "../../sim/src/world/world.ts";
+import { DELAY_MS_MAX } from "../src/driver/plan.ts";
+import { Strategy } from "../src/driver/strategy.ts";
+import { beginningOf, executedIn, NOBODY, type Snapshot, stepsOf } from "../src/targets/plain/cluster.ts";
+import { replayedTo } from "../src/targets/plain/confirm.ts";
+import { votesIn } from "../src/targets/plain/envelopes.ts";
+import { PlainNode } from "../src/targets/plain/node.ts";
+import { INITIAL_STATE } from "../src/targets/plain/node-state.ts";
+import { againstDecision, againstFavourite } from "../src/targets/plain/overturn/goal.ts";
+import { Overturn } from "../src/targets/plain/overturn/overturn.ts";
+import { rewound } from "../src/targets/plain/overturn/rewind.ts";
+import { replayed } from "../src/targets/plain/replay.ts";
+import { scriptOf } from "../src/targets/plain/script.ts";
+import { Setting } from "../src/targets/plain/setting.ts";
+import { SmallSteps } from "../src/targets/plain/small-steps/small-steps.ts";
+import { TUNING } from "../src/tuning/table.ts";
 
 function added(name: string, protocol: unknown): string {
   addProtocol(`./views-${name}.js`, protocol as CustomProtocol);
@@ -31,7 +31,7 @@ function added(name: string, protocol: unknown): string {
 }
 
 async function shipped(name: string): Promise<string> {
-  return added(name, (await import(inProject(`packages/core/dist/protocols/one-file/${name}.js`))).default);
+  return added(name, (await import(inProject(`packages/core/src/protocols/one-file/${name}.ts`))).default);
 }
 
 function searched(protocol: string, views: number, options = {}, without?: readonly string[]) {

@@ -2,7 +2,7 @@ import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { Walks } from "@bft/search";
 import { type Plan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../test/support/profile.js";
+import { seeds } from "../../../test/support/profile.ts";
 
 describe("a random run of single steps", () => {
   for (const protocol of ALL_PROTOCOL_NAMES)

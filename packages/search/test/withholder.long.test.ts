@@ -1,14 +1,13 @@
-import { readFileSync } from "node:fs";
 import { addProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { inWords, parseTranscript } from "@bft/sim";
 import { workSoFar } from "@bft/sim/work";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
-import { finished } from "../../sim/src/base/pausable.js";
-import { confirmOnSmallest } from "../src/targets/plain/confirm.js";
-import { Setting } from "../src/targets/plain/setting.js";
-import { votesBlindly } from "../src/targets/plain/timely/withholder.js";
+import { defaultExportOf, oneFileSource } from "../../../test/support/one-file.ts";
+import { finished } from "../../sim/src/base/pausable.ts";
+import { confirmOnSmallest } from "../src/targets/plain/confirm.ts";
+import { Setting } from "../src/targets/plain/setting.ts";
+import { votesBlindly } from "../src/targets/plain/timely/withholder.ts";
 
 const BLIND = "./blind.js";
 
@@ -18,12 +17,10 @@ async function addBlindProtocol(): Promise<void> {
     [/if \(batch === null\)\s+return false;/, ""],
     ["digest === null || batch === null ||", "digest === null ||"],
     ["const committed = proof &&", "const committed = proof?.batch &&"],
-    // Node can't resolve a source map from a data URL.
-    [/^\/\/# sourceMappingURL=.*$/m, ""],
   ] as const;
-  const source = readFileSync(inProject("packages/core/dist/protocols/one-file/pbft.js"), "utf8");
+  const source = oneFileSource("pbft");
   const code = edits.reduce((text, [before, after]) => text.replace(before, after), source);
-  addProtocol(BLIND, (await import(`data:text/javascript,${encodeURIComponent(code)}`)).default);
+  addProtocol(BLIND, await defaultExportOf(code));
 }
 
 describe("a digest whose batch nobody has", () => {

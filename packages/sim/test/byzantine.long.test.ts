@@ -1,8 +1,8 @@
 import type { Principal } from "@bft/core";
 import { behaviourOf, behavioursOf } from "@bft/lies";
 import { expect } from "chai";
-import { portsOf } from "../../core/test/support/keys.js";
-import { clusterWith, digestsOf, executedDigests, watched } from "../../lies/test/support.js";
+import { portsOf } from "../../core/test/support/keys.ts";
+import { clusterWith, digestsOf, executedDigests, watched } from "../../lies/test/support.ts";
 
 /** Behaviours that users of the command line can rely on. */
 const PROMISED = [

@@ -20,9 +20,9 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { signAs, simPorts } from "@bft/lies";
 import { expect } from "chai";
-import { classicPlan } from "../src/plan/classic.js";
-import { serviceOf } from "../src/plan/service.js";
-import { settingsOf } from "../src/world/sim-replica.js";
+import { classicPlan } from "../src/plan/classic.ts";
+import { serviceOf } from "../src/plan/service.ts";
+import { settingsOf } from "../src/world/sim-replica.ts";
 
 const SELF = 1;
 const principal = (id: number) => replicaPrincipal(replicaId(id));

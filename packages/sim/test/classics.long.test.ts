@@ -18,12 +18,12 @@ import {
 import { addClassic } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
-import { seeds } from "../../../test/support/profile.js";
-import { classicPlan, planOfAttack } from "../src/plan/classic.js";
-import { type Plan, quietPlan } from "../src/plan/plan.js";
-import { simulate } from "../src/run/simulate.js";
-import { replayOf } from "../src/transcript/replay.js";
-import { parseTranscript, type Transcript, writeTranscript } from "../src/transcript/transcript.js";
+import { seeds } from "../../../test/support/profile.ts";
+import { classicPlan, planOfAttack } from "../src/plan/classic.ts";
+import { type Plan, quietPlan } from "../src/plan/plan.ts";
+import { simulate } from "../src/run/simulate.ts";
+import { replayOf } from "../src/transcript/replay.ts";
+import { parseTranscript, type Transcript, writeTranscript } from "../src/transcript/transcript.ts";
 
 function parsed(text: string): Transcript {
   const result = parseTranscript(text);

@@ -2,8 +2,8 @@ import { range, type TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { ask } from "../src/plan/actions.js";
-import { factsOf } from "../src/run/facts.js";
+import { ask } from "../src/plan/actions.ts";
+import { factsOf } from "../src/run/facts.ts";
 
 const SMALL: Pins = { ...CALM, mode: "random", scene: "none", f: 1, replicas: 4, clients: 4, requests: 8, bursts: 0, bulk: 0 };
 const SHORT: Pins = {

@@ -1,7 +1,7 @@
 import { CALM, drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../test/support/profile.js";
-import { HUNTED } from "./support/hunted.js";
+import { seeds } from "../../../test/support/profile.ts";
+import { HUNTED } from "./support/hunted.ts";
 
 const seedsOf = (protocol: string) => seeds(HUNTED[protocol] ?? 0, 30);
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { IDIOMS, idiomPlan, played, type Script } from "./support/scripts.js";
+import { IDIOMS, idiomPlan, played, type Script } from "./support/scripts.ts";
 
 const REQUEST = 'client 0 submits "set x a"';
 const fire = (timer: string, ...replicas: number[]) => replicas.map((id) => `fire ${id}'s timer ${timer}`);

@@ -2,10 +2,10 @@ import { SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { scaled, seeds } from "../../../test/support/profile.js";
-import { addSimProtocol, simProtocolNamed } from "../src/protocols/registry.js";
-import { adapted, protocolIn } from "./releases/releases.js";
-import { OUTAGES, Outage, waitAfter } from "./support/outage.js";
+import { scaled, seeds } from "../../../test/support/profile.ts";
+import { addSimProtocol, simProtocolNamed } from "../src/protocols/registry.ts";
+import { adapted, protocolIn } from "./releases/releases.ts";
+import { OUTAGES, Outage, waitAfter } from "./support/outage.ts";
 
 /** The default of `bft submit` and `connect()`. */
 const ANSWER_TIMEOUT_MS = 10_000;

@@ -1,9 +1,9 @@
 import { range, without } from "@bft/core";
 import { expect } from "chai";
-import { SimulatedCluster } from "../src/interactive/simulated-cluster.js";
-import { quietPlan } from "../src/plan/plan.js";
-import { addSimProtocol, simProtocolNamed } from "../src/protocols/registry.js";
-import { adapted, LAST_RELEASE, protocolIn } from "./releases/releases.js";
+import { SimulatedCluster } from "../src/interactive/simulated-cluster.ts";
+import { quietPlan } from "../src/plan/plan.ts";
+import { addSimProtocol, simProtocolNamed } from "../src/protocols/registry.ts";
+import { adapted, LAST_RELEASE, protocolIn } from "./releases/releases.ts";
 
 const REST_MS = 30_000;
 const TIMEOUT_MS = 1_500;

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
-import { differenceFrom, parseTranscript, tracedRun, writeTranscript } from "../src/transcript/transcript.js";
+import { inProject } from "../../../test/support/project.ts";
+import { differenceFrom, parseTranscript, tracedRun, writeTranscript } from "../src/transcript/transcript.ts";
 
 const folder = ["packages", "sim", "test", "scenarios"] as const;
 const files = readdirSync(inProject(...folder)).filter((file) => file.endsWith(".txt"));
@@ -11,7 +11,7 @@ const files = readdirSync(inProject(...folder)).filter((file) => file.endsWith("
 const page: string = "./packages/core/src/protocols/one-file/pbft.ts";
 addProtocol(
   page,
-  ((await import(inProject("packages/core/dist/protocols/one-file/pbft.js"))) as { readonly default: CustomProtocol }).default,
+  ((await import(inProject("packages/core/src/protocols/one-file/pbft.ts"))) as { readonly default: CustomProtocol }).default,
 );
 /** Writes the current results into the files. Read the diff before you commit it. */
 const updates = process.env["UPDATE_TRANSCRIPTS"] === "1";

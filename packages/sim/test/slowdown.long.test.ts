@@ -1,8 +1,8 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { attackOf, culpritsOf, measureSlowdown, parseTranscript, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import hotstuff from "../../core/src/protocols/one-file/hotstuff.js";
-import page from "../../core/src/protocols/one-file/pbft.js";
+import hotstuff from "../../core/src/protocols/one-file/hotstuff.ts";
+import page from "../../core/src/protocols/one-file/pbft.ts";
 
 const PAGE = "./slowdown-page.js";
 addProtocol(PAGE, page);

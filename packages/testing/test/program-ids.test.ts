@@ -1,9 +1,9 @@
 import { simulate } from "@bft/sim";
 import { HangError, LimitError, ProgramError, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { scripted, sending, timer } from "../../sim/test/program/scripted.js";
-import { idOf } from "../src/folder/ids.js";
-import { identified } from "../src/simulated/finding.js";
+import { scripted, sending, timer } from "../../sim/test/program/scripted.ts";
+import { idOf } from "../src/folder/ids.ts";
+import { identified } from "../src/simulated/finding.ts";
 
 function findingOf(...program: Parameters<typeof scripted>) {
   const plan = worldOf(scripted(...program).core.name, 1, { withinMs: 5_000 });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { voteGapsIn } from "../src/simulated/gaps.js";
+import { voteGapsIn } from "../src/simulated/gaps.ts";
 
 describe("double votes of a program", () => {
   it("are listed as not tested unless it reports its votes", () => {

@@ -1,9 +1,9 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { argv, env, pid } from "node:process";
-import { copyTo, momentOf } from "./moments.js";
-import { changesIn, filesIn, isAmong, isChosen, kindOf, type Plan } from "./plan.js";
-import { HOME, isAsleep, processesOf, REPLICA, replicaOf, signal } from "./processes.js";
+import { copyTo, momentOf } from "./moments.ts";
+import { changesIn, filesIn, isAmong, isChosen, kindOf, type Plan } from "./plan.ts";
+import { HOME, isAsleep, processesOf, REPLICA, replicaOf, signal } from "./processes.ts";
 
 /**
  * Preloaded into the processes of `bft`, which themselves stay as they are. It ends a process with SIGKILL just before one of its changes

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CommandResult } from "../../support/warm-program.js";
-import type { Kill } from "./plan.js";
-import type { Scene } from "./scene.js";
-import { DATA, fill, type Step } from "./step.js";
+import type { CommandResult } from "../../support/warm-program.ts";
+import type { Kill } from "./plan.ts";
+import type { Scene } from "./scene.ts";
+import { DATA, fill, type Step } from "./step.ts";
 
 const running =
   (...flags: readonly string[]) =>

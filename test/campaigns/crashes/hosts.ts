@@ -2,11 +2,11 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OPERATOR_FOLDER } from "@bft/replica";
-import { freePorts } from "../../../packages/replica/src/ports.js";
-import type { CommandResult } from "../../support/warm-program.js";
-import type { Kill } from "./plan.js";
-import type { Scene } from "./scene.js";
-import { DATA, fill, type Step } from "./step.js";
+import { freePorts } from "../../../packages/replica/src/ports.ts";
+import type { CommandResult } from "../../support/warm-program.ts";
+import type { Kill } from "./plan.ts";
+import type { Scene } from "./scene.ts";
+import { DATA, fill, type Step } from "./step.ts";
 
 /** Enough for the hosts of a cluster, and for new replicas. */
 const PORTS = 8;

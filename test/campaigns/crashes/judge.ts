@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { reasonOf } from "@bft/basics/errors";
-import type { CheckReport } from "../../support/check-report.js";
-import type { Scene } from "./scene.js";
-import type { Step } from "./step.js";
+import type { CheckReport } from "../../support/check-report.ts";
+import type { Scene } from "./scene.ts";
+import type { Step } from "./step.ts";
 
 /** Returns everything that is wrong with the cluster after its restart. `needed` are replicas that must help. */
 export async function problemsOf(scene: Scene, data: Step["data"], needed: readonly number[]): Promise<readonly string[]> {

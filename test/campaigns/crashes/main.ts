@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { reasonOf } from "@bft/basics/errors";
-import { KILLS, kindOf } from "./plan.js";
-import { nameOf, planLine, readLog, resultLine, type Series, seriesOf, type Trial } from "./queue.js";
-import { Rehearsal } from "./rehearsal.js";
-import type { Step } from "./step.js";
-import { STEPS } from "./steps.js";
-import { type Outcome, tryOut } from "./trial.js";
+import { KILLS, kindOf } from "./plan.ts";
+import { nameOf, planLine, readLog, resultLine, type Series, seriesOf, type Trial } from "./queue.ts";
+import { Rehearsal } from "./rehearsal.ts";
+import type { Step } from "./step.ts";
+import { STEPS } from "./steps.ts";
+import { type Outcome, tryOut } from "./trial.ts";
 
 /** The command `npm run campaign -- sweep` (docs/maintainers/sweep.md). */
 const { values } = parseArgs({

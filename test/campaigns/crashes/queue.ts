@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { type Change, KILLS, type Kill, type Plan, pointsOf } from "./plan.js";
-import type { Step } from "./step.js";
-import type { Outcome } from "./trial.js";
+import { type Change, KILLS, type Kill, type Plan, pointsOf } from "./plan.ts";
+import type { Step } from "./step.ts";
+import type { Outcome } from "./trial.ts";
 
 /** One kill at each of several points. */
 export interface Series extends Pick<Plan, "victims" | "points"> {

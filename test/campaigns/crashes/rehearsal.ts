@@ -1,9 +1,9 @@
 import { reasonOf } from "@bft/basics/errors";
-import { problemsOf } from "./judge.js";
-import { type Change, changesIn, filesIn, kindOf, writePlan } from "./plan.js";
-import { Scene } from "./scene.js";
-import type { Step } from "./step.js";
-import { closing, lastLine, type Outcome, restarted, settled } from "./trial.js";
+import { problemsOf } from "./judge.ts";
+import { type Change, changesIn, filesIn, kindOf, writePlan } from "./plan.ts";
+import { Scene } from "./scene.ts";
+import type { Step } from "./step.ts";
+import { closing, lastLine, type Outcome, restarted, settled } from "./trial.ts";
 
 /**
  * One step without crashes. It lists all changes to the disk, and keeps a copy of the disk from before each kind of change. If everything ends at the

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { onFreePorts, unpack } from "../../support/releases.js";
-import { restart } from "./here.js";
-import type { Scene } from "./scene.js";
-import type { Step } from "./step.js";
+import { onFreePorts, unpack } from "../../support/releases.ts";
+import { restart } from "./here.ts";
+import type { Scene } from "./scene.ts";
+import type { Step } from "./step.ts";
 
 /** Clusters of earlier releases (test/releases), which this release opens for the first time. */
 const CLUSTERS: Readonly<Record<string, Step["data"]>> = {

@@ -4,11 +4,11 @@ import { existsSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ClusterClient, type ClusterConfig, loadCluster } from "@bft/replica";
-import { isAlive, Lab } from "../../support/lab.js";
-import type { CommandResult } from "../../support/warm-program.js";
-import { copyTo, momentOf } from "./moments.js";
-import { changesIn, filesIn } from "./plan.js";
-import { HOME, processesOf, REPLICA, signal } from "./processes.js";
+import { isAlive, Lab } from "../../support/lab.ts";
+import type { CommandResult } from "../../support/warm-program.ts";
+import { copyTo, momentOf } from "./moments.ts";
+import { changesIn, filesIn } from "./plan.ts";
+import { HOME, processesOf, REPLICA, signal } from "./processes.ts";
 
 /** How long people wait for an answer. Only a cluster that is stuck, or a busy machine, needs as long. */
 const PATIENCE_MS = 120_000;
@@ -29,7 +29,7 @@ export class Scene {
     this.#lab = lab;
     // If this process is interrupted, nobody calls `close`.
     process.on("exit", this.#remove);
-    const preloaded = `--import=${new URL("crash.js", import.meta.url).href}`;
+    const preloaded = `--import=${new URL("crash.ts", import.meta.url).href}`;
     Object.assign(lab.env, { [HOME]: lab.dir, NODE_OPTIONS: preloaded });
   }
 

@@ -1,6 +1,6 @@
-import type { CommandResult } from "../../support/warm-program.js";
-import type { Kill } from "./plan.js";
-import type { Scene } from "./scene.js";
+import type { CommandResult } from "../../support/warm-program.ts";
+import type { Kill } from "./plan.ts";
+import type { Scene } from "./scene.ts";
 
 /** A step in the life of a cluster, during which processes crash. */
 export interface Step {

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { expect } from "chai";
-import { isAmong, type Kill } from "./plan.js";
-import { Rehearsal } from "./rehearsal.js";
-import { STEPS } from "./steps.js";
-import { type Outcome, tryOut } from "./trial.js";
+import { isAmong, type Kill } from "./plan.ts";
+import { Rehearsal } from "./rehearsal.ts";
+import { STEPS } from "./steps.ts";
+import { type Outcome, tryOut } from "./trial.ts";
 
 interface Crash {
   readonly step: string;

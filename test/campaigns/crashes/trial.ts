@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/errors";
-import { problemsOf } from "./judge.js";
-import { type Change, changesIn, filesIn, type Kill, type Plan, writePlan } from "./plan.js";
-import { Scene } from "./scene.js";
-import type { Step } from "./step.js";
+import { problemsOf } from "./judge.ts";
+import { type Change, changesIn, filesIn, type Kill, type Plan, writePlan } from "./plan.ts";
+import { Scene } from "./scene.ts";
+import type { Step } from "./step.ts";
 
 const LOOK_MS = 50;
 /** The replicas can still be busy when the command has ended. */

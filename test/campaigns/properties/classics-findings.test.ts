@@ -3,10 +3,10 @@ import { addClassic } from "@bft/core/protocols";
 import type { ClassicOptions } from "@bft/search/classics";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { matrix, SEEDS, scaled } from "../../support/profile.js";
-import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.js";
-import { generatedClassic } from "./classics/generated.js";
-import { weakenedCopiesOf } from "./classics/weakened.js";
+import { matrix, SEEDS, scaled } from "../../support/profile.ts";
+import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.ts";
+import { generatedClassic } from "./classics/generated.ts";
+import { weakenedCopiesOf } from "./classics/weakened.ts";
 
 /** The transcripts of all findings, each of which has shown its harm again. */
 function playedFindings(name: string, options: ClassicOptions, steps: number): readonly string[] {

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { matrix } from "../../support/profile.js";
+import { Lab } from "../../support/lab.ts";
+import { matrix } from "../../support/profile.ts";
 
 /** The replicas for which `who` is true output their input in this phase. */
 const late = (problem: string, phase: number, who = "true") => `export default {

@@ -1,9 +1,9 @@
 import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { matrix } from "../../support/profile.js";
-import { loaded, verdictOf } from "./classics/bench.js";
-import { HIDING_PLACES, type HidingPlace, hiding, TIMINGS } from "./classics/hiding-places.js";
+import { matrix } from "../../support/profile.ts";
+import { loaded, verdictOf } from "./classics/bench.ts";
+import { HIDING_PLACES, type HidingPlace, hiding, TIMINGS } from "./classics/hiding-places.ts";
 
 const OPTIONS = { replicas: 2, faults: 1, liars: [1], inputs: [1, null] };
 const LOST = "a variable that is lost after each step";

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { matrix } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
+import { Lab } from "../../support/lab.ts";
+import { matrix } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
 
 /** Dolev-Strong, but the sender also signs the other value as a decoy, which must convince nobody. */
 const DECOY = templateOf("dolev-strong", "ts")

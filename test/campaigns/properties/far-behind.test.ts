@@ -3,9 +3,9 @@ import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/proto
 import { planFor, withOutage } from "@bft/search";
 import { ask, at, lie, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { moduleOf } from "../../../bench/search/cases.js";
-import type { Replica } from "../../../packages/core/src/runtime/one-file/interface.js";
-import { matrix } from "../../support/profile.js";
+import { moduleOf } from "../../../bench/search/cases.ts";
+import type { Replica } from "../../../packages/core/src/runtime/one-file/interface.ts";
+import { matrix } from "../../support/profile.ts";
 
 /** The runtime keeps 128 certificates of one name, and 256 blocks. */
 const VIEWS = 300;

@@ -11,9 +11,9 @@ import { identified, type SimulatedFinding } from "@bft/testing/simulated/findin
 import { startCampaign, type ThreadOrder } from "@bft/testing/simulated/searches";
 import { shrunk } from "@bft/testing/simulated/shrink";
 import { expect } from "chai";
-import { GivenFindings, testIn } from "../../../packages/testing/test/subjects/support.js";
-import { matrix, SEED, scaled } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
+import { GivenFindings, testIn } from "../../../packages/testing/test/subjects/support.ts";
+import { matrix, SEED, scaled } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
 
 /** How many copies of each template must have a finding. */
 const COPIES = scaled(1, 2);

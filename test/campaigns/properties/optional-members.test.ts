@@ -10,9 +10,9 @@ import { workSoFar } from "@bft/sim/work";
 import { identified } from "@bft/testing/simulated/finding";
 import { canStart, USUAL_BOUND } from "@bft/testing/simulated/searches";
 import { expect } from "chai";
-import { edited, evaluated } from "../../regression/mutants/modules.js";
-import { matrix, SEED, scaled } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
+import { edited, evaluated } from "../../regression/mutants/modules.ts";
+import { matrix, SEED, scaled } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
 
 // The law: a template without any one of its optional members is refused when it is loaded or started, or else every search
 // runs on it to the end. Without a mere hint, it also stays correct.

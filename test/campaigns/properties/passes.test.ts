@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { matrix } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
+import { Lab } from "../../support/lab.ts";
+import { matrix } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
 
 describe("the law that a one-file protocol passes only if some replica has executed", () => {
   let lab: Lab;

@@ -8,13 +8,13 @@ import { range } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, traceNow } from "@bft/replica";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { packSegments } from "../../../packages/replica/src/trace/segment-packer.js";
-import { storeThat } from "../../e2e/nodes/support.js";
-import { Lab, until } from "../../support/lab.js";
-import { scaled } from "../../support/profile.js";
-import { Broadcasts } from "./stays/classics.js";
-import { Chain } from "./stays/nodes.js";
-import { ReplicaTraces } from "./stays/replicas.js";
+import { packSegments } from "../../../packages/replica/src/trace/segment-packer.ts";
+import { storeThat } from "../../e2e/nodes/support.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { scaled } from "../../support/profile.ts";
+import { Broadcasts } from "./stays/classics.ts";
+import { Chain } from "./stays/nodes.ts";
+import { ReplicaTraces } from "./stays/replicas.ts";
 
 const REPLICA = fc.nat(3);
 /** More than the windows of requests and of evidence hold. */

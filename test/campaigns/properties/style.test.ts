@@ -12,10 +12,10 @@ import { identified } from "@bft/testing/simulated/finding";
 import { parseSaved } from "@bft/testing/simulated/transcripts";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { matrix, SEED, scaled } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
-import { Examiner } from "./style/behaviour.js";
-import { REWRITES, rewritten, type Style } from "./style/rewrites.js";
+import { matrix, SEED, scaled } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
+import { Examiner } from "./style/behaviour.ts";
+import { REWRITES, rewritten, type Style } from "./style/rewrites.ts";
 
 const STYLES = Object.keys(REWRITES) as Style[];
 const FOLDER = inProject("packages", "cli", "bundle", "protocols");

@@ -2,10 +2,10 @@ import { Random } from "@bft/basics/random";
 import { addProtocol } from "@bft/core/protocols";
 import { parseTranscript, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { SEED, scaled } from "../../support/profile.js";
-import { casesOf, verdictOn } from "./verdicts/law.js";
-import { SUBJECTS, type Subject } from "./verdicts/subjects.js";
-import { LONG_COUNT, racingClocks } from "./verdicts/variants.js";
+import { SEED, scaled } from "../../support/profile.ts";
+import { casesOf, verdictOn } from "./verdicts/law.ts";
+import { SUBJECTS, type Subject } from "./verdicts/subjects.ts";
+import { LONG_COUNT, racingClocks } from "./verdicts/variants.ts";
 
 /** A stall takes a hundred times as long as a correct run, so each seed tries a sample of them. */
 const STALLS = scaled(2, 20);

@@ -1,10 +1,10 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterPaths, killReplica, loadCluster, type SubmitOutcome } from "@bft/replica";
-import { type Lab, until } from "../../support/lab.js";
-import { damageReplica } from "./damage.js";
-import type { Step } from "./plan.js";
-import type { SmallDisk } from "./small-disk.js";
+import { type Lab, until } from "../../support/lab.ts";
+import { damageReplica } from "./damage.ts";
+import type { Step } from "./plan.ts";
+import type { SmallDisk } from "./small-disk.ts";
 
 /** The library of Debian's package libfaketime, if it is installed. */
 const LIBRARY = ["x86_64", "aarch64"]

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterPaths, replicaProcess } from "@bft/replica";
-import { FILLER } from "./small-disk.js";
+import { FILLER } from "./small-disk.ts";
 
 /** What a replica uses at one moment. A value is null if it cannot be measured, for example if the process has stopped. */
 export interface Sample {

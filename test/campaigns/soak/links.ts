@@ -19,9 +19,9 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
 import { DEFAULT_LIMITS } from "@bft/replica";
-import { requestOf } from "../../../packages/core/test/support/forge.js";
-import { portsOf } from "../../../packages/core/test/support/keys.js";
-import { Scheduler } from "../../../packages/sim/src/world/scheduler.js";
+import { requestOf } from "../../../packages/core/test/support/forge.ts";
+import { portsOf } from "../../../packages/core/test/support/keys.ts";
+import { Scheduler } from "../../../packages/sim/src/world/scheduler.ts";
 
 const IDS = range(4) as ReplicaId[];
 const LIAR = 3;

@@ -1,10 +1,10 @@
 import { parseArgs } from "node:util";
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
-import { Lab } from "../../support/lab.js";
-import { canStepClocks } from "./carry-out.js";
-import { KINDS, type Kind } from "./plan.js";
-import { Soak } from "./soak.js";
-import { summaryOf } from "./summary.js";
+import { Lab } from "../../support/lab.ts";
+import { canStepClocks } from "./carry-out.ts";
+import { KINDS, type Kind } from "./plan.ts";
+import { Soak } from "./soak.ts";
+import { summaryOf } from "./summary.ts";
 
 const { values } = parseArgs({
   options: {

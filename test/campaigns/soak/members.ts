@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ClusterClient } from "@bft/replica";
-import { Lab } from "../../support/lab.js";
+import { Lab } from "../../support/lab.ts";
 
 /**
  * Changes a cluster again and again while clients use it, one replica lies, and others are killed: `npm run campaign -- members`. Each client

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type Fault, KINDS, planOf } from "./plan.js";
+import { type Fault, KINDS, planOf } from "./plan.ts";
 
 const COUNT = 200;
 

@@ -2,7 +2,7 @@ import { Random } from "@bft/basics/random";
 import type { ProtocolName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { DAMAGES, type Damage } from "./damage.js";
+import { DAMAGES, type Damage } from "./damage.ts";
 
 /** One action on the cluster: a bft command, or an action that has no command. */
 export type Step =

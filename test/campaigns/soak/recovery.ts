@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { ReplicaStatus } from "@bft/replica";
-import type { Lab } from "../../support/lab.js";
+import type { Lab } from "../../support/lab.ts";
 
 /** Maximum time for a replica to recover after the end of a fault. */
 const RECOVERY_MS = 120_000;

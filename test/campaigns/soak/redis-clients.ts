@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
-import { Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import { Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 /**
  * `npm run campaign -- redis` kills primaries while redis-py and ioredis increment 10,000 keys and take locks. Each answered increment must

@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { isCrowdedOut, range, sum, type TraceEvent } from "@bft/core";
 import { type CallOptions, type Cluster, ClusterError, connect } from "bft-cli/client";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../../support/lab.ts";
 
 const CALLERS = 200;
 /** This many of the callers give up their calls after at most `IMPATIENT_MS`. */

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
-import { FIGURES, type Figure, meanOf } from "./figures.js";
-import { type DoneFault, type Soak, seconds } from "./soak.js";
+import { FIGURES, type Figure, meanOf } from "./figures.ts";
+import { type DoneFault, type Soak, seconds } from "./soak.ts";
 
 /** The maximum growth of a replica's memory, open files and disk use from the second quarter to the last. */
 const GROWTH_MAX = 1.1;

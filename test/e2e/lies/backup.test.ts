@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { until } from "../../support/lab.js";
-import { LiarLab } from "./support/liar-lab.js";
-import { OCCASIONS } from "./support/occasions.js";
+import { until } from "../../support/lab.ts";
+import { LiarLab } from "./support/liar-lab.ts";
+import { OCCASIONS } from "./support/occasions.ts";
 
 /** Only this replica ever lies, so `bft check` can judge the others. */
 const LIAR = 2;

@@ -1,6 +1,6 @@
-import { until } from "../../support/lab.js";
-import { LiarLab } from "./support/liar-lab.js";
-import { OCCASIONS } from "./support/occasions.js";
+import { until } from "../../support/lab.ts";
+import { LiarLab } from "./support/liar-lab.ts";
+import { OCCASIONS } from "./support/occasions.ts";
 
 describe("lies while the members of a real cluster change", () => {
   let liars: LiarLab;

@@ -1,8 +1,8 @@
 import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { expect } from "chai";
-import { until } from "../../support/lab.js";
-import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";
-import { OCCASIONS } from "./support/occasions.js";
+import { until } from "../../support/lab.ts";
+import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.ts";
+import { OCCASIONS } from "./support/occasions.ts";
 
 /** The output of `bft byzantine client --json`. */
 interface LieReport {

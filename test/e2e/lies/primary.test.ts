@@ -1,6 +1,6 @@
-import { until } from "../../support/lab.js";
-import { LiarLab } from "./support/liar-lab.js";
-import { OCCASIONS } from "./support/occasions.js";
+import { until } from "../../support/lab.ts";
+import { LiarLab } from "./support/liar-lab.ts";
+import { OCCASIONS } from "./support/occasions.ts";
 
 /** Only these replicas lie, one at a time, so `bft check` can compare the other two. */
 const LIARS = [0, 1];

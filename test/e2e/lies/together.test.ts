@@ -1,9 +1,9 @@
 import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
-import { until } from "../../support/lab.js";
-import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";
-import { OCCASIONS } from "./support/occasions.js";
+import { until } from "../../support/lab.ts";
+import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.ts";
+import { OCCASIONS } from "./support/occasions.ts";
 
 /** Only these replicas ever lie, so `bft check` can judge the others. With f = 2, three liars are one too many. */
 const LIARS = [0, 1, 2];

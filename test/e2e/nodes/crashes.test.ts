@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFile
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import { Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { checkOf, statusOf } from "./support.js";
+import { Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { checkOf, statusOf } from "./support.ts";
 
 const FILE = inProject("test", "e2e", "nodes", "stand-in.ts");
-const PROGRAM = fileURLToPath(new URL("toy-node.js", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("toy-node.ts", import.meta.url));
 const SCENARIO = `
 name: late
 about: A replica dies at a height, and returns without its data.

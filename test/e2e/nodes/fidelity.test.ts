@@ -3,17 +3,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { FLAGS, readBlock } from "../../../packages/nodes/src/abci/messages.js";
-import { bytesAt, fieldsOf, integerAt, listAt, NO_BYTES } from "../../../packages/nodes/src/abci/protobuf.js";
-import { keyFrom, readGenesis } from "../../../packages/nodes/src/engine/genesis.js";
-import type { HeightStep } from "../../../packages/nodes/src/engine/steps.js";
-import { nextTurn } from "../../../packages/nodes/src/engine/validators.js";
-import type { Node } from "../../../packages/nodes/src/interface.js";
-import { readOrigin } from "../../../packages/nodes/src/simulation/homes.js";
-import { ToyChain } from "../../../packages/nodes/test/engine/in-process.js";
-import { UPDATE_HEIGHT } from "../../../packages/nodes/test/engine/toy-app.js";
-import { Lab, until } from "../../support/lab.js";
-import { toyApplication } from "./support.js";
+import { FLAGS, readBlock } from "../../../packages/nodes/src/abci/messages.ts";
+import { bytesAt, fieldsOf, integerAt, listAt, NO_BYTES } from "../../../packages/nodes/src/abci/protobuf.ts";
+import { keyFrom, readGenesis } from "../../../packages/nodes/src/engine/genesis.ts";
+import type { HeightStep } from "../../../packages/nodes/src/engine/steps.ts";
+import { nextTurn } from "../../../packages/nodes/src/engine/validators.ts";
+import type { Node } from "../../../packages/nodes/src/interface.ts";
+import { readOrigin } from "../../../packages/nodes/src/simulation/homes.ts";
+import { ToyChain } from "../../../packages/nodes/test/engine/in-process.ts";
+import { UPDATE_HEIGHT } from "../../../packages/nodes/test/engine/toy-app.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { toyApplication } from "./support.ts";
 
 // Records the calls of real nodes, lets the simulation play the same heights, and compares the requests field by field.
 

@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { checkOf, storeThat } from "./support.js";
+import { Lab } from "../../support/lab.ts";
+import { checkOf, storeThat } from "./support.ts";
 
 describe("a store that a restart harms", function () {
   this.timeout(400_000);

@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import { finished, Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import { finished, Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 const STAND_IN = JSON.stringify(inProject("test", "e2e", "nodes", "stand-in.ts"));
-const TOY = JSON.stringify(fileURLToPath(new URL("toy-node.js", import.meta.url)));
+const TOY = JSON.stringify(fileURLToPath(new URL("toy-node.ts", import.meta.url)));
 const NODE = ["--node", "./mine.js"];
 /** One fault, and its check. */
 const BRIEFLY = ["--no-fail-if-short", "--budget", "1ms", "--seed", "1"];

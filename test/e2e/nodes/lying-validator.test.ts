@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { linkProgram } from "../../support/linked-program.js";
-import { inManual, inProject } from "../../support/project.js";
-import { followTutorial } from "../../support/tutorial.js";
+import { Lab } from "../../support/lab.ts";
+import { linkProgram } from "../../support/linked-program.ts";
+import { inManual, inProject } from "../../support/project.ts";
+import { followTutorial } from "../../support/tutorial.ts";
 
 describe("a validator that lies to its application", function () {
   this.timeout(900_000);

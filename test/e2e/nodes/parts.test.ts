@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { checkOf, storeThat } from "./support.js";
+import { Lab } from "../../support/lab.ts";
+import { checkOf, storeThat } from "./support.ts";
 
-const STORE = fileURLToPath(new URL("toy-store.js", import.meta.url));
+const STORE = fileURLToPath(new URL("toy-store.ts", import.meta.url));
 /** It notes its start before it opens its port. */
 const APP = `require("fs").appendFileSync(process.argv[2], "app\\n"); require("net").createServer().listen(process.argv[1], "127.0.0.1")`;
 

@@ -22,12 +22,12 @@ import {
   filesBelow,
   trackingWords,
   whyNoPowerFailure,
-} from "../../../packages/nodes/src/faults.js";
-import { Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { storeThat } from "./support.js";
+} from "../../../packages/nodes/src/faults.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { storeThat } from "./support.ts";
 
-const TOY = fileURLToPath(new URL("toy-node.js", import.meta.url));
+const TOY = fileURLToPath(new URL("toy-node.ts", import.meta.url));
 /** The toy, after a shell has appended to two files and synced one. Its one-time step fails at first. */
 const NODE_FILE = `
 import { appendFileSync } from "node:fs";

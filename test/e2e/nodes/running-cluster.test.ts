@@ -8,10 +8,10 @@ import { makeFault } from "@bft/cluster/running/make-fault";
 import { createNodes } from "@bft/nodes";
 import { createCluster, DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
-import { PROGRAMS } from "../../../packages/cli/src/command-line/bundled.js";
-import { running } from "../../../packages/cli/src/running/running.js";
-import { isAlive, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import { PROGRAMS } from "../../../packages/cli/src/command-line/bundled.ts";
+import { running } from "../../../packages/cli/src/running/running.ts";
+import { isAlive, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 const WITHIN_MS = 45_000;
 const AROUND_3 = ["0>3", "1>3", "2>3", "3>0", "3>1", "3>2"];
@@ -44,7 +44,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
     create: (dir) =>
       createNodes(dir, {
         node: inProject("test", "e2e", "nodes", "stand-in.ts"),
-        app: fileURLToPath(new URL("toy-node.js", import.meta.url)),
+        app: fileURLToPath(new URL("toy-node.ts", import.meta.url)),
       }),
     faultyLinks: ({ nodes }) => (nodes?.links ?? []).map(({ from, to }) => `${from}>${to}`),
     liars: ({ nodes }) =>

@@ -2,8 +2,8 @@ import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:f
 import { join } from "node:path";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { toyApplication } from "./support.js";
+import { Lab } from "../../support/lab.ts";
+import { toyApplication } from "./support.ts";
 
 const INVARIANT = `const answer = await fetch(\`http://\${process.env.BFT_ADDRESS}/\${process.argv[2]}\`);
 const { result } = await answer.json();

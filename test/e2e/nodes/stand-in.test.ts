@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ClusterPaths } from "@bft/replica";
 import { expect } from "chai";
-import { finished, isAlive, Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { checkOf, statusOf } from "./support.js";
+import { finished, isAlive, Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { checkOf, statusOf } from "./support.ts";
 
 const FILE = inProject("test", "e2e", "nodes", "stand-in.ts");
-const TOY = ["--node", FILE, "--app", fileURLToPath(new URL("toy-node.js", import.meta.url))];
+const TOY = ["--node", FILE, "--app", fileURLToPath(new URL("toy-node.ts", import.meta.url))];
 
 describe("bft up --node, with a stand-in", function () {
   this.timeout(240_000);

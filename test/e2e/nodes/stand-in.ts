@@ -1,6 +1,6 @@
 // Describes toy-node.ts for `bft up --node`. --app is the path of that program.
 import { setTimeout } from "node:timers/promises";
-import type { Block, Node, NodeSystem } from "../../../packages/nodes/src/interface.js";
+import type { Block, Node, NodeSystem } from "../../../packages/nodes/src/interface.ts";
 
 const stateOf = (node: Node) => node.http<{ chain: Block[]; signed: string | null }>("/");
 

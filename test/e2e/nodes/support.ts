@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import type { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import type { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 type Shown = Readonly<{ state: string; address: string; pid: number; height: number }>;
 
@@ -74,7 +74,7 @@ export function doubleSignWith(lab: Lab, variant: keyof typeof VARIANTS) {
 
 /** Writes a file for toy-store.ts, with only the fields of release 0.8.0. Returns the flags that run it. */
 export function storeThat(lab: Lab, does: string): string[] {
-  const program = JSON.stringify([process.execPath, fileURLToPath(new URL("toy-store.js", import.meta.url))]);
+  const program = JSON.stringify([process.execPath, fileURLToPath(new URL("toy-store.ts", import.meta.url))]);
   const file = `export default {
     title: "Store", tolerates: "crashes", wiring: "per-peer", idles: true, defaultApp: "works",
     commands: ({ clientPort }, { app }) => [{ words: [...${program}, String(clientPort), ...app.split(" ")], opens: clientPort }],
@@ -91,5 +91,5 @@ export function storeThat(lab: Lab, does: string): string[] {
 
 /** The command of toy-application.ts. */
 export function toyApplication(...words: readonly string[]): string {
-  return [`"${process.execPath}" "${fileURLToPath(new URL("toy-application.js", import.meta.url))}"`, ...words].join(" ");
+  return [`"${process.execPath}" "${fileURLToPath(new URL("toy-application.ts", import.meta.url))}"`, ...words].join(" ");
 }

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { Breach } from "../../../packages/nodes/src/engine/checks.js";
-import { readGenesis } from "../../../packages/nodes/src/engine/genesis.js";
-import { type ChainConditions, KILL_MICROS_MAX } from "../../../packages/nodes/src/engine/steps.js";
-import { genesisFileOf } from "../../../packages/nodes/src/genesis-file.js";
-import { Testbed } from "../../../packages/nodes/src/simulation/testbed.js";
-import { QUERY } from "../../../packages/nodes/test/engine/in-process.js";
-import { toyApplication } from "./support.js";
+import { Breach } from "../../../packages/nodes/src/engine/checks.ts";
+import { readGenesis } from "../../../packages/nodes/src/engine/genesis.ts";
+import { type ChainConditions, KILL_MICROS_MAX } from "../../../packages/nodes/src/engine/steps.ts";
+import { genesisFileOf } from "../../../packages/nodes/src/genesis-file.ts";
+import { Testbed } from "../../../packages/nodes/src/simulation/testbed.ts";
+import { QUERY } from "../../../packages/nodes/test/engine/in-process.ts";
+import { toyApplication } from "./support.ts";
 
 describe("the processes of a simulated chain", function () {
   this.timeout(300_000);

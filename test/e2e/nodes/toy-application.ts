@@ -3,9 +3,9 @@ import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } f
 import { createServer as createGrpcServer } from "node:http2";
 import { createServer } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { type AbciMethod, METHODS } from "../../../packages/nodes/src/abci/messages.js";
-import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.js";
-import { type Mistake, toyApp } from "../../../packages/nodes/test/engine/toy-app.js";
+import { type AbciMethod, METHODS } from "../../../packages/nodes/src/abci/messages.ts";
+import { boundsOf, encodeField, fieldsOf, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.ts";
+import { type Mistake, toyApp } from "../../../packages/nodes/test/engine/toy-app.ts";
 
 const FLUSH = 2;
 const OWN_WORDS = ["grpc", "records", "lacks-flush", "starts-slowly"];

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Requirement } from "@bft/basics/pass/requirements";
 import { expect } from "chai";
-import type { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { toyApplication } from "../nodes/support.js";
+import type { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { toyApplication } from "../nodes/support.ts";
 
 /** Breaks something, or makes it do nothing. Returns the command that must then have no verdict. */
 export type Sabotage = (lab: Lab) => readonly string[] | Promise<readonly string[]>;
@@ -67,7 +67,7 @@ async function replayAfterChange(
 
 /** @param peers the code of the ports that a node dials */
 function toyNodes(lab: Lab, peers = "others.map((peer) => portTo(node, peer))"): readonly string[] {
-  const toy = JSON.stringify(fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url)));
+  const toy = JSON.stringify(fileURLToPath(new URL("../nodes/toy-node.ts", import.meta.url)));
   const source = `import toy from ${JSON.stringify(inProject("test", "e2e", "nodes", "stand-in.ts"))};
     export default { ...toy, defaultApp: ${toy}, load: (_, { key, seed }) => key + "=" + seed,
       commands(node, { app, replicas, portTo }) {

@@ -1,8 +1,8 @@
 import { REQUIREMENTS } from "@bft/basics/pass/requirements";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { toyApplication } from "../nodes/support.js";
-import { SABOTAGES } from "./cases.js";
+import { Lab } from "../../support/lab.ts";
+import { toyApplication } from "../nodes/support.ts";
+import { SABOTAGES } from "./cases.ts";
 
 describe("each row of the table of what a pass needs", function () {
   this.timeout(300_000);

@@ -1,9 +1,9 @@
-import type * as multipaxos from "../../../build/rules/multipaxos.js";
-import type * as own from "../../../build/rules/own.js";
-import type * as pbft from "../../../build/rules/pbft.js";
-import type * as raft from "../../../build/rules/raft.js";
-import type { simPorts } from "../../../packages/lies/src/base/keys.js";
-import type { Mutant } from "./mutant.js";
+import type * as multipaxos from "../../../build/rules/multipaxos.ts";
+import type * as own from "../../../build/rules/own.ts";
+import type * as pbft from "../../../build/rules/pbft.ts";
+import type * as raft from "../../../build/rules/raft.ts";
+import type { simPorts } from "../../../packages/lies/src/base/keys.ts";
+import type { Mutant } from "./mutant.ts";
 
 /** Rules for the host of a machine. The simulator follows them, and so do real processes. */
 interface DriverRules {

@@ -1,9 +1,9 @@
 import type { Checker, Violation } from "@bft/observe";
 import type { Pins, Plan } from "@bft/sim";
-import { MUTANTS } from "./catalogue/index.js";
-import { UNJUDGED } from "./catalogue/unjudged.js";
-import type { Ground, Limits, Order, Report, Search } from "./hunt.js";
-import { Modules, type Simulator } from "./modules.js";
+import { MUTANTS } from "./catalogue/index.ts";
+import { UNJUDGED } from "./catalogue/unjudged.ts";
+import type { Ground, Limits, Order, Report, Search } from "./hunt.ts";
+import { Modules, type Simulator } from "./modules.ts";
 
 /**
  * A cluster must recover within this time after the last fault. A healthy one rarely needs more than ten seconds. The simulator's own limit

@@ -1,8 +1,8 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { Pins } from "@bft/sim";
-import { processorMs } from "../../support/processor.js";
-import type { Mutant } from "./mutant.js";
+import { processorMs } from "../../support/processor.ts";
+import type { Mutant } from "./mutant.ts";
 
 /** The searches of `bft sim explore` that sample. */
 export type Search = "single-steps" | "view-by-view" | "crash-points";
@@ -53,7 +53,7 @@ export type Report =
 /** If a single run needs more processor time, it counts as an endless loop. */
 const SEED_MS_MAX = 180_000;
 
-const program = fileURLToPath(new URL("child.js", import.meta.url));
+const program = fileURLToPath(new URL("child.ts", import.meta.url));
 
 /** Processes that wait for an order. They are reused, because V8 has already optimized their code. */
 const idle: ChildProcess[] = [];

@@ -1,10 +1,10 @@
 import { parseArgs } from "node:util";
-import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.js";
-import { UNJUDGED } from "./catalogue/unjudged.js";
-import { type Catch, endHunting, type Ground, hunt, inParallel } from "./hunt.js";
-import type { Mutant } from "./mutant.js";
-import { describeCatches, describeMutant, groundBy, readCatches, recordCatch } from "./recorded.js";
-import { tryOut } from "./trial.js";
+import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.ts";
+import { UNJUDGED } from "./catalogue/unjudged.ts";
+import { type Catch, endHunting, type Ground, hunt, inParallel } from "./hunt.ts";
+import type { Mutant } from "./mutant.ts";
+import { describeCatches, describeMutant, groundBy, readCatches, recordCatch } from "./recorded.ts";
+import { tryOut } from "./trial.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -1,47 +1,27 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { build, type Plugin, transformSync } from "esbuild";
-import { inProject } from "../../support/project.js";
-import { type AnyBreak, type AnyClass, type AnyFunction, type Files, filesOf, replaceMember } from "./breaking.js";
-import { MUTANTS } from "./catalogue/index.js";
-import { UNJUDGED } from "./catalogue/unjudged.js";
-import { type Edit, type Mutant, OWN } from "./mutant.js";
-import { during } from "./tools.js";
+import { requireBuild } from "../../support/built.ts";
+import { inProject } from "../../support/project.ts";
+import { type AnyBreak, type AnyClass, type AnyFunction, type Files, filesOf, replaceMember } from "./breaking.ts";
+import { MUTANTS } from "./catalogue/index.ts";
+import { UNJUDGED } from "./catalogue/unjudged.ts";
+import { type Edit, type Mutant, OWN } from "./mutant.ts";
+import { during } from "./tools.ts";
 
 export type Simulator = typeof import("@bft/sim") & typeof import("@bft/search") & typeof import("@bft/observe");
 type Exports = Readonly<Record<string, unknown>>;
 
 /** A copy of the core in which everything is exported (scripts/lib/rules.mjs). */
 const core = (...parts: readonly string[]) => inProject("build", "rules", "core", ...parts);
-const source = (name: string, file = "index.ts") => inProject("packages", name, "src", file);
 
-/** The source files for imports that normally lead to compiled code. */
-const ENTRIES: Readonly<Record<string, string>> = {
-  "@bft/core": core("index.ts"),
-  "@bft/core/classics": core("protocols", "classics", "index.ts"),
-  "@bft/core/evidence": core("runtime", "evidence.ts"),
-  "@bft/core/pbft": core("protocols", "pbft", "index.ts"),
-  "@bft/core/multipaxos": core("protocols", "multipaxos", "index.ts"),
-  "@bft/core/protocols": core("protocols", "index.ts"),
-  "@bft/core/raft": core("protocols", "raft", "index.ts"),
-  "@bft/basics/commands": source("basics", "commands.ts"),
-  "@bft/basics/duration": source("basics", "duration.ts"),
-  "@bft/basics/faults": source("basics", "faults.ts"),
-  "@bft/basics/manual": source("basics", "manual.ts"),
-  "@bft/basics/parsed": source("basics", "parsed.ts"),
-  "@bft/basics/random": source("basics", "random.ts"),
-  "@bft/sim": source("sim"),
-  "@bft/sim/program": source("sim", "program-runs/index.ts"),
-  "@bft/sim/work": source("sim", "base/work.ts"),
-  "@bft/search": source("search"),
-  "@bft/lies": source("lies"),
-  "@bft/observe": source("observe"),
-  "@bft/observe/account": source("observe", "account/index.ts"),
-  "#sha256": source("lies", "base/sha256.ts"),
-};
+/** Where the core's package leads its imports. */
+const { exports: CORE_EXPORTS } = JSON.parse(readFileSync(inProject("packages", "core", "package.json"), "utf8"));
 
+requireBuild();
 export const FILES = JSON.parse(readFileSync(inProject("build", "rules", "files.json"), "utf8")) as Files;
 
 /** Finds the dependencies of the core. The simulator has no others. */
@@ -84,7 +64,7 @@ export class Modules {
       ...["observe", "sim", "search"].map((name) => `import * as ${name} from "@bft/${name}";`),
       "export const simulator = { ...observe, ...sim, ...search };",
       'export { addProtocol } from "@bft/core/protocols";',
-      ...protocols.map((name) => `export * as "${name}" from ${JSON.stringify(name in FILES ? `./${name}.js` : fileOf(name))};`),
+      ...protocols.map((name) => `export * as "${name}" from ${JSON.stringify(name in FILES ? `./${name}.ts` : fileOf(name))};`),
     ].join("\n");
     const stdin = { contents, resolveDir: inProject("build", "rules") };
     const { outputFiles } = await build({
@@ -137,7 +117,7 @@ export class Modules {
 
 const COMMON = { format: "cjs", platform: "node", target: "node20" } as const;
 
-/** Reads the source files instead of the compiled ones, and adds the switches to their ends. */
+/** Leads to the copy of the core, and adds the switches to the ends of the files. */
 const SOURCES: Plugin = {
   name: "sources",
   setup({ onResolve, onLoad }) {
@@ -149,7 +129,10 @@ const SOURCES: Plugin = {
         const line = `${name} = switched("${file} ${name}", ${name}, ${typeof mutant.breaks[name] !== "function"});`;
         added.set(path, (added.get(path) ?? new Set()).add(line));
       }
-    onResolve({ filter: /^(?:@bft\/|#)/ }, ({ path }) => ({ path: ENTRIES[path] ?? path }));
+    onResolve({ filter: /^@bft\// }, ({ path }) => {
+      const ofCore: string | undefined = CORE_EXPORTS[path.replace("@bft/core", ".")];
+      return { path: ofCore === undefined ? fileURLToPath(import.meta.resolve(path)) : core(ofCore.replace("./src/", "")) };
+    });
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const lines = added.get(path);
       return lines && { contents: [readFileSync(path, "utf8"), ...lines].join("\n"), loader: "ts" };

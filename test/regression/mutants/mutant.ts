@@ -1,4 +1,4 @@
-import type { AnyBreak, Breaks, Cores } from "./breaking.js";
+import type { AnyBreak, Breaks, Cores } from "./breaking.ts";
 
 /** A mistake that an engineer could make in the core. */
 interface Bug<Core> {

@@ -1,13 +1,13 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { filesOf, replaceMember } from "./breaking.js";
-import { groundOf, MUTANTS } from "./catalogue/index.js";
-import { ONE_FILE } from "./catalogue/one-file.js";
-import { UNJUDGED } from "./catalogue/unjudged.js";
-import { endHunting, hunt } from "./hunt.js";
-import { FILES } from "./modules.js";
-import { type Mutant, mutantsOf } from "./mutant.js";
-import { itCatches, replay } from "./repeating.js";
+import { filesOf, replaceMember } from "./breaking.ts";
+import { groundOf, MUTANTS } from "./catalogue/index.ts";
+import { ONE_FILE } from "./catalogue/one-file.ts";
+import { UNJUDGED } from "./catalogue/unjudged.ts";
+import { endHunting, hunt } from "./hunt.ts";
+import { FILES } from "./modules.ts";
+import { type Mutant, mutantsOf } from "./mutant.ts";
+import { itCatches, replay } from "./repeating.ts";
 
 /** These tests show that the simulator can find bugs: each seeded bug is caught in its recorded run. */
 describe("negative controls: seeded protocol bugs", function () {

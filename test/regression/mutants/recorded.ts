@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { groupBy, without } from "@bft/core";
-import { inProject } from "../../support/project.js";
-import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.js";
-import { SCRIPTED } from "./catalogue/pinned.js";
-import type { Catch, Ground } from "./hunt.js";
-import type { Mutant } from "./mutant.js";
+import { inProject } from "../../support/project.ts";
+import { groundOf, MUTANTS, pinsOf } from "./catalogue/index.ts";
+import { SCRIPTED } from "./catalogue/pinned.ts";
+import type { Catch, Ground } from "./hunt.ts";
+import type { Mutant } from "./mutant.ts";
 
 const seedsFile = inProject("test", "regression", "mutants", "seeds.json");
 const transcriptOf = (mutant: string) => inProject("test", "regression", "mutants", "transcripts", `${mutant}.txt`);

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { drawPlan, parseTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { HUNTED } from "../../../packages/sim/test/support/hunted.js";
-import { type Catch, type Ground, hunt } from "./hunt.js";
-import type { Mutant } from "./mutant.js";
-import { groundBy, readCatches } from "./recorded.js";
+import { HUNTED } from "../../../packages/sim/test/support/hunted.ts";
+import { type Catch, type Ground, hunt } from "./hunt.ts";
+import type { Mutant } from "./mutant.ts";
+import { groundBy, readCatches } from "./recorded.ts";
 
 const recorded = readCatches();
 const replayed = new Map<string, Catch | null>();

@@ -1,6 +1,6 @@
-import { pinsOf } from "./catalogue/index.js";
-import { Modules } from "./modules.js";
-import type { Mutant } from "./mutant.js";
+import { pinsOf } from "./catalogue/index.ts";
+import { Modules } from "./modules.ts";
+import type { Mutant } from "./mutant.ts";
 
 /** A few runs show most failures. Rules for rare situations get more runs, until the core has called them. */
 const RUNS_MIN = 5;

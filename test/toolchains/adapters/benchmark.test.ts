@@ -1,8 +1,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { inProject } from "../../support/project.js";
-import { MAY_INSTALL } from "../nodes/install.js";
+import { inProject } from "../../support/project.ts";
+import { MAY_INSTALL } from "../nodes/install.ts";
 
 describe("the benchmark of engines", function () {
   this.timeout(3_600_000);

@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { inManual, inProject } from "../../support/project.js";
-import { followTutorial } from "../../support/tutorial.js";
-import { hasGo } from "./has-go.js";
+import { Lab } from "../../support/lab.ts";
+import { inManual, inProject } from "../../support/project.ts";
+import { followTutorial } from "../../support/tutorial.ts";
+import { hasGo } from "./has-go.ts";
 
 const PATH = [inProject(), process.env["PATH"]].join(delimiter);
 const env = { CARGO_TARGET_DIR: inProject("build", "cargo"), ...process.env, PATH };

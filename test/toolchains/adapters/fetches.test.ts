@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
+import { Lab } from "../../support/lab.ts";
 
 /** Replica 0 decides a block as it starts. The others ask until they have it. */
 const KITS = {

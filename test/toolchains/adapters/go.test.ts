@@ -2,11 +2,11 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { MAY_INSTALL } from "../nodes/install.js";
-import { placeOf, searchWith } from "./habits.js";
-import { hasGo } from "./has-go.js";
+import { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { MAY_INSTALL } from "../nodes/install.ts";
+import { placeOf, searchWith } from "./habits.ts";
+import { hasGo } from "./has-go.ts";
 
 /** Writes a skeleton whose `start` comes from the file with this name. */
 async function skeletonWith(lab: Lab, name: string): Promise<void> {

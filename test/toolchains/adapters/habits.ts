@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import type { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 /** Where `file` has a comment with the habit's name, such as `habits.go:45`. */
 export function placeOf(habit: string, file: string): string {

@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { placeOf, searchWith } from "./habits.js";
+import { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { placeOf, searchWith } from "./habits.ts";
 
 const BUILD_MS = 900_000;
 /** The compiled dependencies stay for the next run. */

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { buildTickingEngine } from "../../../bench/stalls/subject.js";
-import { Lab } from "../../support/lab.js";
-import { SEED } from "../../support/profile.js";
-import { hasGo } from "./has-go.js";
+import { buildTickingEngine } from "../../../bench/stalls/subject.ts";
+import { Lab } from "../../support/lab.ts";
+import { SEED } from "../../support/profile.ts";
+import { hasGo } from "./has-go.ts";
 
 describe("an engine in Go with ticks and heartbeats", function () {
   this.timeout(3_600_000);

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { SEED } from "../../support/profile.js";
-import { inProject } from "../../support/project.js";
-import { hasGo } from "./has-go.js";
+import { Lab } from "../../support/lab.ts";
+import { SEED } from "../../support/profile.ts";
+import { inProject } from "../../support/project.ts";
+import { hasGo } from "./has-go.ts";
 
 const within = (outer: string, fields: readonly string[]) => fields.map((field) => `${outer}.${field}`);
 

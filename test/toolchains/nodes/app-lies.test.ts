@@ -2,11 +2,11 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
-import { checkOf } from "../../e2e/nodes/support.js";
-import { Lab, until } from "../../support/lab.js";
-import { COMETBFT_FOLDER, installCometbft } from "./install.js";
+import { checkOf } from "../../e2e/nodes/support.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { COMETBFT_FOLDER, installCometbft } from "./install.ts";
 
-const PRICE_APP = `"${process.execPath}" "${fileURLToPath(new URL("price-app.js", import.meta.url))}"`;
+const PRICE_APP = `"${process.execPath}" "${fileURLToPath(new URL("price-app.ts", import.meta.url))}"`;
 const withPrices = (mistake = "") => ["--node", "cometbft", "--app", `${PRICE_APP} ${mistake}`];
 
 describe("lies to an application on the published CometBFT", function () {

@@ -3,9 +3,9 @@ import { copyFileSync, cpSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { Lab } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
-import { MAY_INSTALL } from "./install.js";
+import { Lab } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
+import { MAY_INSTALL } from "./install.ts";
 
 const SOURCES = inProject("test", "toolchains", "nodes", "chain");
 

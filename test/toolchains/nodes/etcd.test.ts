@@ -3,12 +3,12 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { httpOf } from "../../../packages/nodes/src/http.js";
-import type { Block, Node } from "../../../packages/nodes/src/interface.js";
-import etcd from "../../../packages/nodes/src/systems/etcd.js";
-import { checkOf, clientOf, statusOf } from "../../e2e/nodes/support.js";
-import { Lab, until } from "../../support/lab.js";
-import { inManual } from "../../support/project.js";
+import { httpOf } from "../../../packages/nodes/src/http.ts";
+import type { Block, Node } from "../../../packages/nodes/src/interface.ts";
+import etcd from "../../../packages/nodes/src/systems/etcd.ts";
+import { checkOf, clientOf, statusOf } from "../../e2e/nodes/support.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { inManual } from "../../support/project.ts";
 
 type Written = { header: { revision: string } };
 

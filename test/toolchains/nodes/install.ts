@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { inProject } from "../../support/project.js";
+import { inProject } from "../../support/project.ts";
 
 const VERSION = "v0.38.27";
 export const COMETBFT_FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);

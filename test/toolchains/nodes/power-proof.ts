@@ -6,10 +6,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { range, sum } from "@bft/core";
 import { ClusterClient } from "@bft/replica";
-import { askNodes } from "../../../packages/nodes/src/index.js";
-import { checkOf } from "../../e2e/nodes/support.js";
-import { Lab, until } from "../../support/lab.js";
-import { inProject } from "../../support/project.js";
+import { askNodes } from "../../../packages/nodes/src/index.ts";
+import { checkOf } from "../../e2e/nodes/support.ts";
+import { Lab, until } from "../../support/lab.ts";
+import { inProject } from "../../support/project.ts";
 
 const [system = "", mode = "", amount = "5"] = process.argv.slice(2);
 const WRITERS = 4;

@@ -2,8 +2,8 @@
 // It is correct, unless its argument names one of the `MISTAKES`.
 import { createHash } from "node:crypto";
 import { createServer } from "node:net";
-import * as abci from "../../../packages/nodes/src/abci/messages.js";
-import { boundsOf, encodeField, fieldsOf, listAt, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.js";
+import * as abci from "../../../packages/nodes/src/abci/messages.ts";
+import { boundsOf, encodeField, fieldsOf, listAt, NO_BYTES, withLength } from "../../../packages/nodes/src/abci/protobuf.ts";
 
 const MISTAKES = ["trusts-late-votes", "keeps-refused-blocks", "dies-of-false-commit"] as const;
 const mistake = MISTAKES.find((name) => name === process.argv[2]);

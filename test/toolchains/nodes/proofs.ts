@@ -1,8 +1,8 @@
 // npm run campaign -- nodes <evidence|fork|apps> [runs] [node]
 // Measures the figures in docs/reference/node-clusters.md, with the programs from the PATH.
 import { median } from "@bft/core";
-import { doubleSignWith } from "../../e2e/nodes/support.js";
-import { Lab } from "../../support/lab.js";
+import { doubleSignWith } from "../../e2e/nodes/support.ts";
+import { Lab } from "../../support/lab.ts";
 
 const [proof = "", amount, node = "cometbft"] = process.argv.slice(2);
 const LIMIT_SECONDS = 30;

@@ -1,7 +1,7 @@
 import { getOrCreate, sum } from "@bft/core";
-import { allGroups, type Fault, faultText, kindsOf, LINK_FIELDS } from "../faults.js";
-import type { NamedFault } from "./faults.js";
-import type { Count } from "./requirements.js";
+import { allGroups, type Fault, faultText, kindsOf, LINK_FIELDS } from "../faults.ts";
+import type { NamedFault } from "./faults.ts";
+import type { Count } from "./requirements.ts";
 
 /** How many messages of one kind the faults of one link have affected. Nodes send bytes, which have the kind "". */
 export type LinkEffect = Readonly<{ from: number; to: number; kind: string; count: number }>;

@@ -1,5 +1,5 @@
 import { groupBy, sum, truthy } from "@bft/core";
-import { type Count, type Observed, REQUIREMENTS, type Requirement, type Rule, SUBJECTS, type Subject } from "./requirements.js";
+import { type Count, type Observed, REQUIREMENTS, type Requirement, type Rule, SUBJECTS, type Subject } from "./requirements.ts";
 
 /** Something that a pass needs, and that was not seen. */
 export interface Unmet {

@@ -1,4 +1,4 @@
-import type { NamedFault } from "./faults.js";
+import type { NamedFault } from "./faults.ts";
 
 // A test that finds nothing has passed only if it has also seen what makes that worth something: a fault that took
 // effect, a request that succeeded, a trace that is whole. So each subject lists its requirements in `SUBJECTS`, and

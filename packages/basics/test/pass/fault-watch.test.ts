@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { parseFault } from "../../src/faults.js";
-import { FaultWatch, LinkEffects } from "../../src/pass/fault-watch.js";
+import { parseFault } from "../../src/faults.ts";
+import { FaultWatch, LinkEffects } from "../../src/pass/fault-watch.ts";
 
 /** Each step is a fault, a message that a fault affects such as "0>3 commit", or a lie such as "2 lies". */
 function idleIn(...steps: readonly string[]): readonly string[] {

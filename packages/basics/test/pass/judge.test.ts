@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { FAULT_SIGNS } from "../../src/pass/faults.js";
-import { exitCodeFrom, type StoredObserved, unexcused, unmetIn } from "../../src/pass/judge.js";
-import { type Count, REQUIREMENTS, SUBJECTS, type Subject } from "../../src/pass/requirements.js";
+import { FAULT_SIGNS } from "../../src/pass/faults.ts";
+import { exitCodeFrom, type StoredObserved, unexcused, unmetIn } from "../../src/pass/judge.ts";
+import { type Count, REQUIREMENTS, SUBJECTS, type Subject } from "../../src/pass/requirements.ts";
 
 const SEEN = [{ seen: 1, of: 1 }];
 const MISSED = [{ seen: 0, of: 1 }];

@@ -4,8 +4,8 @@ import { text } from "node:stream/consumers";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { counted, exact } from "@bft/basics/format";
 import { jsonIn, median } from "@bft/core";
-import type { Output } from "../command-line/output.js";
-import { span } from "../terminal/line.js";
+import type { Output } from "../command-line/output.ts";
+import { span } from "../terminal/line.ts";
 
 /** Measures two commands in turn, so that other programs disturb both equally. */
 export async function compareCommands(commands: readonly string[], rounds: number, output: Output): Promise<void> {

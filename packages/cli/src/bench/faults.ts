@@ -12,8 +12,8 @@ import { makeFault } from "@bft/cluster/running/make-fault";
 import { refusalOfReplicas } from "@bft/cluster/running/replicas/limits";
 import type { Staked } from "@bft/core";
 import { parseTimedFault, type TimedFault, withIds } from "@bft/sim/perf";
-import { behaviourNamed } from "../faults/simulated-lies.js";
-import { whenPossible } from "../faults/when-possible.js";
+import { behaviourNamed } from "../faults/simulated-lies.ts";
+import { whenPossible } from "../faults/when-possible.ts";
 
 export function parsePlannedFault(
   text: string,

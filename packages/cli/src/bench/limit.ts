@@ -1,6 +1,6 @@
 import { bft } from "@bft/basics/commands";
 import { counted } from "@bft/basics/format";
-import { RATE_REACHED } from "./offer.js";
+import { RATE_REACHED } from "./offer.ts";
 
 /** Shares are numbers from 0 to 1. */
 export interface LimitFacts {

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { Calls, ClusterClient, type SubmitOutcome } from "@bft/replica";
-import type { BenchRequest } from "./workload.js";
+import type { BenchRequest } from "./workload.ts";
 
 export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "results">>;
 

@@ -1,7 +1,7 @@
 import { ascending, median, quantile, sum } from "@bft/core";
 import type { ReplicaStatus } from "@bft/replica";
 import { meanOf } from "@bft/sim/perf";
-import type { Answered } from "./load.js";
+import type { Answered } from "./load.ts";
 
 const SLICES = 60;
 const SLICE_MS_MIN = 100;

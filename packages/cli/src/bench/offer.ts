@@ -1,6 +1,6 @@
 import { CallError } from "@bft/replica";
-import type { Submit } from "./load.js";
-import type { BenchPlan } from "./workload.js";
+import type { Submit } from "./load.ts";
+import type { BenchPlan } from "./workload.ts";
 
 // An open loop must make each call when it is due, however slowly the cluster answers. Three things can prevent that:
 // the limit on open calls, a lack of CPU time in this process, and clients that keep calls from a slow cluster.

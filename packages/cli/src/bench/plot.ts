@@ -1,10 +1,10 @@
 import { extname } from "node:path";
 import type { TopLevelSpec } from "vega-lite";
-import { unknownExtension } from "../picture/extension.js";
-import { axisFor, faultsOverTime, LOOKS, NUMBER, PLOT_STYLE, panelWidth, seriesLooks, stacked } from "../picture/plot-style.js";
-import { PLOT_FORMATS, type PlotFormat } from "../picture/vega.js";
-import { whatWasRun } from "./report.js";
-import type { BenchReport } from "./run.js";
+import { unknownExtension } from "../picture/extension.ts";
+import { axisFor, faultsOverTime, LOOKS, NUMBER, PLOT_STYLE, panelWidth, seriesLooks, stacked } from "../picture/plot-style.ts";
+import { PLOT_FORMATS, type PlotFormat } from "../picture/vega.ts";
+import { whatWasRun } from "./report.ts";
+import type { BenchReport } from "./run.ts";
 
 const LATENCIES = ["median", "99th percentile"];
 

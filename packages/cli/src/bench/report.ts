@@ -1,9 +1,9 @@
 import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "@bft/basics/format";
 import { clamp, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { authWarning } from "../status/unauthenticated.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import type { BenchReport } from "./run.js";
+import { authWarning } from "../status/unauthenticated.ts";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import type { BenchReport } from "./run.ts";
 
 const LABEL = 18;
 

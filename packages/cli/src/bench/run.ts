@@ -14,15 +14,15 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { clamp, range, sum, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { answerTimeoutOf, type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
-import { kindsWarning } from "../faults/link-faults.js";
-import { running } from "../running/running.js";
-import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
-import { type Bottleneck, type LimitFacts, limitOf } from "./limit.js";
-import { callsTo, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.js";
-import { type ClientFigures, type ClusterFigures, clusterFigures, measureFor } from "./measurement.js";
-import { type Offer, OfferTally } from "./offer.js";
-import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
+import type { Output } from "../command-line/output.ts";
+import { kindsWarning } from "../faults/link-faults.ts";
+import { running } from "../running/running.ts";
+import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.ts";
+import { type Bottleneck, type LimitFacts, limitOf } from "./limit.ts";
+import { callsTo, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.ts";
+import { type ClientFigures, type ClusterFigures, clusterFigures, measureFor } from "./measurement.ts";
+import { type Offer, OfferTally } from "./offer.ts";
+import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.ts";
 
 /** While such a fault is still to come, a cluster that doesn't answer might recover. */
 const CAN_REPAIR: Readonly<Record<Fault["kind"], boolean>> = {

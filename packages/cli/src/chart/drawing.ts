@@ -1,8 +1,8 @@
 import { glyphs, shorten } from "@bft/basics/format";
 import type { MarkKind } from "@bft/observe/chart";
-import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
-import type { Tone } from "../terminal/line.js";
-import type { Outcome } from "./chart.js";
+import { type Attributes, round, tag, title, xmlText } from "../picture/markup.ts";
+import type { Tone } from "../terminal/line.ts";
+import type { Outcome } from "./chart.ts";
 
 export const INK = "#1a1f26";
 export const FAINT = "#59636d";

@@ -1,9 +1,9 @@
 import { widthOf } from "@bft/basics/format";
 import type { Band, Chart } from "@bft/observe/chart";
-import { tag } from "../picture/markup.js";
-import { pointsIn } from "../picture/size.js";
-import { rolesOf } from "./chart.js";
-import { INK, PAPER, type Point, type Segment, textAt } from "./drawing.js";
+import { tag } from "../picture/markup.ts";
+import { pointsIn } from "../picture/size.ts";
+import { rolesOf } from "./chart.ts";
+import { INK, PAPER, type Point, type Segment, textAt } from "./drawing.ts";
 
 /** One unit of the drawing is 0.6 points in print. */
 const UNITS_PER_POINT = 1 / 0.6;

@@ -1,7 +1,7 @@
 import { prefixed, printable } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import type { Chart, ChartMessage, Mark } from "@bft/observe/chart";
-import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
+import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.ts";
 
 export function chartMermaid(chart: Chart): string {
   const { title, lanes, rows, messages, marks } = chart;

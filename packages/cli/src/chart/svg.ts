@@ -4,10 +4,10 @@ import { wordsOf } from "@bft/core/protocols";
 import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/observe/chart";
 import { isOfView } from "@bft/observe/chart";
 import { contentsOf, keyOf } from "@bft/play";
-import { svgImage, tag, title, xmlText } from "../picture/markup.js";
-import { PAGE_MM } from "../picture/size.js";
-import { wrapped } from "../terminal/rows.js";
-import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.js";
+import { svgImage, tag, title, xmlText } from "../picture/markup.ts";
+import { PAGE_MM } from "../picture/size.ts";
+import { wrapped } from "../terminal/rows.ts";
+import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.ts";
 import {
   ALARM,
   along,
@@ -22,7 +22,7 @@ import {
   type Segment,
   symbol,
   textAt,
-} from "./drawing.js";
+} from "./drawing.ts";
 import {
   BOLD_LETTER,
   drawLabels,
@@ -33,7 +33,7 @@ import {
   ROLE_LETTERS,
   SMALL_LETTER,
   type Strip,
-} from "./layout.js";
+} from "./layout.ts";
 
 /** Draws from left to right, as in the paper's figures. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {

@@ -2,10 +2,10 @@ import { counted, glyphs, prefixed, printable, shorten } from "@bft/basics/forma
 import { clamp, distinct, groupBy, listed, runsOf, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/observe/chart";
-import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { FINDING_TONES } from "../terminal/votes.js";
-import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
-import { MARK_LOOKS } from "./drawing.js";
+import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.ts";
+import { FINDING_TONES } from "../terminal/votes.ts";
+import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.ts";
+import { MARK_LOOKS } from "./drawing.ts";
 
 // Each symbol must be one column wide. If it is not ASCII, terminal/text.ts must list a replacement for it.
 const LANE = "│";

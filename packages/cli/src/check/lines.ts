@@ -5,7 +5,7 @@ import { type CheckLine, type CheckReport, type CheckVerdict, NOT_TESTED, wordFo
 import { titleOf } from "@bft/cluster/check/rules";
 import { beforeText } from "@bft/cluster/folder/cluster";
 import { sparedTexts } from "@bft/cluster/folder/spared-text";
-import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
+import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.ts";
 
 export const TONES: Readonly<Record<CheckVerdict, Tone>> = { holds: "good", violated: "bad", unknown: "warn" };
 const VERDICT_WIDTH = "violated".length;

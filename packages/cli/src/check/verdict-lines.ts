@@ -3,8 +3,8 @@ import { type CheckLine, type CheckReport, NOT_TESTED, wordFor } from "@bft/clus
 import { meaningOf, titleOf } from "@bft/cluster/check/rules";
 import { listed, truthy, without } from "@bft/core";
 import { GUARANTEES } from "@bft/observe";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { limitLines, TONES, whyLines } from "./lines.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { limitLines, TONES, whyLines } from "./lines.ts";
 
 /**
  * The verdict about a cluster, for people. It shows the promises and what is wrong, on one screen.

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import type { Programs } from "@bft/cluster/running/interface";
 
-/** This code runs from `bundle/chunks`, or in tests from `dist/command-line`. */
+/** This code runs from `bundle/chunks`, or in tests from `src/command-line`. */
 export function bundled(name: string): string {
   return fileURLToPath(new URL(`../../bundle/${name}`, import.meta.url));
 }

@@ -1,11 +1,11 @@
 import { userInfo } from "node:os";
 import { printableLines } from "@bft/basics/format";
 import { type Command, Config, Errors, run } from "@oclif/core";
-import { guardCharacterSet, rowsFor } from "../terminal/rows.js";
-import { bundled } from "./bundled.js";
-import { explainError } from "./explain-error.js";
-import { writeError } from "./output.js";
-import { refusePastedSigns } from "./pasted.js";
+import { guardCharacterSet, rowsFor } from "../terminal/rows.ts";
+import { bundled } from "./bundled.ts";
+import { explainError } from "./explain-error.ts";
+import { writeError } from "./output.ts";
+import { refusePastedSigns } from "./pasted.ts";
 
 /** The words before `--`. Like oclif, bft looks for flags only there. */
 function flagsIn(argv: readonly string[]): readonly string[] {

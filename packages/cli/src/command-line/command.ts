@@ -7,9 +7,9 @@ import { KeyFileError } from "@bft/net";
 import { nodesIn } from "@bft/nodes";
 import { hasEnded, keepOperatorOutOfGit, loadCluster, refuseWithoutLog } from "@bft/replica";
 import { Command, Flags, type Interfaces } from "@oclif/core";
-import { USUAL_FOLDER, whyNoCluster } from "./nearby-cluster.js";
-import { Output } from "./output.js";
-import { catchSignals, type Signals } from "./signals.js";
+import { USUAL_FOLDER, whyNoCluster } from "./nearby-cluster.ts";
+import { Output } from "./output.ts";
+import { catchSignals, type Signals } from "./signals.ts";
 
 const jsonFlag = Flags.boolean({
   summary: "print JSON, one object per line; errors are {error: {code, message}}",

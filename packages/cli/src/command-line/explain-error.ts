@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { whyNotUnderYarn } from "@bft/basics/errors";
 import { prefixed } from "@bft/basics/format";
-import { COMMANDS, COMMANDS_FOR_REPLICAS, didYouMean, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
+import { COMMANDS, COMMANDS_FOR_REPLICAS, didYouMean, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.ts";
 
 export interface ErrorReport {
   readonly code: string;

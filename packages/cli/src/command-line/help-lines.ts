@@ -3,8 +3,8 @@ import { widthOf } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { groupBy, truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { MANUAL } from "./bundled.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { MANUAL } from "./bundled.ts";
 
 type Row = readonly [name: string, text: string];
 type Commands = readonly Command.Loadable[];

@@ -1,8 +1,8 @@
 import { openSync, writeFileSync } from "node:fs";
 import { writingTo } from "@bft/basics/cli-error";
 import { printable, printableLines } from "@bft/basics/format";
-import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
-import { columnsOf, escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.js";
+import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.ts";
+import { columnsOf, escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.ts";
 
 /**
  * Writes the answer to stdout, and notes to stderr.

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import { bundled } from "./bundled.js";
+import { bundled } from "./bundled.ts";
 
 /** Reads one of the large files that the build compresses, to keep the installed package small. */
 export function unpacked(name: string): Buffer {

@@ -1,6 +1,6 @@
 import { CliError } from "@bft/basics/cli-error";
 import { allowCode, clusterExists } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
+import { folderCommand } from "../command-line/command.ts";
 
 export default folderCommand({
   summary: "let bft run the code in another user's cluster folder",

@@ -8,12 +8,12 @@ import { type Cluster, runningReplicas } from "@bft/cluster/folder/cluster";
 import { lockCluster } from "@bft/cluster/lifecycle/lock";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
-import { clusterCommand } from "../command-line/command.js";
-import { requiredArg, textFlag } from "../command-line/flags.js";
-import type { Output } from "../command-line/output.js";
-import { replicaIn } from "../faults/roles.js";
-import { toolsIn } from "../init/deployment.js";
-import { running } from "../running/running.js";
+import { clusterCommand } from "../command-line/command.ts";
+import { requiredArg, textFlag } from "../command-line/flags.ts";
+import type { Output } from "../command-line/output.ts";
+import { replicaIn } from "../faults/roles.ts";
+import { toolsIn } from "../init/deployment.ts";
+import { running } from "../running/running.ts";
 
 export default clusterCommand({
   summary: "save the data of a cluster to a file",

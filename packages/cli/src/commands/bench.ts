@@ -4,15 +4,15 @@ import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
-import { compareCommands } from "../bench/compare.js";
-import { parsePlannedFault } from "../bench/faults.js";
-import { outstandingThatFit } from "../bench/offer.js";
-import { benchPlot, plotFormatOf } from "../bench/plot.js";
-import { benchCsv, benchExitCode, benchLines } from "../bench/report.js";
-import { runBench } from "../bench/run.js";
-import { KEY_DISTRIBUTIONS } from "../bench/workload.js";
-import { PROGRAMS } from "../command-line/bundled.js";
-import { folderCommand } from "../command-line/command.js";
+import { compareCommands } from "../bench/compare.ts";
+import { parsePlannedFault } from "../bench/faults.ts";
+import { outstandingThatFit } from "../bench/offer.ts";
+import { benchPlot, plotFormatOf } from "../bench/plot.ts";
+import { benchCsv, benchExitCode, benchLines } from "../bench/report.ts";
+import { runBench } from "../bench/run.ts";
+import { KEY_DISTRIBUTIONS } from "../bench/workload.ts";
+import { PROGRAMS } from "../command-line/bundled.ts";
+import { folderCommand } from "../command-line/command.ts";
 import {
   authFlag,
   bytesFlag,
@@ -28,11 +28,11 @@ import {
   settingFlags,
   shareFlag,
   switchFlag,
-} from "../command-line/flags.js";
-import { outputWidth, saveFile } from "../command-line/output.js";
-import { COLUMN_MM } from "../picture/size.js";
-import { plotFile } from "../picture/vega.js";
-import { noteUnauthenticated, refuseIdleCrypto } from "../status/unauthenticated.js";
+} from "../command-line/flags.ts";
+import { outputWidth, saveFile } from "../command-line/output.ts";
+import { COLUMN_MM } from "../picture/size.ts";
+import { plotFile } from "../picture/vega.ts";
+import { noteUnauthenticated, refuseIdleCrypto } from "../status/unauthenticated.ts";
 
 function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
   return { ...flag, summary: `with --fresh: ${flag.summary}`, dependsOn: ["fresh"] };

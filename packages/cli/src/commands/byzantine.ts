@@ -7,14 +7,14 @@ import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
-import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
-import { clientBehaviourNamed, clientLiesLines, refuseOtherCommand } from "../faults/behaviours.js";
-import { runLyingClient } from "../faults/client-lies.js";
-import { listNodeLies, makeNodesLie } from "../faults/node-lies.js";
-import { makeReplicasLie } from "../faults/replica-lies.js";
-import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
+import { folderCommand } from "../command-line/command.ts";
+import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.ts";
+import { clientBehaviourNamed, clientLiesLines, refuseOtherCommand } from "../faults/behaviours.ts";
+import { runLyingClient } from "../faults/client-lies.ts";
+import { listNodeLies, makeNodesLie } from "../faults/node-lies.ts";
+import { makeReplicasLie } from "../faults/replica-lies.ts";
+import { running } from "../running/running.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
 
 export default folderCommand({
   summary: "turn replicas or a client into liars",
@@ -61,7 +61,7 @@ export default folderCommand({
     if (flags.list) {
       const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await openAny() : null;
       if (cluster !== null && isNodes(cluster)) return listNodeLies(running(cluster), output);
-      const { listLies } = await import("../faults/simulated-lies.js");
+      const { listLies } = await import("../faults/simulated-lies.ts");
       return listLies(flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL, flags, output);
     }
     if (flags.all) throw misuse(`--all works only with --list; to make all replicas honest: ${bft`byzantine all --off`}`);

@@ -6,13 +6,13 @@ import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
 import { isOfClassic } from "@bft/cluster/model/classic";
 import { checkInvariant, withInvariant } from "@bft/cluster/running/nodes/invariant";
-import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
-import { verdictLines } from "../check/verdict-lines.js";
-import { folderCommand } from "../command-line/command.js";
-import { durationFlag, fileFlag, invariantFlag, switchFlag, textFlag } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import { running } from "../running/running.js";
-import { authWarning } from "../status/unauthenticated.js";
+import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.ts";
+import { verdictLines } from "../check/verdict-lines.ts";
+import { folderCommand } from "../command-line/command.ts";
+import { durationFlag, fileFlag, invariantFlag, switchFlag, textFlag } from "../command-line/flags.ts";
+import { outputWidth } from "../command-line/output.ts";
+import { running } from "../running/running.ts";
+import { authWarning } from "../status/unauthenticated.ts";
 
 export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",

@@ -2,12 +2,12 @@ import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { titleOf } from "@bft/core/protocols";
 import { isProgram } from "@bft/testing/user-code/custom-code";
-import { command } from "../command-line/command.js";
-import { switchFlag, textFlag } from "../command-line/flags.js";
-import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
-import { compareJson, compareLines, shortCompareLines } from "../scenario/compare-lines.js";
-import { entryLines, introLines, premiseLines, scenarioExitCode, stageLines, withoutLiesLines } from "../scenario/lines.js";
-import type { Line } from "../terminal/line.js";
+import { command } from "../command-line/command.ts";
+import { switchFlag, textFlag } from "../command-line/flags.ts";
+import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.ts";
+import { compareJson, compareLines, shortCompareLines } from "../scenario/compare-lines.ts";
+import { entryLines, introLines, premiseLines, scenarioExitCode, stageLines, withoutLiesLines } from "../scenario/lines.ts";
+import type { Line } from "../terminal/line.ts";
 
 export default command({
   summary: "run a scenario on PBFT, Multi-Paxos and Raft, and compare the results",

@@ -5,10 +5,10 @@ import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { loadCluster } from "@bft/replica";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import type { Command } from "@oclif/core";
-import { command } from "../command-line/command.js";
-import { optionalArg } from "../command-line/flags.js";
-import { writeRows } from "../command-line/output.js";
-import { questionScenarios, shippedScenarios } from "../scenario/load.js";
+import { command } from "../command-line/command.ts";
+import { optionalArg } from "../command-line/flags.ts";
+import { writeRows } from "../command-line/output.ts";
+import { questionScenarios, shippedScenarios } from "../scenario/load.ts";
 
 /** `bft complete -- <words>` prints one completion per line: the word, a tab and its meaning. */
 const SCRIPTS: Readonly<Record<string, string>> = {

@@ -3,7 +3,7 @@ import { bft } from "@bft/basics/commands";
 import { isNodes } from "@bft/cluster/folder/cluster";
 import { listed } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
-import { folderCommand } from "../command-line/command.js";
+import { folderCommand } from "../command-line/command.ts";
 import {
   choiceFlag,
   durationFlag,
@@ -13,13 +13,13 @@ import {
   optionalArg,
   switchFlag,
   textFlag,
-} from "../command-line/flags.js";
-import { type Output, saveFile } from "../command-line/output.js";
-import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
-import { pages, pagesOf, type Size } from "../dashboard/state.js";
-import { replicaIn } from "../faults/roles.js";
-import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
+} from "../command-line/flags.ts";
+import { type Output, saveFile } from "../command-line/output.ts";
+import { hasScreen, printFeed } from "../dashboard/plain-lines.ts";
+import { pages, pagesOf, type Size } from "../dashboard/state.ts";
+import { replicaIn } from "../faults/roles.ts";
+import { running } from "../running/running.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
 
 export default folderCommand({
   summary: "watch and control a running cluster",
@@ -69,7 +69,7 @@ export default folderCommand({
     const view = { page: flags.page, selected, cursor: flags.seq ?? null };
     const until = signals().first;
     if (flags.svg !== undefined) {
-      const { pictureOf } = await import("../dashboard/picture.js");
+      const { pictureOf } = await import("../dashboard/picture.tsx");
       const { svg: file, page, columns = 120, rows = 36, watch: watchMs = 3000 } = flags;
       const picture = await pictureOf(cluster, { size: { columns, rows }, watchMs, isMoving: flags.moving, view }, until);
       saveFile(file, "--svg", picture);
@@ -79,7 +79,7 @@ export default folderCommand({
       if (!isNodes(cluster)) noteUnauthenticated(output, cluster.config);
       return printFeed(cluster, output, until);
     }
-    const { runDashboard } = await import("../dashboard/run-dashboard.js");
+    const { runDashboard } = await import("../dashboard/run-dashboard.tsx");
     await runDashboard(cluster, false, until, view);
   },
 });
@@ -95,13 +95,13 @@ async function showFinding(
   until: () => Promise<unknown>,
 ) {
   const [{ explaining, subjectOf }, { storyFor, storyLines }] = await Promise.all([
-    import("../sim/subject.js"),
-    import("../sim/story.js"),
+    import("../sim/subject.ts"),
+    import("../sim/story.ts"),
   ]);
   const { plan } = await subjectOf(file, { protocol });
   const classic = classicNamed(plan.protocol);
   if (classic !== null) {
-    const { printAttack } = await import("../dashboard/attack.js");
+    const { printAttack } = await import("../dashboard/attack.ts");
     return printAttack({ file, classic, plan }, svg, size, output);
   }
   const story = explaining(file, () => storyFor(plan));
@@ -112,7 +112,7 @@ async function showFinding(
       2,
     );
   if (svg === undefined && (output.json || !hasScreen())) return output.answer({ story }, storyLines(story));
-  const { findingPicture, playFinding } = await import("../dashboard/finding.js");
+  const { findingPicture, playFinding } = await import("../dashboard/finding.tsx");
   if (svg === undefined) return playFinding(plan, story, until());
   saveFile(svg, "--svg", findingPicture(`bft dashboard ${file}`, plan, story, size));
   output.answer({ svg, page: "overview" }, `${svg}: the end of the replay, ${size.columns}x${size.rows}`);

@@ -6,8 +6,8 @@ import { requestDown, waitUntilUpEnds } from "@bft/cluster/lifecycle/lock";
 import { stopEverything } from "@bft/cluster/running/stop";
 import { truthy } from "@bft/core";
 import { replicaHere, replicaProcess } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
-import { running } from "../running/running.js";
+import { folderCommand } from "../command-line/command.ts";
+import { running } from "../running/running.ts";
 
 export default folderCommand({
   summary: "stop all replicas but keep their data",

@@ -2,11 +2,11 @@ import { manualPage } from "@bft/basics/manual";
 import { explainIn } from "@bft/cluster/explain/explain";
 import { reasonText } from "@bft/cluster/explain/reasons";
 import { subjectOf } from "@bft/cluster/explain/subject";
-import { clusterCommand } from "../command-line/command.js";
-import { optionalArg } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import { explainLines } from "../explain/lines.js";
-import { paragraph } from "../terminal/line.js";
+import { clusterCommand } from "../command-line/command.ts";
+import { optionalArg } from "../command-line/flags.ts";
+import { outputWidth } from "../command-line/output.ts";
+import { explainLines } from "../explain/lines.ts";
+import { paragraph } from "../terminal/line.ts";
 
 export default clusterCommand({
   summary: "explain the state of a request, and what it is waiting for",

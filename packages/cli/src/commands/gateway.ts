@@ -5,11 +5,11 @@ import { manualPage } from "@bft/basics/manual";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
 import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";
-import { requireToken } from "../command-line/address.js";
-import { folderCommand } from "../command-line/command.js";
-import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
-import { span } from "../terminal/line.js";
+import { requireToken } from "../command-line/address.ts";
+import { folderCommand } from "../command-line/command.ts";
+import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
+import { span } from "../terminal/line.ts";
 
 const TIMEOUT_MS = 10_000;
 /** Many Redis clients repeat a command after 3 seconds without an answer. A repeated write could then count twice. */

@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { STAGES, STARTERS } from "@bft/grader";
-import { command } from "../command-line/command.js";
+import { command } from "../command-line/command.ts";
 import {
   choiceFlag,
   durationFlag,
@@ -10,12 +10,12 @@ import {
   optionalArg,
   switchFlag,
   textFlag,
-} from "../command-line/flags.js";
-import { reportToClassroom } from "../grade/reports.js";
-import { courseRules, courseRuleText } from "../grade/rules.js";
-import { runGrade } from "../grade/run.js";
-import { submissionsOf } from "../grade/submissions.js";
-import { TableFile } from "../grade/table-file.js";
+} from "../command-line/flags.ts";
+import { reportToClassroom } from "../grade/reports.ts";
+import { courseRules, courseRuleText } from "../grade/rules.ts";
+import { runGrade } from "../grade/run.ts";
+import { submissionsOf } from "../grade/submissions.ts";
+import { TableFile } from "../grade/table-file.ts";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 

@@ -1,5 +1,5 @@
-import { concluded, healLines } from "../faults/link-faults.js";
-import { anyClusterCommand } from "../running/command.js";
+import { concluded, healLines } from "../faults/link-faults.ts";
+import { anyClusterCommand } from "../running/command.ts";
 
 export default anyClusterCommand({
   summary: "remove all partitions and link faults",

@@ -6,7 +6,7 @@ import { titleOf } from "@bft/core/protocols";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";
 import { inspectProtocol, serviceToReplicate } from "@bft/testing/user-code/differences";
 import { Flags } from "@oclif/core";
-import { command } from "../command-line/command.js";
+import { command } from "../command-line/command.ts";
 import {
   faultsFlag,
   fileFlag,
@@ -17,10 +17,10 @@ import {
   settingFlags,
   switchFlag,
   textFlag,
-} from "../command-line/flags.js";
-import { MAIN_FILES, TOOLS, writeDeployment } from "../init/deployment.js";
-import { hostsOf, startCommands } from "../init/hosts.js";
-import { span } from "../terminal/line.js";
+} from "../command-line/flags.ts";
+import { MAIN_FILES, TOOLS, writeDeployment } from "../init/deployment.ts";
+import { hostsOf, startCommands } from "../init/hosts.ts";
+import { span } from "../terminal/line.ts";
 
 export default command({
   summary: "create a cluster whose replicas run on several hosts",

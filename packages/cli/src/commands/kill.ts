@@ -3,12 +3,12 @@ import { killOptionsOf } from "@bft/basics/faults";
 import { prefixed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { discardedText } from "@bft/cluster/running/power-failure";
-import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
-import { actingOn, howToUndo } from "../faults/acting-on.js";
-import { partText } from "../faults/part.js";
-import { type Meant, replicasIn } from "../faults/roles.js";
-import { warnOfExcess } from "../faults/warning.js";
-import { anyClusterCommand } from "../running/command.js";
+import { replicasArg, switchFlag, textFlag } from "../command-line/flags.ts";
+import { actingOn, howToUndo } from "../faults/acting-on.ts";
+import { partText } from "../faults/part.ts";
+import { type Meant, replicasIn } from "../faults/roles.ts";
+import { warnOfExcess } from "../faults/warning.ts";
+import { anyClusterCommand } from "../running/command.ts";
 
 const LOSS_IS_NORMAL =
   "losing unsynced bytes is harmless unless a reply or a vote relied on them; after the restart, bft check tells whether one did";

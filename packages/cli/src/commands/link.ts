@@ -4,11 +4,11 @@ import { parseKinds } from "@bft/basics/faults";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { directionsOf } from "@bft/cluster/running/links";
 import { LINK_DELAY_MS_MAX } from "@bft/net";
-import { folderCommand } from "../command-line/command.js";
-import { durationFlag, listFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
-import { concluded, kindsWarning, linkLines, replacementNotes } from "../faults/link-faults.js";
-import { replicasIn } from "../faults/roles.js";
-import { running } from "../running/running.js";
+import { folderCommand } from "../command-line/command.ts";
+import { durationFlag, listFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.ts";
+import { concluded, kindsWarning, linkLines, replacementNotes } from "../faults/link-faults.ts";
+import { replicasIn } from "../faults/roles.ts";
+import { running } from "../running/running.ts";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",

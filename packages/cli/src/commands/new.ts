@@ -11,16 +11,16 @@ import { NODE_NAMES } from "@bft/nodes";
 import { RULE_LESSONS } from "@bft/play";
 import { MISTAKE_NAMES, templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { Args } from "@oclif/core";
-import { command } from "../command-line/command.js";
-import { choiceFlag, requiredArg, switchFlag } from "../command-line/flags.js";
-import type { Output } from "../command-line/output.js";
-import { FLAW_NAMES } from "../flaws/catalogue.js";
-import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
-import { newNode } from "../new/node.js";
-import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
-import { typeCheckOf, withTypes } from "../new/typescript.js";
-import { newValidatorLie } from "../new/validator-lie.js";
-import { span } from "../terminal/line.js";
+import { command } from "../command-line/command.ts";
+import { choiceFlag, requiredArg, switchFlag } from "../command-line/flags.ts";
+import type { Output } from "../command-line/output.ts";
+import { FLAW_NAMES } from "../flaws/catalogue.ts";
+import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.ts";
+import { newNode } from "../new/node.ts";
+import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.ts";
+import { typeCheckOf, withTypes } from "../new/typescript.ts";
+import { newValidatorLie } from "../new/validator-lie.ts";
+import { span } from "../terminal/line.ts";
 
 export default command({
   summary: "create a small example of a service, protocol, scenario, lie, experiment, node or adapter, for you to change",

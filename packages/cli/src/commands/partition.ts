@@ -1,9 +1,9 @@
 import { dirFlag } from "@bft/basics/errors";
 import { planPartition } from "@bft/cluster/running/links";
-import { listArg, switchFlag } from "../command-line/flags.js";
-import { concluded, partitionLines } from "../faults/link-faults.js";
-import { withLeader } from "../faults/roles.js";
-import { anyClusterCommand } from "../running/command.js";
+import { listArg, switchFlag } from "../command-line/flags.ts";
+import { concluded, partitionLines } from "../faults/link-faults.ts";
+import { withLeader } from "../faults/roles.ts";
+import { anyClusterCommand } from "../running/command.ts";
 
 export default anyClusterCommand({
   summary: "split the cluster into groups that cannot reach each other",

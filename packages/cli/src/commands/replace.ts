@@ -1,8 +1,8 @@
-import { clusterCommand } from "../command-line/command.js";
-import { replicaArg, textFlag } from "../command-line/flags.js";
-import { replicaIn } from "../faults/roles.js";
-import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
-import { running } from "../running/running.js";
+import { clusterCommand } from "../command-line/command.ts";
+import { replicaArg, textFlag } from "../command-line/flags.ts";
+import { replicaIn } from "../faults/roles.ts";
+import { ABOUT_CHANGE, changeMembers } from "../members/change.ts";
+import { running } from "../running/running.ts";
 
 export default clusterCommand({
   summary: "replace a replica by a new one with a new key",

@@ -1,13 +1,13 @@
 import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
-import { clusterCommand } from "../command-line/command.js";
-import { NUMBER_MAX, numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import { replicaIn } from "../faults/roles.js";
-import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
-import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
-import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
+import { clusterCommand } from "../command-line/command.ts";
+import { NUMBER_MAX, numberFlag, replicaArg, switchFlag } from "../command-line/flags.ts";
+import { outputWidth } from "../command-line/output.ts";
+import { replicaIn } from "../faults/roles.ts";
+import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.ts";
+import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.ts";
+import { running } from "../running/running.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
 
 const LISTED = 20;
 

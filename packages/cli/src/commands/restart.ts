@@ -3,14 +3,14 @@ import { type RestartOptions, restartOptionsOf } from "@bft/basics/faults";
 import { prefixed } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import type { Restarted, RunningCluster } from "@bft/cluster/running/interface";
-import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
-import type { Output } from "../command-line/output.js";
-import { partText } from "../faults/part.js";
-import { replicasIn } from "../faults/roles.js";
-import { warnOfExcess } from "../faults/warning.js";
-import { anyClusterCommand } from "../running/command.js";
-import { replayNotes } from "../running/start-report.js";
-import { span } from "../terminal/line.js";
+import { replicasArg, switchFlag, textFlag } from "../command-line/flags.ts";
+import type { Output } from "../command-line/output.ts";
+import { partText } from "../faults/part.ts";
+import { replicasIn } from "../faults/roles.ts";
+import { warnOfExcess } from "../faults/warning.ts";
+import { anyClusterCommand } from "../running/command.ts";
+import { replayNotes } from "../running/start-report.ts";
+import { span } from "../terminal/line.ts";
 
 export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",

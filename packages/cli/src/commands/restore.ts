@@ -1,7 +1,7 @@
 import { readBackup } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
-import { requiredArg, serviceFlag } from "../command-line/flags.js";
-import { runCluster, startFlags } from "../up/up.js";
+import { folderCommand } from "../command-line/command.ts";
+import { requiredArg, serviceFlag } from "../command-line/flags.ts";
+import { runCluster, startFlags } from "../up/up.ts";
 
 export default folderCommand({
   summary: "start a new cluster with the data of a backup",

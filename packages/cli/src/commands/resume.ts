@@ -1,6 +1,6 @@
-import { replicasArg } from "../command-line/flags.js";
-import { actingOn } from "../faults/acting-on.js";
-import { anyClusterCommand } from "../running/command.js";
+import { replicasArg } from "../command-line/flags.ts";
+import { actingOn } from "../faults/acting-on.ts";
+import { anyClusterCommand } from "../running/command.ts";
 
 export default anyClusterCommand({
   summary: "let a paused replica continue (SIGCONT)",

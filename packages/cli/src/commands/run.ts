@@ -16,11 +16,11 @@ import {
   replicasIn,
 } from "@bft/replica";
 import { type LocalSettings, openReplica, textLog } from "@bft/replica/process";
-import { addressOf, requireToken } from "../command-line/address.js";
-import { folderCommand } from "../command-line/command.js";
-import { listFlag, textFlag, tokenFlag } from "../command-line/flags.js";
-import { liesIn } from "../run/lies.js";
-import { narrator } from "../run/narrator.js";
+import { addressOf, requireToken } from "../command-line/address.ts";
+import { folderCommand } from "../command-line/command.ts";
+import { listFlag, textFlag, tokenFlag } from "../command-line/flags.ts";
+import { liesIn } from "../run/lies.ts";
+import { narrator } from "../run/narrator.ts";
 
 export default folderCommand({
   summary: "run one replica of a cluster on several hosts",

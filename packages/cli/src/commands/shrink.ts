@@ -2,9 +2,9 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { protocolNamed } from "@bft/core/protocols";
-import { clusterCommand } from "../command-line/command.js";
-import { faultsFlag } from "../command-line/flags.js";
-import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
+import { clusterCommand } from "../command-line/command.ts";
+import { faultsFlag } from "../command-line/flags.ts";
+import { ABOUT_CHANGE, changeMembers } from "../members/change.ts";
 
 export default clusterCommand({
   summary: "remove the replicas with the highest ids, so that the cluster tolerates fewer faults",

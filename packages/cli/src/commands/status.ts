@@ -1,14 +1,14 @@
 import { manualPage } from "@bft/basics/manual";
 import { isNodes } from "@bft/cluster/folder/cluster";
-import { folderCommand } from "../command-line/command.js";
-import { switchFlag } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
-import { running } from "../running/running.js";
-import { logsOf, refuseWithoutOwnLog, withLoggedFork } from "../status/log.js";
-import { logLines } from "../status/log-lines.js";
-import { whyNoRoom } from "../status/no-room.js";
-import { nodesStatusJson, nodesStatusLines } from "../status/nodes.js";
-import { statusJson, statusLines } from "../status/report.js";
+import { folderCommand } from "../command-line/command.ts";
+import { switchFlag } from "../command-line/flags.ts";
+import { outputWidth } from "../command-line/output.ts";
+import { running } from "../running/running.ts";
+import { logsOf, refuseWithoutOwnLog, withLoggedFork } from "../status/log.ts";
+import { logLines } from "../status/log-lines.ts";
+import { whyNoRoom } from "../status/no-room.ts";
+import { nodesStatusJson, nodesStatusLines } from "../status/nodes.ts";
+import { statusJson, statusLines } from "../status/report.ts";
 
 export default folderCommand({
   summary: "show the state of each replica, and whether the cluster is working",

@@ -4,15 +4,15 @@ import { manualPage } from "@bft/basics/manual";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { RIVALS_MAX } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
-import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
-import { running } from "../running/running.js";
-import { submitToClassic } from "../submit/classic.js";
-import { InputLines } from "../submit/input.js";
-import { submitToNodes } from "../submit/nodes.js";
-import { refuseUnfitRace } from "../submit/race.js";
-import { submitAsRace, submitToReplicas } from "../submit/replicas.js";
-import { targetOf } from "../submit/target.js";
+import { folderCommand } from "../command-line/command.ts";
+import { durationFlag, listArg, switchFlag } from "../command-line/flags.ts";
+import { running } from "../running/running.ts";
+import { submitToClassic } from "../submit/classic.ts";
+import { InputLines } from "../submit/input.ts";
+import { submitToNodes } from "../submit/nodes.ts";
+import { refuseUnfitRace } from "../submit/race.ts";
+import { submitAsRace, submitToReplicas } from "../submit/replicas.ts";
+import { targetOf } from "../submit/target.ts";
 
 const CONVERT = "iconv -f latin1 -t utf-8 operations.txt | bft submit -";
 

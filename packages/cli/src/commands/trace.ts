@@ -9,8 +9,8 @@ import { classicNamed, isProtocol } from "@bft/core/protocols";
 import type { Chart } from "@bft/observe/chart";
 import { type Selection, SLOTS_MAX } from "@bft/observe/chart/build";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
-import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
-import { folderCommand } from "../command-line/command.js";
+import { chartFrom, clusterSource, fileSource } from "../chart/trace.ts";
+import { folderCommand } from "../command-line/command.ts";
 import {
   choiceFlag,
   fileFlag,
@@ -20,11 +20,11 @@ import {
   switchFlag,
   textFlag,
   viewFlag,
-} from "../command-line/flags.js";
-import { unknownExtension } from "../picture/extension.js";
-import { PAGE_MM } from "../picture/size.js";
-import { refuseInstancesIn, traceInstances } from "../trace/classic.js";
-import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.js";
+} from "../command-line/flags.ts";
+import { unknownExtension } from "../picture/extension.ts";
+import { PAGE_MM } from "../picture/size.ts";
+import { refuseInstancesIn, traceInstances } from "../trace/classic.ts";
+import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.ts";
 
 export default folderCommand({
   summary: "show who sent what to whom, as a message sequence chart",

@@ -3,7 +3,7 @@ import { manualPage } from "@bft/basics/manual";
 import { stakesFrom } from "@bft/cluster/folder/stakes";
 import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
 import { ROUND_MS_MAX } from "@bft/replica";
-import { folderCommand } from "../command-line/command.js";
+import { folderCommand } from "../command-line/command.ts";
 import {
   authFlag,
   durationFlag,
@@ -16,9 +16,9 @@ import {
   settingFlags,
   switchFlag,
   textFlag,
-} from "../command-line/flags.js";
-import { refuseIdleCrypto } from "../status/unauthenticated.js";
-import { regionsOf, runCluster, startFlags } from "../up/up.js";
+} from "../command-line/flags.ts";
+import { refuseIdleCrypto } from "../status/unauthenticated.ts";
+import { regionsOf, runCluster, startFlags } from "../up/up.ts";
 
 const { protocol, ...rareSettings } = settingFlags;
 

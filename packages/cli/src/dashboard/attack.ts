@@ -1,11 +1,11 @@
 import { invariant } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import { type Plan, simulate } from "@bft/sim";
-import { type Output, outputWidth, saveFile } from "../command-line/output.js";
-import { svgScreen } from "../picture/svg-screen.js";
-import { explaining } from "../sim/subject.js";
-import { instanceJson, instanceLines } from "../terminal/instance.js";
-import type { Size } from "./state.js";
+import { type Output, outputWidth, saveFile } from "../command-line/output.ts";
+import { svgScreen } from "../picture/svg-screen.ts";
+import { explaining } from "../sim/subject.ts";
+import { instanceJson, instanceLines } from "../terminal/instance.ts";
+import type { Size } from "./state.ts";
 
 /** The transcript of an attack on a classic. */
 export type KeptAttack = Readonly<{ file: string; classic: Classic; plan: Plan }>;

@@ -2,10 +2,10 @@ import { charactersOf, fit, glyphs } from "@bft/basics/format";
 import { NODE_LIES } from "@bft/cluster/running/nodes/limits";
 import { trustsLeader } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
-import { instructiveFirst } from "../faults/behaviours.js";
-import { type Line, span } from "../terminal/line.js";
-import { Fitting, firstShown, type Height, Rows, remarks, section } from "./sections/parts.js";
-import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
+import { instructiveFirst } from "../faults/behaviours.ts";
+import { type Line, span } from "../terminal/line.ts";
+import { Fitting, firstShown, type Height, Rows, remarks, section } from "./sections/parts.tsx";
+import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.ts";
 
 type Choosing = Extract<Mode, { kind: "behaviours" }>;
 

@@ -1,9 +1,9 @@
 import { clockTime } from "@bft/basics/format";
 import { wallTimeOf } from "@bft/cluster/model/clock";
 import type { ClusterModel } from "@bft/cluster/model/model";
-import { type Line, lineText, span } from "../terminal/line.js";
-import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.js";
-import type { DashboardState, DrawnChart } from "./state.js";
+import { type Line, lineText, span } from "../terminal/line.ts";
+import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.tsx";
+import type { DashboardState, DrawnChart } from "./state.ts";
 
 const REDRAW_MS = 1000;
 /** The pause after each drawing limits charts to a tenth of a core. */

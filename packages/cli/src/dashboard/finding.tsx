@@ -7,20 +7,20 @@ import { type Account, type AccountStep, stepsOf } from "@bft/observe/account";
 import type { Plan } from "@bft/sim";
 import { Box, useApp, useInput, useWindowSize } from "ink";
 import { useEffect, useState } from "react";
-import { svgScreen } from "../picture/svg-screen.js";
-import { gridLines, legendLines } from "../sim/grid.js";
-import { bodyLines, causeLines, headlineLines } from "../sim/story.js";
-import { type Line, lineText, span } from "../terminal/line.js";
-import { figureRows, type Playing, replayLines } from "./figure/figure.js";
-import { afterKey, noReplay, played, type Replay, stepped } from "./figure/replay.js";
-import { EDGE_COLUMNS, EDGE_ROWS, stacked } from "./overview/panel.js";
-import { requestPanel } from "./overview/request-panel.js";
-import { linesOf } from "./picture.js";
-import { pressesOf, renderScreen, useJobControl } from "./run-dashboard.js";
-import { Keys } from "./screen.js";
-import { Fitting, Heading, Rows, Scrolled } from "./sections/parts.js";
-import type { Press, Size } from "./state.js";
-import { whileTerminalLasts } from "./terminal-end.js";
+import { svgScreen } from "../picture/svg-screen.ts";
+import { gridLines, legendLines } from "../sim/grid.ts";
+import { bodyLines, causeLines, headlineLines } from "../sim/story.ts";
+import { type Line, lineText, span } from "../terminal/line.ts";
+import { figureRows, type Playing, replayLines } from "./figure/figure.tsx";
+import { afterKey, noReplay, played, type Replay, stepped } from "./figure/replay.ts";
+import { EDGE_COLUMNS, EDGE_ROWS, stacked } from "./overview/panel.ts";
+import { requestPanel } from "./overview/request-panel.ts";
+import { linesOf } from "./picture.tsx";
+import { pressesOf, renderScreen, useJobControl } from "./run-dashboard.tsx";
+import { Keys } from "./screen.tsx";
+import { Fitting, Heading, Rows, Scrolled } from "./sections/parts.tsx";
+import type { Press, Size } from "./state.ts";
+import { whileTerminalLasts } from "./terminal-end.ts";
 
 // The dashboard for a simulated run that has gone wrong. Its first page is the replay that a live request gets.
 

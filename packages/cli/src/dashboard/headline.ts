@@ -5,11 +5,11 @@ import { type ClusterModel, currentPrimary, currentView } from "@bft/cluster/mod
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { capital, truthy, viewName } from "@bft/core";
 import { titleOf, wordsOf } from "@bft/core/protocols";
-import { verdictTone } from "../status/report.js";
-import { fitLine, type Line, lineWidth, span } from "../terminal/line.js";
-import { sentenceLines } from "./overview/panel.js";
-import { classicOf } from "./state.js";
-import { toleratedText, verdictSentences } from "./verdict-sentences.js";
+import { verdictTone } from "../status/report.ts";
+import { fitLine, type Line, lineWidth, span } from "../terminal/line.ts";
+import { sentenceLines } from "./overview/panel.ts";
+import { classicOf } from "./state.ts";
+import { toleratedText, verdictSentences } from "./verdict-sentences.ts";
 
 // The first rows of each page: what the cluster is, and whether it works.
 

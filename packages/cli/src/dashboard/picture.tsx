@@ -6,16 +6,16 @@ import { modelNow } from "@bft/cluster/model/clock";
 import { newModel } from "@bft/cluster/model/observe";
 import { renderToString } from "ink";
 import type { ReactNode } from "react";
-import { type Frame, svgFilm, svgScreen } from "../picture/svg-screen.js";
-import { running } from "../running/running.js";
-import { type Line, merged, span, styles, type Tone } from "../terminal/line.js";
-import { chartedSlot } from "./chart-view.js";
-import { chartDrawer } from "./command-runner.js";
-import { stepped } from "./figure/replay.js";
-import { detailsReader } from "./read-details.js";
-import { Screen } from "./screen.js";
-import { type DashboardState, type FirstView, initialState, type Size } from "./state.js";
-import { dashboardStore } from "./store.js";
+import { type Frame, svgFilm, svgScreen } from "../picture/svg-screen.ts";
+import { running } from "../running/running.ts";
+import { type Line, merged, span, styles, type Tone } from "../terminal/line.ts";
+import { chartedSlot } from "./chart-view.tsx";
+import { chartDrawer } from "./command-runner.ts";
+import { stepped } from "./figure/replay.ts";
+import { detailsReader } from "./read-details.ts";
+import { Screen } from "./screen.tsx";
+import { type DashboardState, type FirstView, initialState, type Size } from "./state.ts";
+import { dashboardStore } from "./store.ts";
 
 export interface PictureOptions {
   readonly size: Size;

@@ -4,12 +4,12 @@ import { labelOf, wallNowOf } from "@bft/cluster/model/clock";
 import { entryText } from "@bft/cluster/model/feed";
 import { hasNotReported } from "@bft/cluster/model/model";
 import { verdictOf } from "@bft/cluster/model/verdict";
-import type { Output } from "../command-line/output.js";
-import { running } from "../running/running.js";
-import { verdictTone } from "../status/report.js";
-import { isInBackground } from "../terminal/foreground.js";
-import { span } from "../terminal/line.js";
-import { whileTerminalLasts } from "./terminal-end.js";
+import type { Output } from "../command-line/output.ts";
+import { running } from "../running/running.ts";
+import { verdictTone } from "../status/report.ts";
+import { isInBackground } from "../terminal/foreground.ts";
+import { span } from "../terminal/line.ts";
+import { whileTerminalLasts } from "./terminal-end.ts";
 
 /** Identical reports from several replicas within this time are printed as one line. */
 const GATHER_MS = 400;

@@ -5,8 +5,8 @@ import { lastExecutedBy } from "@bft/cluster/model/model";
 import { distinct } from "@bft/core";
 import type { Account } from "@bft/observe/account";
 import { AdminClient } from "@bft/replica";
-import { instanceReader } from "./follow-instances.js";
-import type { DashboardAction, DashboardState } from "./state.js";
+import { instanceReader } from "./follow-instances.ts";
+import type { DashboardAction, DashboardState } from "./state.ts";
 
 const ASK_MS = 1000;
 const KEYS_MAX = 4;

@@ -9,14 +9,14 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { without } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
 import { type Account, isComplete } from "@bft/observe/account";
-import { behaviourKey, NODE_MENU, openBehaviours } from "./behaviour-menu.js";
-import { chartedSlot, wantedChart } from "./chart-view.js";
-import { dagKey } from "./figure/dag.js";
-import { afterKey, played, withNews } from "./figure/replay.js";
-import { begunAtMs } from "./history/timeline.js";
-import { instanceKey } from "./overview/rounds-panel.js";
-import { reachOf } from "./sections/slots-page.js";
-import { select, typedDigit, unknownReplica } from "./selection.js";
+import { behaviourKey, NODE_MENU, openBehaviours } from "./behaviour-menu.tsx";
+import { chartedSlot, wantedChart } from "./chart-view.tsx";
+import { dagKey } from "./figure/dag.ts";
+import { afterKey, played, withNews } from "./figure/replay.ts";
+import { begunAtMs } from "./history/timeline.ts";
+import { instanceKey } from "./overview/rounds-panel.ts";
+import { reachOf } from "./sections/slots-page.tsx";
+import { select, typedDigit, unknownReplica } from "./selection.ts";
 import {
   classicOf,
   type DashboardAction,
@@ -28,8 +28,8 @@ import {
   type Press,
   pagesOf,
   type Transition,
-} from "./state.js";
-import { pasted, startTyping, typingKey } from "./typing.js";
+} from "./state.ts";
+import { pasted, startTyping, typingKey } from "./typing.ts";
 
 /** A `ClusterWatch` passes its `model` with each event. For a recorded event, the model is derived again. */
 export function reduce(state: DashboardState, action: DashboardAction, model?: ClusterModel): Transition {

@@ -6,17 +6,17 @@ import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste, useStdout } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
-import { running } from "../running/running.js";
-import { painter, wantsColour } from "../terminal/line.js";
-import { isUtf8, wantsAscii } from "../terminal/rows.js";
-import { NODE_MENU } from "./behaviour-menu.js";
-import { chartDrawer, commandRunner } from "./command-runner.js";
-import { detailsReader } from "./read-details.js";
-import { Screen } from "./screen.js";
-import { Paint } from "./sections/parts.js";
-import { type DashboardState, type FirstView, initialState, type Press } from "./state.js";
-import { type DashboardStore, dashboardStore } from "./store.js";
-import { whileTerminalLasts } from "./terminal-end.js";
+import { running } from "../running/running.ts";
+import { painter, wantsColour } from "../terminal/line.ts";
+import { isUtf8, wantsAscii } from "../terminal/rows.ts";
+import { NODE_MENU } from "./behaviour-menu.tsx";
+import { chartDrawer, commandRunner } from "./command-runner.ts";
+import { detailsReader } from "./read-details.ts";
+import { Screen } from "./screen.tsx";
+import { Paint } from "./sections/parts.tsx";
+import { type DashboardState, type FirstView, initialState, type Press } from "./state.ts";
+import { type DashboardStore, dashboardStore } from "./store.ts";
+import { whileTerminalLasts } from "./terminal-end.ts";
 
 const SLOW_FRAME_MS = 20;
 

@@ -1,5 +1,5 @@
 import { clamp } from "@bft/core";
-import type { DashboardState } from "./state.js";
+import type { DashboardState } from "./state.ts";
 
 /** Digits that follow each other within this time are one number. */
 const TOGETHER_MS = 3000;

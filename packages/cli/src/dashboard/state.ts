@@ -9,8 +9,8 @@ import type { BehaviourInfo } from "@bft/lies";
 import type { InstanceRun } from "@bft/observe";
 import type { Account, Race } from "@bft/observe/account";
 import type { Key } from "ink";
-import type { Line } from "../terminal/line.js";
-import { noReplay, type Replay } from "./figure/replay.js";
+import type { Line } from "../terminal/line.ts";
+import { noReplay, type Replay } from "./figure/replay.ts";
 
 export const pages = ["overview", "slots", "replica", "links", "chart", "votes", "metrics", "events"] as const;
 

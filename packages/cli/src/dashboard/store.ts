@@ -2,10 +2,10 @@ import { type ClusterModel, lastExecutedBy, throughput } from "@bft/cluster/mode
 import { liarsTurns } from "@bft/cluster/model/turns";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import isEqual from "react-fast-compare";
-import { stateSpan } from "../status/replica-cells.js";
-import { hasReplay, reduce } from "./reducer.js";
-import { pendingChangeText } from "./sections/progress.js";
-import type { Command, DashboardAction, DashboardState } from "./state.js";
+import { stateSpan } from "../status/replica-cells.ts";
+import { hasReplay, reduce } from "./reducer.ts";
+import { pendingChangeText } from "./sections/progress.tsx";
+import type { Command, DashboardAction, DashboardState } from "./state.ts";
 
 /** If only counters such as messages per second have changed, the screen is redrawn only this often. */
 const COUNTERS_MS = 20_000;

@@ -1,8 +1,8 @@
 import { charactersOf, printable, widthOf } from "@bft/basics/format";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
-import { type Line, span } from "../terminal/line.js";
-import { classicOf, type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
+import { type Line, span } from "../terminal/line.ts";
+import { classicOf, type DashboardState, type Mode, next, type Press, type Transition } from "./state.ts";
 
 type Typing = Extract<Mode, { kind: "typing" }>;
 

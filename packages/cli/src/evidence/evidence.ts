@@ -20,8 +20,8 @@ import {
   parseClusterConfig,
   verifyProofText,
 } from "@bft/replica";
-import { type Line, span } from "../terminal/line.js";
-import { wrapped } from "../terminal/rows.js";
+import { type Line, span } from "../terminal/line.ts";
+import { wrapped } from "../terminal/rows.ts";
 
 export function gatherEvidence({ dir, config }: Cluster): EvidenceReport {
   const folder = new EvidenceFolder(new ClusterPaths(dir).evidence, config);

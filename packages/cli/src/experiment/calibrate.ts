@@ -5,11 +5,11 @@ import { startTemporaryCluster } from "@bft/cluster/lifecycle/temporary";
 import { mapFields } from "@bft/core";
 import { selectScheme, sha256 } from "@bft/net";
 import type { Costs } from "@bft/sim/perf";
-import { type BenchReport, runBench } from "../bench/run.js";
-import type { BenchPlan } from "../bench/workload.js";
-import { PROGRAMS } from "../command-line/bundled.js";
-import type { Context } from "../command-line/command.js";
-import { span } from "../terminal/line.js";
+import { type BenchReport, runBench } from "../bench/run.ts";
+import type { BenchPlan } from "../bench/workload.ts";
+import { PROGRAMS } from "../command-line/bundled.ts";
+import type { Context } from "../command-line/command.ts";
+import { span } from "../terminal/line.ts";
 
 const BATCH = 20;
 

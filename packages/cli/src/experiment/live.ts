@@ -24,13 +24,13 @@ import {
   timeoutsFor,
 } from "@bft/sim/perf";
 import { serviceToReplicate } from "@bft/testing/user-code/differences";
-import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
-import { workloadOf } from "../bench/workload.js";
-import { PROGRAMS } from "../command-line/bundled.js";
-import type { Output } from "../command-line/output.js";
-import { whenPossible } from "../faults/when-possible.js";
-import { running } from "../running/running.js";
-import type { Store } from "./store.js";
+import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.ts";
+import { workloadOf } from "../bench/workload.ts";
+import { PROGRAMS } from "../command-line/bundled.ts";
+import type { Output } from "../command-line/output.ts";
+import { whenPossible } from "../faults/when-possible.ts";
+import { running } from "../running/running.ts";
+import type { Store } from "./store.ts";
 
 const REPLICAS_MAX = 31;
 /** Real processes are slow right after their start. */

@@ -3,7 +3,7 @@ import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
-import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
+import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.ts";
 import {
   byAmount,
   clusterKey,
@@ -16,8 +16,8 @@ import {
   pointOf,
   pointsOf,
   type Row,
-} from "./summary.js";
-import { overTime } from "./time-plot.js";
+} from "./summary.ts";
+import { overTime } from "./time-plot.ts";
 
 type Rows = Readonly<Record<"simulated" | "live", readonly Row[]>>;
 

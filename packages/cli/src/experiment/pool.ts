@@ -1,9 +1,9 @@
 import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { usableCores } from "@bft/replica";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
-import { bundled } from "../command-line/bundled.js";
-import { numberFlag } from "../command-line/flags.js";
-import { type Thread, ThreadPool } from "../command-line/worker.js";
+import { bundled } from "../command-line/bundled.ts";
+import { numberFlag } from "../command-line/flags.ts";
+import { type Thread, ThreadPool } from "../command-line/worker.ts";
 
 export interface Task {
   readonly setting: Setting;

@@ -7,13 +7,13 @@ import { exitCodeFrom, unmetJson } from "@bft/basics/pass/judge";
 import { titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import { stringify } from "csv-stringify/sync";
-import type { Context } from "../command-line/command.js";
-import { COLUMN_MM } from "../picture/size.js";
-import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
-import { type Line, span } from "../terminal/line.js";
-import { column, tableLines } from "../terminal/table.js";
-import { plotOf } from "./plots.js";
-import { hasManifest, MANIFEST, type Store } from "./store.js";
+import type { Context } from "../command-line/command.ts";
+import { COLUMN_MM } from "../picture/size.ts";
+import { PLOT_FORMATS, plotFile } from "../picture/vega.ts";
+import { type Line, span } from "../terminal/line.ts";
+import { column, tableLines } from "../terminal/table.ts";
+import { plotOf } from "./plots.ts";
+import { hasManifest, MANIFEST, type Store } from "./store.ts";
 import {
   type Cluster,
   comparedRows,
@@ -27,7 +27,7 @@ import {
   toleratedBy,
   unmetOf,
   warningsAbout,
-} from "./summary.js";
+} from "./summary.ts";
 
 /** The folder within the results that has the files of an unfinished experiment (so-far.ts). */
 export const SO_FAR = "so-far";

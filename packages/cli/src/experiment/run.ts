@@ -8,17 +8,17 @@ import { Random } from "@bft/basics/random";
 import { groupBy, sum } from "@bft/core";
 import { MODEL, type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
 import { type Shard, shardOf } from "@bft/testing/base/shard";
-import type { Context } from "../command-line/command.js";
-import type { Output } from "../command-line/output.js";
-import { catchSignals } from "../command-line/signals.js";
-import { ProgressLine } from "../sim/lines.js";
-import { span } from "../terminal/line.js";
-import { measureAllLive } from "./live.js";
-import { type Pool, partText, type Runner, startPool } from "./pool.js";
-import { csvOf, refuseTakenNames, writeReport } from "./report.js";
-import { SoFar } from "./so-far.js";
-import { loadExperiment, readManifest, reopenStore, type Store, storeIn } from "./store.js";
-import type { Row } from "./summary.js";
+import type { Context } from "../command-line/command.ts";
+import type { Output } from "../command-line/output.ts";
+import { catchSignals } from "../command-line/signals.ts";
+import { ProgressLine } from "../sim/lines.ts";
+import { span } from "../terminal/line.ts";
+import { measureAllLive } from "./live.ts";
+import { type Pool, partText, type Runner, startPool } from "./pool.ts";
+import { csvOf, refuseTakenNames, writeReport } from "./report.ts";
+import { SoFar } from "./so-far.ts";
+import { loadExperiment, readManifest, reopenStore, type Store, storeIn } from "./store.ts";
+import type { Row } from "./summary.ts";
 
 export type RunFlags = Readonly<{ out: string | undefined; jobs: number | undefined; shard: Shard | undefined; live: boolean }>;
 

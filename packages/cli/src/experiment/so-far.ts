@@ -1,9 +1,9 @@
 import path from "node:path";
 import { counted } from "@bft/basics/format";
 import { type Experiment, type Part, partsOf } from "@bft/sim/perf";
-import type { Output } from "../command-line/output.js";
-import { linesOf, SO_FAR, tableOf, writeFiles } from "./report.js";
-import type { Store } from "./store.js";
+import type { Output } from "../command-line/output.ts";
+import { linesOf, SO_FAR, tableOf, writeFiles } from "./report.ts";
+import type { Store } from "./store.ts";
 
 /** Drawing the plots takes a second or two. */
 const PAUSE_MS = 20_000;

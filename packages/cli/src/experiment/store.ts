@@ -22,10 +22,10 @@ import {
   visitRuns,
 } from "@bft/sim/perf";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
-import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
-import { explaining } from "../sim/subject.js";
-import type { Measured } from "./pool.js";
-import type { Row } from "./summary.js";
+import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.ts";
+import { explaining } from "../sim/subject.ts";
+import type { Measured } from "./pool.ts";
+import type { Row } from "./summary.ts";
 
 export const MANIFEST = "manifest.json";
 const RUN_FILE = /^[0-9a-f]{20}\.json$/;

@@ -2,8 +2,8 @@ import { exact } from "@bft/basics/format";
 import { clamp, distinct, median, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, meanOf, SLICES, SLICES_IN_STEP, settingOf, stepsOf, timeOf } from "@bft/sim/perf";
-import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
-import { comparedRows, largestOf, notesAbout, type Row, toleratedBy } from "./summary.js";
+import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.ts";
+import { comparedRows, largestOf, notesAbout, type Row, toleratedBy } from "./summary.ts";
 
 const BESIDE = { align: { expr: "datum.align" }, dx: { expr: "datum.align === 'left' ? 2 : -2" } };
 

@@ -8,9 +8,9 @@ import { faultsText } from "@bft/cluster/model/fault-list";
 import { poolDropsText } from "@bft/cluster/model/pool";
 import { capital, groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { lieInWords } from "../status/known-lies.js";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { FINDING_TONES, slotsText } from "../terminal/votes.js";
+import { lieInWords } from "../status/known-lies.ts";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
+import { FINDING_TONES, slotsText } from "../terminal/votes.ts";
 
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;

@@ -2,7 +2,7 @@ import { misuse } from "@bft/basics/cli-error";
 import { usableCores } from "@bft/replica";
 import { MS_PER_UNIT } from "@bft/testing/runner/budget-text";
 import { clockBudget, type SearchBudget } from "@bft/testing/runner/clock";
-import { numberFlag } from "../command-line/flags.js";
+import { numberFlag } from "../command-line/flags.ts";
 
 export const workFlag = numberFlag(
   "instead of --budget: search for so many units of work, each a second of one core, or several if the rules are slow; with one job, a --seed then gives the same findings on every host",

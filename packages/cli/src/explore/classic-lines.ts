@@ -8,9 +8,9 @@ import { shortfallOf } from "@bft/testing/report/effort";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { checkedProperties, notTestedOf, untestedText } from "@bft/testing/single-shot/properties";
 import { type SingleShotResult, singleShotEffort, UNCONFIRMED_ATTACK } from "@bft/testing/single-shot/search";
-import { pitfallLines } from "../terminal/instance.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { runLines } from "../terminal/rounds.js";
+import { pitfallLines } from "../terminal/instance.ts";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { runLines } from "../terminal/rounds.ts";
 
 /** The broken promise, and the picture of its run in the simulator. */
 export function attackLines(

@@ -3,9 +3,9 @@ import { listed, range } from "@bft/core";
 import { type ClassicSize, promisesOf, timingOf } from "@bft/core/classics";
 import { classicNamed, protocolNamed } from "@bft/core/protocols";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
-import { checkersLeftOut } from "../sim/flags.js";
-import { pinsOf, pinTextsOf } from "../sim/subject.js";
-import { CLASSIC_REPLICAS_MAX, type ClusterFlags } from "./flags.js";
+import { checkersLeftOut } from "../sim/flags.ts";
+import { pinsOf, pinTextsOf } from "../sim/subject.ts";
+import { CLASSIC_REPLICAS_MAX, type ClusterFlags } from "./flags.ts";
 
 const NO_VIEWS = "it has no views";
 const UNSUITED = {

@@ -6,13 +6,13 @@ import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { observedAttacks, tooFewText, untestedText } from "@bft/testing/single-shot/properties";
 import type { SearchControl } from "@bft/testing/single-shot/search";
-import type { Context } from "../command-line/command.js";
-import { outputWidth } from "../command-line/output.js";
-import { ProgressLine } from "../sim/lines.js";
-import { ResultsFolder } from "../sim/results.js";
-import { attackLines, nothingFoundLines } from "./classic-lines.js";
-import { nextSteps } from "./lines.js";
-import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.js";
+import type { Context } from "../command-line/command.ts";
+import { outputWidth } from "../command-line/output.ts";
+import { ProgressLine } from "../sim/lines.ts";
+import { ResultsFolder } from "../sim/results.ts";
+import { attackLines, nothingFoundLines } from "./classic-lines.ts";
+import { nextSteps } from "./lines.ts";
+import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.ts";
 
 /** Searches until the first finding, and shows the progress. */
 export function firstAttack(

@@ -3,11 +3,11 @@ import type { Suspect } from "@bft/counterexamples";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
 import { isProgram } from "@bft/testing/user-code/custom-code";
-import { outputWidth } from "../command-line/output.js";
-import { panicLines, verdictLine } from "../sim/lines.js";
-import { storyAndVerdict, storyFor } from "../sim/story.js";
-import type { Line } from "../terminal/line.js";
-import { attackLines } from "./classic-lines.js";
+import { outputWidth } from "../command-line/output.ts";
+import { panicLines, verdictLine } from "../sim/lines.ts";
+import { storyAndVerdict, storyFor } from "../sim/story.ts";
+import type { Line } from "../terminal/line.ts";
+import { attackLines } from "./classic-lines.ts";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
 export function describeFinding(

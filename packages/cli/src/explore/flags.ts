@@ -7,9 +7,9 @@ import { faultsOf } from "@bft/sim/perf";
 import type { SearchedCluster } from "@bft/testing/simulated/searches";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Interfaces } from "@oclif/core";
-import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
-import { pinFlags, withoutFlag } from "../sim/flags.js";
-import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.js";
+import { numberFlag, switchFlag, textFlag } from "../command-line/flags.ts";
+import { pinFlags, withoutFlag } from "../sim/flags.ts";
+import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.ts";
 
 const REPLICAS_MAX = 7;
 /** Ben-Or needs so many for two liars. */

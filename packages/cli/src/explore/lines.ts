@@ -14,11 +14,11 @@ import { flagOf } from "@bft/testing/runner/budget-text";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { effortOf } from "@bft/testing/simulated/searches";
 import { isProgram, programNamed } from "@bft/testing/user-code/custom-code";
-import { outputWidth } from "../command-line/output.js";
-import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
-import { debugRows } from "../sim/saved-inputs.js";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { neverRanText } from "./never-ran-text.js";
+import { outputWidth } from "../command-line/output.ts";
+import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.ts";
+import { debugRows } from "../sim/saved-inputs.ts";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
+import { neverRanText } from "./never-ran-text.ts";
 
 /** @param latest null once the complete search has ended */
 export function progressText(

@@ -6,7 +6,7 @@ import { flagOf } from "@bft/testing/runner/budget-text";
 import { unjudgedText } from "@bft/testing/runner/unconfirmed";
 import { engineCounts, protocolCounts } from "@bft/testing/simulated/observed";
 import { programNamed } from "@bft/testing/user-code/custom-code";
-import { hasSearched, shortfallIn } from "./lines.js";
+import { hasSearched, shortfallIn } from "./lines.ts";
 
 const BEYOND_THE_BOUND = "a decision lies beyond the bound, so raise --views";
 

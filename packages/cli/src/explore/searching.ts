@@ -3,9 +3,9 @@ import { type Exploration, exploreProtocol, leadIn } from "@bft/testing/explore/
 import { activityTexts, type ThreadActivities } from "@bft/testing/runner/activity-text";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { type ExplorationProgress, statisticsOf } from "@bft/testing/simulated/searches";
-import { type PinTexts, pinsOf } from "../sim/subject.js";
-import type { Line } from "../terminal/line.js";
-import { closingLines, progressText } from "./lines.js";
+import { type PinTexts, pinsOf } from "../sim/subject.ts";
+import type { Line } from "../terminal/line.ts";
+import { closingLines, progressText } from "./lines.ts";
 
 export interface SearchOrder extends Pick<SearchOptions, "mayGrow" | "withoutIdeas"> {
   /** `liars` and `crashes` are the most of each. The other options fix the cluster. */

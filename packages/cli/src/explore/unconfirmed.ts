@@ -4,7 +4,7 @@ import { truthy } from "@bft/core";
 import type { UnconfirmedFile } from "@bft/testing/folder/files";
 import { firstDoubts, type UnconfirmedRun } from "@bft/testing/runner/unconfirmed";
 import { unconfirmedFile } from "@bft/testing/simulated/transcripts";
-import { ResultsFolder } from "../sim/results.js";
+import { ResultsFolder } from "../sim/results.ts";
 
 /** Users copy all transcripts of a result to their findings, so the unconfirmed runs get a folder of their own. */
 export function saveUnconfirmedIn(out: string, runs: readonly UnconfirmedRun[]): readonly Omit<UnconfirmedFile, "transcript">[] {

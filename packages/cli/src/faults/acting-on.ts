@@ -1,9 +1,9 @@
 import { dirFlag } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import type { Output } from "../command-line/output.js";
-import { type Meant, replicasIn } from "./roles.js";
-import { warnOfExcess } from "./warning.js";
+import type { Output } from "../command-line/output.ts";
+import { type Meant, replicasIn } from "./roles.ts";
+import { warnOfExcess } from "./warning.ts";
 
 type Given = Readonly<{ args: { replica: string | string[] }; cluster: RunningCluster; output: Output }>;
 

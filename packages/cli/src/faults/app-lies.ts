@@ -1,7 +1,7 @@
 import { bft } from "@bft/basics/commands";
 import { truthy } from "@bft/core";
 import { fateOf, fateText, type LieOutcome, toldText, wasAgreedTo } from "@bft/nodes";
-import { type Span, span } from "../terminal/line.js";
+import { type Span, span } from "../terminal/line.ts";
 
 const DECIDED_COMMIT = "that is no violation by itself; but if the application trusts these votes, one validator can choose them";
 

@@ -8,9 +8,9 @@ import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/m
 import { groupBy, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { COMMANDS_FOR_REPLICAS, didYouMean, synonym } from "../command-line/other-words.js";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import type { ClientLies } from "./client-lies.js";
+import { COMMANDS_FOR_REPLICAS, didYouMean, synonym } from "../command-line/other-words.ts";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
+import type { ClientLies } from "./client-lies.ts";
 
 type Behaviours = readonly BehaviourInfo[];
 

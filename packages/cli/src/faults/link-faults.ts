@@ -9,9 +9,9 @@ import { distinct, doubtAboutKinds, groupBy, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type LinkFault, sameFault } from "@bft/net";
 import { faultWords } from "@bft/observe/fault-words";
-import type { Output } from "../command-line/output.js";
-import { type Line, span } from "../terminal/line.js";
-import { warnOfExcess } from "./warning.js";
+import type { Output } from "../command-line/output.ts";
+import { type Line, span } from "../terminal/line.ts";
+import { warnOfExcess } from "./warning.ts";
 
 const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
 

@@ -7,12 +7,12 @@ import type { FaultOf, RunningCluster } from "@bft/cluster/running/interface";
 import { isAppLie, NODE_LIES } from "@bft/cluster/running/nodes/limits";
 import { groupBy } from "@bft/core";
 import type { LieOutcome, TwinsOutcome } from "@bft/nodes";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { lieSentences } from "./app-lies.js";
-import { honestLines } from "./behaviours.js";
-import { replicasIn } from "./roles.js";
-import { twinsSentences } from "./twins.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { lieSentences } from "./app-lies.ts";
+import { honestLines } from "./behaviours.ts";
+import { replicasIn } from "./roles.ts";
+import { twinsSentences } from "./twins.ts";
 
 export function listNodeLies(cluster: RunningCluster, output: Output): void {
   const width = Math.max(...NODE_LIES.map(({ name }) => name.length));

@@ -8,11 +8,11 @@ import { currentPrimary, isLying } from "@bft/cluster/model/model";
 import { liarsTurns, turnText } from "@bft/cluster/model/turns";
 import { ascending, isCustomModule } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
-import { builtInBehaviourNamed, commonPlan, honestLines, lieLines } from "./behaviours.js";
-import { replicasIn } from "./roles.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { running } from "../running/running.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
+import { builtInBehaviourNamed, commonPlan, honestLines, lieLines } from "./behaviours.ts";
+import { replicasIn } from "./roles.ts";
 
 /** Tells our own replicas to lie, or to be honest if `name` is null, and prints what follows from that. */
 export async function makeReplicasLie(opened: Cluster, who: string, name: string | null, output: Output): Promise<void> {
@@ -46,5 +46,5 @@ export async function makeReplicasLie(opened: Cluster, who: string, name: string
 
 async function lieNamed(protocol: string, name: string) {
   if (!isCustomModule(name)) return builtInBehaviourNamed(protocol, name);
-  return (await import("./simulated-lies.js")).behaviourNamed(protocol, name);
+  return (await import("./simulated-lies.ts")).behaviourNamed(protocol, name);
 }

@@ -8,7 +8,7 @@ import { classicNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { UNFIT } from "@bft/sim/program";
 import { allowCustomModules, allowProgram, isProgram } from "@bft/testing/user-code/custom-code";
-import { type Output, outputWidth } from "../command-line/output.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
 import {
   behaviourLines,
   builtInBehaviourNamed,
@@ -16,7 +16,7 @@ import {
   grouped,
   instructiveFirst,
   programLiesLines,
-} from "./behaviours.js";
+} from "./behaviours.ts";
 
 /** `name` can also be a user's file. */
 export function behaviourNamed(protocol: string, name: string): BehaviourInfo {

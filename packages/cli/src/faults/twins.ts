@@ -1,6 +1,6 @@
 import { replicasNamed } from "@bft/basics/format";
 import { evidenceText, forkText, type TwinsOutcome } from "@bft/nodes";
-import { type Span, span } from "../terminal/line.js";
+import { type Span, span } from "../terminal/line.ts";
 
 /** One sentence for each thing that the twins have achieved, or have not. */
 export function twinsSentences(replicas: readonly number[], { evidence, fork, aimsAtFork, whyNot }: TwinsOutcome): Span[] {

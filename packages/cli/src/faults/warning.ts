@@ -8,7 +8,7 @@ import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { hasSlowDisk } from "@bft/cluster/running/replicas/disk";
 import { type Fork, isSpread } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
+import type { Output } from "../command-line/output.ts";
 
 const FAILED_LOOK_MS = 1_800;
 

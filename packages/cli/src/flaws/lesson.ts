@@ -1,12 +1,12 @@
 import { bft } from "@bft/basics/commands";
 import { plural } from "@bft/basics/format";
 import { distinct, invariant, listed } from "@bft/core";
-import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
-import type { Flaw } from "./catalogue.js";
-import { paragraphWith } from "./diagram/emphasis.js";
-import type { LessonRun } from "./diagram/lesson-run.js";
-import { lowered, repairLines } from "./lines.js";
-import { type Comparison, cellTexts, commandLines, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";
+import { type Line, lineWidth, paragraph, span } from "../terminal/line.ts";
+import type { Flaw } from "./catalogue.ts";
+import { paragraphWith } from "./diagram/emphasis.ts";
+import type { LessonRun } from "./diagram/lesson-run.ts";
+import { lowered, repairLines } from "./lines.ts";
+import { type Comparison, cellTexts, commandLines, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.ts";
 
 /** A flaw, the source of its protocol, its saved run without the fix and with it, and the file of that run. */
 export type Lesson = Readonly<{ flaw: Flaw; source: string; comparison: Comparison; transcript: string }>;

@@ -1,10 +1,10 @@
 import { bft } from "@bft/basics/commands";
 import { RULE_LESSONS } from "@bft/play";
 import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { column, columnsThatFit, tableLines } from "../terminal/table.js";
-import type { Flaw } from "./catalogue.js";
-import { repairIn } from "./source.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { column, columnsThatFit, tableLines } from "../terminal/table.ts";
+import type { Flaw } from "./catalogue.ts";
+import { repairIn } from "./source.ts";
 
 /** A column's title, how much it matters on a narrow screen, and its text. */
 type Field<Row> = readonly [title: string, priority: number, text: (row: Row) => string];

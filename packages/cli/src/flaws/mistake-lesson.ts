@@ -9,16 +9,16 @@ import { mistakeFields, templateOf, type UsualMistake } from "@bft/testing/mutan
 import { clockBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { attackFields, exitCodeOf, firstAttack } from "../explore/classic.js";
-import { attackLines, nothingFoundLines } from "../explore/classic-lines.js";
-import { classicOrderOf } from "../explore/classic-order.js";
-import { ResultsFolder } from "../sim/results.js";
-import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
-import { pairLines } from "../terminal/rounds.js";
-import { roundsLines } from "./rounds-in-words.js";
-import { USUAL_WIDTH } from "./screen.js";
-import { termLines } from "./terms.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { attackFields, exitCodeOf, firstAttack } from "../explore/classic.ts";
+import { attackLines, nothingFoundLines } from "../explore/classic-lines.ts";
+import { classicOrderOf } from "../explore/classic-order.ts";
+import { ResultsFolder } from "../sim/results.ts";
+import { type Line, lineWidth, paragraph, span } from "../terminal/line.ts";
+import { pairLines } from "../terminal/rounds.ts";
+import { roundsLines } from "./rounds-in-words.ts";
+import { USUAL_WIDTH } from "./screen.ts";
+import { termLines } from "./terms.ts";
 
 /** What a lesson shows: the simulator's run, and perhaps one that a replica can't tell from it. */
 export type Shown = ReturnType<typeof shownOf>;

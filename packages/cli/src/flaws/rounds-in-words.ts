@@ -2,12 +2,12 @@ import { counted } from "@bft/basics/format";
 import { groupBy, range, replicaList } from "@bft/core";
 import type { Classic, ClassicRun } from "@bft/core/classics";
 import { type Cell, layoutsFor, type Names, pictureOfRun, REPLICAS, type Row, SIGNS } from "@bft/observe/picture";
-import { type DiagramRow, diagramLayout } from "../sim/grid.js";
-import { type Line, paragraph, type Span, span } from "../terminal/line.js";
-import { runLines } from "../terminal/rounds.js";
-import { DENSITIES, RoundsTable } from "../terminal/rounds-table.js";
-import { replicaTitle } from "./diagram/diagram.js";
-import { fitsColumns, listedLines } from "./diagram/listed.js";
+import { type DiagramRow, diagramLayout } from "../sim/grid.ts";
+import { type Line, paragraph, type Span, span } from "../terminal/line.ts";
+import { runLines } from "../terminal/rounds.ts";
+import { DENSITIES, RoundsTable } from "../terminal/rounds-table.ts";
+import { replicaTitle } from "./diagram/diagram.ts";
+import { fitsColumns, listedLines } from "./diagram/listed.ts";
 
 // The picture of `bft test` suits any classic, and so needs signs and a legend. The classics of the lessons have only
 // the values 0 and 1, so their pictures can say in words what each replica sends and hears.

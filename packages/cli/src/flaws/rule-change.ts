@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { bundled } from "../command-line/bundled.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { bundled } from "../command-line/bundled.ts";
+import { type Line, paragraph, span } from "../terminal/line.ts";
 
 /** A line that a lesson removes from PBFT, or adds to it. */
 type Change = Readonly<{ sign: string; code: string }>;

@@ -3,13 +3,13 @@ import { invariant } from "@bft/core";
 import { Board, openingText } from "@bft/counterexamples/board";
 import { attackOn, type BoardLevel, openingOf, wholeOf } from "@bft/play";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
-import type { Output } from "../command-line/output.js";
-import { ResultsFolder } from "../sim/results.js";
-import { type Line, paragraph } from "../terminal/line.js";
-import { lowered } from "./lines.js";
-import { changeLines } from "./rule-change.js";
-import { type Comparison, commandLines, compare, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";
-import { planIn, sourceOf } from "./source.js";
+import type { Output } from "../command-line/output.ts";
+import { ResultsFolder } from "../sim/results.ts";
+import { type Line, paragraph } from "../terminal/line.ts";
+import { lowered } from "./lines.ts";
+import { changeLines } from "./rule-change.ts";
+import { type Comparison, commandLines, compare, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.ts";
+import { planIn, sourceOf } from "./source.ts";
 
 export function ruleFields({ name, question, change, answer }: BoardLevel) {
   return { name, question, change, answer };

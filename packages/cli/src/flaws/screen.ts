@@ -1,12 +1,12 @@
 import { capital, invariant, replicasDo, truthy } from "@bft/core";
 import type { Plan } from "@bft/sim";
-import { type Line, span } from "../terminal/line.js";
-import { type Departure, type DrawnStep, departureOf, diagramLines, stepsOf } from "./diagram/diagram.js";
-import { paragraphWith } from "./diagram/emphasis.js";
-import { LessonRun, NEVER, type ReplayedExecution } from "./diagram/lesson-run.js";
-import { OUTLINES } from "./diagram/outlines.js";
-import { RequestNames } from "./diagram/request-names.js";
-import { termLines } from "./terms.js";
+import { type Line, span } from "../terminal/line.ts";
+import { type Departure, type DrawnStep, departureOf, diagramLines, stepsOf } from "./diagram/diagram.ts";
+import { paragraphWith } from "./diagram/emphasis.ts";
+import { LessonRun, NEVER, type ReplayedExecution } from "./diagram/lesson-run.ts";
+import { OUTLINES } from "./diagram/outlines.ts";
+import { RequestNames } from "./diagram/request-names.ts";
+import { termLines } from "./terms.ts";
 
 /** The same attack on a protocol with a flaw, and on the protocol with its rule or fix. */
 export interface Comparison {

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { invariant } from "@bft/core";
 import { type Plan, parseTranscript, withoutUsualDeadline } from "@bft/sim";
-import { bundled } from "../command-line/bundled.js";
+import { bundled } from "../command-line/bundled.ts";
 
 /** A line of a file, with its number from 1. */
 export type SourceLine = Readonly<{ number: number; text: string }>;

@@ -1,4 +1,4 @@
-import { type Line, lineText, paragraph } from "../terminal/line.js";
+import { type Line, lineText, paragraph } from "../terminal/line.ts";
 
 /** Words that a student might not know. Certificates differ among protocols, so each lesson defines its own. */
 const TERMS = [

@@ -16,7 +16,7 @@ import {
 } from "@bft/observe/chart/build";
 import { type Plan, simulate } from "@bft/sim";
 import { judge, type ProgramProtocol, shortStory } from "@bft/sim/program";
-import { chartPage } from "../play/page.js";
+import { chartPage } from "../play/page.ts";
 
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 

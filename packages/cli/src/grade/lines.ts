@@ -1,8 +1,8 @@
 import { counted, outputLinesOf } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
-import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
-import { commandAgain, type Grade, pointsOf, whyUnfinished } from "./reports.js";
+import { fitLine, type Line, paragraph, span } from "../terminal/line.ts";
+import { commandAgain, type Grade, pointsOf, whyUnfinished } from "./reports.ts";
 
 export function testLines(result: TestResult, program: string, choice: Choice, columns: number): readonly Line[] {
   const { title, points, maximum, failed } = result;

@@ -6,8 +6,8 @@ import { orNull } from "@bft/basics/errors";
 import { counted, printableLines } from "@bft/basics/format";
 import { jsonIn, sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
-import { saveFile } from "../command-line/output.js";
-import type { Submission } from "./submissions.js";
+import { saveFile } from "../command-line/output.ts";
+import type { Submission } from "./submissions.ts";
 
 /** `unusable` says why the program could not be graded at all. */
 export interface Grade {

@@ -14,17 +14,17 @@ import {
   ungraded,
 } from "@bft/grader";
 import { addSimProtocol, programProtocol } from "@bft/sim/program";
-import { chartSvg } from "../chart/svg.js";
-import { chartLines } from "../chart/text.js";
-import { bundled } from "../command-line/bundled.js";
-import { type Output, outputWidth, saveFile } from "../command-line/output.js";
-import { chartPage } from "../play/page.js";
-import { span } from "../terminal/line.js";
-import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.js";
-import { type Grade, gradeObject, openGradescope } from "./reports.js";
-import { storyOf } from "./story.js";
-import type { Launch, Submission } from "./submissions.js";
-import type { TableFile } from "./table-file.js";
+import { chartSvg } from "../chart/svg.ts";
+import { chartLines } from "../chart/text.ts";
+import { bundled } from "../command-line/bundled.ts";
+import { type Output, outputWidth, saveFile } from "../command-line/output.ts";
+import { chartPage } from "../play/page.ts";
+import { span } from "../terminal/line.ts";
+import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.ts";
+import { type Grade, gradeObject, openGradescope } from "./reports.ts";
+import { storyOf } from "./story.ts";
+import type { Launch, Submission } from "./submissions.ts";
+import type { TableFile } from "./table-file.ts";
 
 const COLUMNS = 110;
 const NOT_YET = "The grading has not reached the end of this test.";

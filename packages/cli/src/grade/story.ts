@@ -4,9 +4,9 @@ import { type Grading, NOT_LIED_TO, planOf, type TestResult, testOf } from "@bft
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan, shrinkSteps } from "@bft/sim";
 import { judge, liesIn } from "@bft/sim/program";
-import { storyFor, storyLines } from "../sim/story.js";
-import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
-import { chartOfWorld } from "./chart.js";
+import { storyFor, storyLines } from "../sim/story.ts";
+import { fitLine, type Line, paragraph, span } from "../terminal/line.ts";
+import { chartOfWorld } from "./chart.ts";
 
 const [PRINTS_SHOWN, MESSAGES_SHOWN] = [100, 8];
 

@@ -2,10 +2,10 @@ import { realpathSync, statSync, writeFileSync } from "node:fs";
 import { misuse, notWritten, writingTo } from "@bft/basics/cli-error";
 import { readIfThere, updateBytes } from "@bft/basics/files";
 import { printable } from "@bft/basics/format";
-import { nameIn } from "./cells.js";
-import { anotherFile, type Grade, refuseOtherFile } from "./reports.js";
-import { seedFor, type Turn, withGrades } from "./table.js";
-import { type Table, TableError, tableIn, textOf } from "./table-format.js";
+import { nameIn } from "./cells.ts";
+import { anotherFile, type Grade, refuseOtherFile } from "./reports.ts";
+import { seedFor, type Turn, withGrades } from "./table.ts";
+import { type Table, TableError, tableIn, textOf } from "./table-format.ts";
 
 const EXAMPLE = "grades.csv";
 

@@ -2,7 +2,7 @@ import { getOrCreate } from "@bft/core";
 import { STAGES, type TestResult } from "@bft/grader";
 import { CsvError, parse } from "csv-parse/sync";
 import { stringify } from "csv-stringify/sync";
-import { nameCell, pointsCell, textCell } from "./cells.js";
+import { nameCell, pointsCell, textCell } from "./cells.ts";
 
 /** The cells of one program, by column. */
 export type Row = Readonly<Record<string, string>>;

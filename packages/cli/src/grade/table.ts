@@ -1,8 +1,8 @@
 import { distinct, getOrCreate, listed, sum, truthy } from "@bft/core";
 import { type Choice, type TestResult, ungraded } from "@bft/grader";
-import { nameCell, placeOf, textCell } from "./cells.js";
-import { commandAgain, type Grade } from "./reports.js";
-import { columnOf, PROBLEM, type Row, SEE_IT, type Table, TableError, TESTS } from "./table-format.js";
+import { nameCell, placeOf, textCell } from "./cells.ts";
+import { commandAgain, type Grade } from "./reports.ts";
+import { columnOf, PROBLEM, type Row, SEE_IT, type Table, TableError, TESTS } from "./table-format.ts";
 
 // The table of `--csv` outlives a grading: teachers grade late students, or one stage, into the same file. So a grade
 // replaces only the cells of its own row and its own tests, and the row's total is computed from the cells. When a

@@ -2,7 +2,7 @@ import { compact, counted } from "@bft/basics/format";
 import { groupBy, listed, truthy } from "@bft/core";
 import type { SimulationStats } from "@bft/sim";
 import { familyOf, liesOffered, type ProgramProtocol, TWIN } from "@bft/sim/program";
-import { type Line, span } from "../terminal/line.js";
+import { type Line, span } from "../terminal/line.ts";
 
 /** What a search has really tested in a program, so that "no violation" is not taken for more than it is. */
 export class Tested {

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { namesIn } from "@bft/basics/files";
 import { keepManifestOutOfGit, type ReplicaDriver } from "@bft/replica";
-import type { Address } from "../command-line/address.js";
-import { composeFile, DOCKERFILE, IMAGE_FOLDER, kubernetesFile } from "./containers.js";
+import type { Address } from "../command-line/address.ts";
+import { composeFile, DOCKERFILE, IMAGE_FOLDER, kubernetesFile } from "./containers.ts";
 
 export const MAIN_FILES = { systemd: "*/bft*.service", compose: "compose.yaml", kubernetes: "kubernetes.yaml" };
 type Tool = keyof typeof MAIN_FILES;

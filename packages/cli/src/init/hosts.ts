@@ -3,8 +3,8 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { shellWord } from "@bft/basics/errors";
 import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
-import { type Address, addressOf } from "../command-line/address.js";
-import { IMAGE_FOLDER } from "./containers.js";
+import { type Address, addressOf } from "../command-line/address.ts";
+import { IMAGE_FOLDER } from "./containers.ts";
 
 /** A program can listen on these addresses, but they do not name a machine. */
 const ANY = ["0.0.0.0", "::"];

@@ -28,11 +28,11 @@ import {
   stepsTo,
   stopReplica,
 } from "@bft/replica";
-import { PROGRAMS } from "../command-line/bundled.js";
-import type { Output } from "../command-line/output.js";
-import { hostsOf } from "../init/hosts.js";
-import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.js";
-import { caughtUp, type Notes, presentIn } from "./present.js";
+import { PROGRAMS } from "../command-line/bundled.ts";
+import type { Output } from "../command-line/output.ts";
+import { hostsOf } from "../init/hosts.ts";
+import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.ts";
+import { caughtUp, type Notes, presentIn } from "./present.ts";
 
 /** This limit is short, or a liar could delay its replacement by sending its files slowly. */
 const COLLECT_MS_MAX = 30_000;

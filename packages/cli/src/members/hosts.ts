@@ -22,11 +22,11 @@ import {
   replicaKeyFiles,
   replicaProcess,
 } from "@bft/replica";
-import type { Address } from "../command-line/address.js";
-import { toolsIn, writeUnit } from "../init/deployment.js";
-import { startCommands } from "../init/hosts.js";
-import { span } from "../terminal/line.js";
-import type { Notes } from "./present.js";
+import type { Address } from "../command-line/address.ts";
+import { toolsIn, writeUnit } from "../init/deployment.ts";
+import { startCommands } from "../init/hosts.ts";
+import { span } from "../terminal/line.ts";
+import type { Notes } from "./present.ts";
 
 export interface NewHost extends ReplicaDriver {
   readonly id: number;

@@ -5,8 +5,8 @@ import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { currentPrimary } from "@bft/cluster/model/model";
 import { without } from "@bft/core";
 import type { ClusterConfig } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
-import { span } from "../terminal/line.js";
+import type { Output } from "../command-line/output.ts";
+import { span } from "../terminal/line.ts";
 
 const LOOK_EVERY_MS = 250;
 const LOOKS_MAX = 12;

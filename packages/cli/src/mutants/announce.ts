@@ -1,9 +1,9 @@
 import { type GatheredMutants, type MutationVerdict, mutationVerdictOf } from "@bft/testing/mutants/verdict";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { judging, saveJunit } from "../testing/announce.js";
-import { type JunitCase, suiteOf } from "../testing/junit.js";
-import { fateText, placeOf, verdictLines } from "./lines.js";
-import { saveReportFiles } from "./stryker.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { judging, saveJunit } from "../testing/announce.ts";
+import { type JunitCase, suiteOf } from "../testing/junit.ts";
+import { fateText, placeOf, verdictLines } from "./lines.ts";
+import { saveReportFiles } from "./stryker.ts";
 
 /** Where a verdict goes. */
 export interface Audience {

@@ -7,16 +7,16 @@ import { chosenIn, type OriginalFile, originalOf } from "@bft/testing/mutants/or
 import { runMutants } from "@bft/testing/mutants/run";
 import { forgetReport, saveReport } from "@bft/testing/report/shard-files";
 import type { Interfaces } from "@oclif/core";
-import type { Context } from "../command-line/command.js";
-import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
-import { type Output, outputWidth, writeRows } from "../command-line/output.js";
-import { budgetIn, jobsIn } from "../explore/budget.js";
-import { clusterFlags, testedCluster } from "../explore/flags.js";
-import { inLocale } from "../terminal/rows.js";
-import { ProgressTicker } from "../testing/progress.js";
-import { type Audience, announceMutants } from "./announce.js";
-import { listLines, openingText } from "./lines.js";
-import { progressText } from "./progress.js";
+import type { Context } from "../command-line/command.ts";
+import { numberFlag, switchFlag, textFlag } from "../command-line/flags.ts";
+import { type Output, outputWidth, writeRows } from "../command-line/output.ts";
+import { budgetIn, jobsIn } from "../explore/budget.ts";
+import { clusterFlags, testedCluster } from "../explore/flags.ts";
+import { inLocale } from "../terminal/rows.ts";
+import { ProgressTicker } from "../testing/progress.ts";
+import { type Audience, announceMutants } from "./announce.ts";
+import { listLines, openingText } from "./lines.ts";
+import { progressText } from "./progress.ts";
 
 const dependsOn = ["mutants"];
 

@@ -18,7 +18,7 @@ import type { MutationSchedule } from "@bft/testing/mutants/schedule";
 import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { budgetText, flagOf } from "@bft/testing/runner/budget-text";
 import type { SearchBudget } from "@bft/testing/runner/clock";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
 
 /** What the screen needs besides the verdict. `page` is the file with Stryker's viewer. */
 export type Surroundings = Readonly<{ flags: string; page: string | null; width: number }>;

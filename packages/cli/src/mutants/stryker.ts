@@ -3,8 +3,8 @@ import { writeWhole } from "@bft/testing/folder/files";
 import { prepareResults, resultsIn } from "@bft/testing/mutants/files";
 import { isTypeScript } from "@bft/testing/mutants/original";
 import type { MutantState, MutationReport } from "@bft/testing/mutants/report";
-import { unpacked } from "../command-line/unpacked.js";
-import { fateText } from "./lines.js";
+import { unpacked } from "../command-line/unpacked.ts";
+import { fateText } from "./lines.ts";
 
 /** Stryker counts its status `Timeout` as caught. With these statuses, its viewer shows the same score as bft. */
 const STATUSES: Readonly<Record<MutantState, string>> = {

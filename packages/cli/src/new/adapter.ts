@@ -3,9 +3,9 @@ import path from "node:path";
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { isPresent } from "@bft/basics/own-files";
-import type { Output } from "../command-line/output.js";
-import { unpacked } from "../command-line/unpacked.js";
-import { span } from "../terminal/line.js";
+import type { Output } from "../command-line/output.ts";
+import { unpacked } from "../command-line/unpacked.ts";
+import { span } from "../terminal/line.ts";
 
 const LANGUAGES = {
   go: { name: "Go 1.27", mainFiles: ["adapter.go"], buildFolder: ".runtime" },

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bundled } from "../command-line/bundled.js";
+import { bundled } from "../command-line/bundled.ts";
 
 /**
  * The files of a protocol or a node in TypeScript, by name.

@@ -1,6 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
-import { typeCheckOf, withTypes } from "./typescript.js";
+import { typeCheckOf, withTypes } from "./typescript.ts";
 
 const SOURCE = `import type { ValidatorLie } from "bft-cli/node";
 

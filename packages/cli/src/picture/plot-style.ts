@@ -1,7 +1,7 @@
 import { runsOf } from "@bft/core";
 import type { TopLevelSpec } from "vega-lite";
-import { pointsIn } from "./size.js";
-import { LETTER } from "./vega.js";
+import { pointsIn } from "./size.ts";
+import { LETTER } from "./vega.ts";
 
 /** All sizes are in points. */
 export const FONT = 7.5;

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import { bundled } from "../command-line/bundled.js";
-import { unpacked } from "../command-line/unpacked.js";
-import { MM_PER_INCH } from "./size.js";
+import { bundled } from "../command-line/bundled.ts";
+import { unpacked } from "../command-line/unpacked.ts";
+import { MM_PER_INCH } from "./size.ts";
 
 /** Enough for a printed line drawing. */
 const PIXELS_PER_INCH = 600;

@@ -1,7 +1,7 @@
 import { widthOf } from "@bft/basics/format";
 import { distinct, range } from "@bft/core";
-import { BACKGROUND, FOREGROUND, type Line, lineWidth, styles } from "../terminal/line.js";
-import { type Attributes, round, svgImage, tag, title, xmlText } from "./markup.js";
+import { BACKGROUND, FOREGROUND, type Line, lineWidth, styles } from "../terminal/line.ts";
+import { type Attributes, round, svgImage, tag, title, xmlText } from "./markup.ts";
 
 /** In pixels. */
 const CELL = { width: 8.4, height: 17, baseline: 13 } as const;

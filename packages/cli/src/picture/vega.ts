@@ -1,6 +1,6 @@
 import type { TopLevelSpec } from "vega-lite";
-import { title } from "./markup.js";
-import { pngOf } from "./png.js";
+import { title } from "./markup.ts";
+import { pngOf } from "./png.ts";
 
 declare module "vega" {
   /** Vega's own types lack this object. */

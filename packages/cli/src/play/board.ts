@@ -10,15 +10,15 @@ import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/
 import { NO_COURSE, outlastsFaults, type Plan, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
 import { replayed, type StaleScript } from "@bft/testing/simulated/replay";
 import { isProgram } from "@bft/testing/user-code/custom-code";
-import { bundled } from "../command-line/bundled.js";
-import { didYouMean } from "../command-line/other-words.js";
-import { verdictLine } from "../sim/lines.js";
-import { doubtLine, hasLeftScript } from "../sim/outcome.js";
-import { storyFor } from "../sim/story.js";
-import { explaining, subjectOf } from "../sim/subject.js";
-import { type Line, span } from "../terminal/line.js";
-import { boardPage, importOf, pageAt, storyPage } from "./page.js";
-import { copyOfTemplateFor } from "./saved-board.js";
+import { bundled } from "../command-line/bundled.ts";
+import { didYouMean } from "../command-line/other-words.ts";
+import { verdictLine } from "../sim/lines.ts";
+import { doubtLine, hasLeftScript } from "../sim/outcome.ts";
+import { storyFor } from "../sim/story.ts";
+import { explaining, subjectOf } from "../sim/subject.ts";
+import { type Line, span } from "../terminal/line.ts";
+import { boardPage, importOf, pageAt, storyPage } from "./page.ts";
+import { copyOfTemplateFor } from "./saved-board.ts";
 
 /** A page, the end of the address at which it opens, and what people should know before. */
 export type Playable = Readonly<{ page: string; hash: string; about: string; notes: readonly Line[] }>;

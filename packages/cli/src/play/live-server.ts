@@ -18,9 +18,9 @@ import { behavioursOf } from "@bft/lies";
 import type { Chart } from "@bft/observe/chart";
 import { factsOf, type LiveState } from "@bft/play";
 import { bearerOf, NoQuorumError, tokenCheck } from "@bft/replica";
-import { chartOf } from "../chart/trace.js";
-import { running } from "../running/running.js";
-import { livePage } from "./page.js";
+import { chartOf } from "../chart/trace.ts";
+import { running } from "../running/running.ts";
+import { livePage } from "./page.ts";
 
 const LOOPBACK = "127.0.0.1";
 const ORDER_BYTES_MAX = 1_024;

@@ -16,7 +16,7 @@ import type { ChartFacts, Replay } from "@bft/observe/chart/build";
 import { buildChart } from "@bft/observe/chart/build";
 import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
 import { addressOfLevel, factsOf, LEVELS, type OwnBoard, type Recording } from "@bft/play";
-import { unpacked } from "../command-line/unpacked.js";
+import { unpacked } from "../command-line/unpacked.ts";
 
 const plainPage = () => unpacked("play.html").toString();
 const APP = '<div id="app">';

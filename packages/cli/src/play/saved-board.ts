@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
-import { bundled } from "../command-line/bundled.js";
-import { sourceOf } from "../flaws/source.js";
-import { USUAL_OUT } from "../sim/flags.js";
-import { ResultsFolder } from "../sim/results.js";
+import { bundled } from "../command-line/bundled.ts";
+import { sourceOf } from "../flaws/source.ts";
+import { USUAL_OUT } from "../sim/flags.ts";
+import { ResultsFolder } from "../sim/results.ts";
 
 // The page has the code of each level, so a player who saves one has no file with its protocol.
 

@@ -1,4 +1,4 @@
-import { runCommandLine } from "../command-line/command-line.js";
-import Help from "../help.js";
+import { runCommandLine } from "../command-line/command-line.ts";
+import Help from "../help.ts";
 
 void runCommandLine((argv, config) => new Help(config).showHelp(argv));

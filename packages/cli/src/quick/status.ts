@@ -1,4 +1,4 @@
-import { runBundledCommand } from "../command-line/command-line.js";
-import Status from "../commands/status.js";
+import { runBundledCommand } from "../command-line/command-line.ts";
+import Status from "../commands/status.ts";
 
 void runBundledCommand("status", Status);

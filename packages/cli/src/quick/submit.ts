@@ -1,4 +1,4 @@
-import { runBundledCommand } from "../command-line/command-line.js";
-import Submit from "../commands/submit.js";
+import { runBundledCommand } from "../command-line/command-line.ts";
+import Submit from "../commands/submit.ts";
 
 void runBundledCommand("submit", Submit);

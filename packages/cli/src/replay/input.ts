@@ -5,8 +5,8 @@ import { counted, fit, missingText, printable, shorten } from "@bft/basics/forma
 import { type Effect, type Input, type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { inputOf, markKind, type ReplayDivergence, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { effectText, identityOf, inputText, kindsText, notDoneText, nothingRecorded } from "./replay.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { effectText, identityOf, inputText, kindsText, notDoneText, nothingRecorded } from "./replay.ts";
 
 export const LISTED_MAX = 10_000;
 

@@ -7,7 +7,7 @@ import { type Effect, type Input, isCustomModule, replicaId, runsOf, sum, untime
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { wallNow } from "@bft/net";
 import { type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
 
 /** @throws CliError if nothing is recorded, ClusterError if the replica's key or service cannot be used */
 export function replayAll(request: ReplayWish, onLife: (life: number) => void): ReplayReport {

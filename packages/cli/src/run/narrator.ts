@@ -5,8 +5,8 @@ import { titleOf } from "@bft/core/protocols";
 import { wallNow } from "@bft/net";
 import { addressText, type ClusterConfig, quorumsOf, type ReplicaEvent, resultsDependOn, whyUnreachable } from "@bft/replica";
 import type { ReplicaProcess } from "@bft/replica/process";
-import type { Output } from "../command-line/output.js";
-import { span, type Tone } from "../terminal/line.js";
+import type { Output } from "../command-line/output.ts";
+import { span, type Tone } from "../terminal/line.ts";
 
 const LOOK_EVERY_MS = 1000;
 /** There can be thousands of these events per second. */

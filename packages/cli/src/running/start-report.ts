@@ -3,8 +3,8 @@ import { replayText } from "@bft/cluster/model/absence";
 import type { StartedReplica, StartReport } from "@bft/cluster/running/start";
 import { type QuorumSystem, stakeOfOne } from "@bft/core";
 import type { ReplayProgress } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
-import { span } from "../terminal/line.js";
+import type { Output } from "../command-line/output.ts";
+import { span } from "../terminal/line.ts";
 
 export function startReport(output: Output, system: QuorumSystem, shows: "all" | "problems"): StartReport {
   let missing = system.quorum;

@@ -4,9 +4,9 @@ import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, listed, median, range, stakesField } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Divergence, type Outcome, operationsText, resultText } from "@bft/sim/scenario";
-import { type Line, paragraph, type Span, span } from "../terminal/line.js";
-import { wrapped } from "../terminal/rows.js";
-import { agreementText, entryLines, outcomeLines, shortVerdictOf, VERDICTS, worstOf } from "./lines.js";
+import { type Line, paragraph, type Span, span } from "../terminal/line.ts";
+import { wrapped } from "../terminal/rows.ts";
+import { agreementText, entryLines, outcomeLines, shortVerdictOf, VERDICTS, worstOf } from "./lines.ts";
 
 export function figuresOf({ requests, cost, violations }: Outcome): Figures {
   const latencies = requests.flatMap(({ answer }) => (answer === null ? [] : [answer.latencyMs]));

@@ -5,7 +5,7 @@ import { sizeText } from "@bft/cluster/folder/stakes";
 import { listed } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Entry, executedText, type Outcome, type Scenario, type ShownRow, type Stage } from "@bft/sim/scenario";
-import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
+import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.ts";
 
 /** The widths of columns. */
 const NUMBER = 3;

@@ -7,8 +7,8 @@ import { counted, printable } from "@bft/basics/format";
 import { manualPage } from "@bft/basics/manual";
 import { requireLog } from "@bft/core/protocols";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
-import { bundled } from "../command-line/bundled.js";
-import { didYouMean } from "../command-line/other-words.js";
+import { bundled } from "../command-line/bundled.ts";
+import { didYouMean } from "../command-line/other-words.ts";
 
 export const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;

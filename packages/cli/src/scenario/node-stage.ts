@@ -15,9 +15,9 @@ import { range, sum, truthy } from "@bft/core";
 import { evidenceText, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import type { HistoryOperation } from "@bft/observe";
 import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
-import { lieSentences } from "../faults/app-lies.js";
-import { twinsSentences } from "../faults/twins.js";
-import { running } from "../running/running.js";
+import { lieSentences } from "../faults/app-lies.ts";
+import { twinsSentences } from "../faults/twins.ts";
+import { running } from "../running/running.ts";
 
 /** A request with `answer: later` can wait through many steps. */
 const ANSWER_MS = 10 * 60_000;

@@ -9,8 +9,8 @@ import { makeFault } from "@bft/cluster/running/make-fault";
 import { type MachineStatus, sum } from "@bft/core";
 import { type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Answer, Stage } from "@bft/sim/scenario";
-import { withOtherMembers } from "../members/change.js";
-import { running } from "../running/running.js";
+import { withOtherMembers } from "../members/change.ts";
+import { running } from "../running/running.ts";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;

@@ -8,7 +8,7 @@ import { watch } from "@bft/cluster/loop/watch";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { withSpared } from "@bft/cluster/running/power-failure";
 import type { Stage } from "@bft/sim/scenario";
-import { numberFlag, textFlag } from "../command-line/flags.js";
+import { numberFlag, textFlag } from "../command-line/flags.ts";
 
 export const loadFlags = {
   load: textFlag(

@@ -1,6 +1,6 @@
 import { bft } from "@bft/basics/commands";
 import { distinct, truthy } from "@bft/core";
-import { flagsFor, listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
+import { flagsFor, listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.ts";
 
 export const withoutFlag = listFlag(
   "leave out a checker, such as liveness, so that a known violation doesn't hide another; can be repeated",

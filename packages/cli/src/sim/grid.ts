@@ -1,8 +1,8 @@
 import { cut, fit, printable, widthOf } from "@bft/basics/format";
 import { ascending, range, sum } from "@bft/core";
 import type { Grid, Tone, Words } from "@bft/counterexamples";
-import { type Line, type Tone as LineTone, lineWidth, paragraph, type Span, span } from "../terminal/line.js";
-import { wrapped } from "../terminal/rows.js";
+import { type Line, type Tone as LineTone, lineWidth, paragraph, type Span, span } from "../terminal/line.ts";
+import { wrapped } from "../terminal/rows.ts";
 
 export const TONES: Readonly<Record<Tone, LineTone>> = {
   plain: "plain",

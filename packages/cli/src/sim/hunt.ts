@@ -4,8 +4,8 @@ import { bft } from "@bft/basics/commands";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
 import { isAboutToStop } from "@bft/testing/base/signals";
-import { ThreadPool } from "../command-line/worker.js";
-import { flagsToRepeat, type PinTexts } from "./subject.js";
+import { ThreadPool } from "../command-line/worker.ts";
+import { flagsToRepeat, type PinTexts } from "./subject.ts";
 
 export interface SeedTask {
   readonly seed: number;

@@ -3,11 +3,11 @@ import { truthy } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
 import type { TranscriptReplay } from "@bft/testing/simulated/replay";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { instanceJson, instanceLines } from "../terminal/instance.js";
-import { span } from "../terminal/line.js";
-import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "./outcome.js";
-import { unmetByReplays } from "./replay-verdict.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { instanceJson, instanceLines } from "../terminal/instance.ts";
+import { span } from "../terminal/line.ts";
+import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "./outcome.ts";
+import { unmetByReplays } from "./replay-verdict.ts";
 
 /** Shows the replay of a classic's transcript. Returns the exit code. */
 export function reportInstance(

@@ -7,8 +7,8 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { type OptionInfo, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
 import { EXCUSED_WAIT } from "@bft/testing/simulated/gaps";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import type { HuntProgress } from "./hunt.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import type { HuntProgress } from "./hunt.ts";
 
 const EVERY_MS = 200;
 const FIRST_LOGGED_MS = 20_000;

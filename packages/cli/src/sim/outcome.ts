@@ -1,7 +1,7 @@
 import { printable } from "@bft/basics/format";
 import { type SimulationReport, uncheckedIn } from "@bft/sim";
 import { outcomeOf, type StaleScript, type TranscriptReplay } from "@bft/testing/simulated/replay";
-import { type Line, span } from "../terminal/line.js";
+import { type Line, span } from "../terminal/line.ts";
 
 export const STALE_HINT =
   "a fix can make a transcript stale, but so can a change that leaves the bug in; only a new search tells which";

@@ -3,7 +3,7 @@ import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/search";
 import type { ProgramProtocol } from "@bft/sim/program";
 import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "@bft/testing/simulated/gaps";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
 
 /** What JSON says about the phases at which the faults aim. */
 export function phaseFields({ declared, habits }: ProgramProtocol) {

@@ -2,7 +2,7 @@ import { counted } from "@bft/basics/format";
 import type { Counterexample } from "@bft/counterexamples";
 import type { Plan } from "@bft/sim";
 import type { ProgramExchange, ProgramStart } from "@bft/sim/program";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
 
 /** What a program has logged, in the format of the events. */
 export function logEventLines(plan: Plan, at: number, { start, log }: ProgramExchange): readonly string[] {

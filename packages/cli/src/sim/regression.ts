@@ -10,14 +10,14 @@ import { distinct, mapFields, truthy } from "@bft/core";
 import type { Plan, Transcript } from "@bft/sim";
 import { outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { programNamed } from "@bft/testing/user-code/custom-code";
-import type { Output } from "../command-line/output.js";
-import { span } from "../terminal/line.js";
-import { excusedWaitLines, verdictLine } from "./lines.js";
-import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "./outcome.js";
-import { notTestedField, notTestedLines } from "./program-lines.js";
-import { unmetByReplays } from "./replay-verdict.js";
-import { storyWidth } from "./story.js";
-import { subjectOf } from "./subject.js";
+import type { Output } from "../command-line/output.ts";
+import { span } from "../terminal/line.ts";
+import { excusedWaitLines, verdictLine } from "./lines.ts";
+import { doubtLine, hasLeftScript, outcomeFields, STALE_HINT } from "./outcome.ts";
+import { notTestedField, notTestedLines } from "./program-lines.ts";
+import { unmetByReplays } from "./replay-verdict.ts";
+import { storyWidth } from "./story.ts";
+import { subjectOf } from "./subject.ts";
 
 export function isFolder(name: string): boolean {
   return orNull(() => statSync(name).isDirectory()) === true;

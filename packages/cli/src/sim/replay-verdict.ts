@@ -2,7 +2,7 @@ import { missesFor, type Unmet, unexcused, unmetIn } from "@bft/basics/pass/judg
 import type { Observed } from "@bft/basics/pass/requirements";
 import type { Pins, SimulationReport, Transcript } from "@bft/sim";
 import { isUnconfirmedStall, reasonOfReplay, type StaleScript } from "@bft/testing/simulated/replay";
-import { NamedEffects } from "./observed.js";
+import { NamedEffects } from "./observed.ts";
 
 /** One run of `bft sim replay`. A seed has `pins`, and no transcript. */
 export interface ReplayedRun {

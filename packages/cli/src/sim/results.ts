@@ -4,7 +4,7 @@ import { writingTo } from "@bft/basics/cli-error";
 import { ensureFolder, linkAt, unfinishedFor } from "@bft/basics/files";
 import { isPresent } from "@bft/basics/own-files";
 import { wallNow } from "@bft/net";
-import { saveFile } from "../command-line/output.js";
+import { saveFile } from "../command-line/output.ts";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
 export class ResultsFolder {

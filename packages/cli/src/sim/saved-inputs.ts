@@ -16,8 +16,8 @@ import type { Plan } from "@bft/sim";
 import type { ProgramExchange } from "@bft/sim/program";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { commandToType } from "@bft/testing/user-code/program-command";
-import { fileFlag, flagsFor, NUMBER_MAX, numberFlag } from "../command-line/flags.js";
-import { LineWriter } from "../command-line/output.js";
+import { fileFlag, flagsFor, NUMBER_MAX, numberFlag } from "../command-line/flags.ts";
+import { LineWriter } from "../command-line/output.ts";
 
 const INIT = '{"type":"init"';
 /** The kits for Go and Rust look for this beginning too. */

@@ -13,11 +13,11 @@ import {
 import type { Violation } from "@bft/observe";
 import type { Plan } from "@bft/sim";
 import { tracerFor } from "@bft/testing/user-code/custom-code";
-import { outputWidth } from "../command-line/output.js";
-import { type Line, lineText, paragraph, span } from "../terminal/line.js";
-import { gridLines, legendLines, TONES } from "./grid.js";
-import { quotedLogLines } from "./program-log.js";
-import { suspectLines } from "./suspects.js";
+import { outputWidth } from "../command-line/output.ts";
+import { type Line, lineText, paragraph, span } from "../terminal/line.ts";
+import { gridLines, legendLines, TONES } from "./grid.ts";
+import { quotedLogLines } from "./program-log.ts";
+import { suspectLines } from "./suspects.ts";
 
 const COLUMNS_MIN = 30;
 /** Without a terminal. */

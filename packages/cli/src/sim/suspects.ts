@@ -1,7 +1,7 @@
 import { printable, widthOf } from "@bft/basics/format";
 import { clamp, range } from "@bft/core";
 import type { Quote, Suspect } from "@bft/counterexamples";
-import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
+import { type Line, lineWidth, paragraph, span } from "../terminal/line.ts";
 
 // Suspects look like a compiler's errors: the place, the code without wrapping, its values, and the reason.
 

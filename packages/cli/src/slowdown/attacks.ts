@@ -1,7 +1,7 @@
 import { CliError, misuse, reasonOf } from "@bft/basics/cli-error";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
-import { bundled } from "../command-line/bundled.js";
-import { ThreadPool } from "../command-line/worker.js";
+import { bundled } from "../command-line/bundled.ts";
+import { ThreadPool } from "../command-line/worker.ts";
 
 /** An attack, and what it has cost. */
 export type Measured = Readonly<{ attack: Attack; slowdown: Slowdown }>;

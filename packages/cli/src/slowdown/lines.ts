@@ -1,8 +1,8 @@
 import { counted, exact, timeSpan } from "@bft/basics/format";
 import { truthy } from "@bft/core";
 import { type Attack, type Slowdown, WAIT_MIN_MS } from "@bft/sim";
-import { type Line, paragraph, span } from "../terminal/line.js";
-import { isFinding, type Measured } from "./attacks.js";
+import { type Line, paragraph, span } from "../terminal/line.ts";
+import { isFinding, type Measured } from "./attacks.ts";
 
 /** The worst attack of one kind of culprit, and the commands that show it again. */
 export type Worst = Measured & Readonly<{ repeat: string; replay: string }>;

@@ -1,6 +1,6 @@
 import { isProtocol } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { lieClause } from "./lie-words.js";
+import { lieClause } from "./lie-words.ts";
 
 // `bft status` must start quickly, so it doesn't import this file with all lies. A liar reports its summary instead.
 

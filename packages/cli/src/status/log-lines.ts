@@ -2,8 +2,8 @@ import { fit, glyphs, printable, replicasNamed, widthOf } from "@bft/basics/form
 import { distinct, groupBy, isReconfiguration, operationText, range, sum, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { internalName, type Skip, skipName, skipText, skipWords } from "@bft/observe/account";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { type ComparedLogs, type LogEntry, type LogRow, versionsIn } from "./log.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
+import { type ComparedLogs, type LogEntry, type LogRow, versionsIn } from "./log.ts";
 
 const GAP = "  ";
 /** A wider cell is cut off. */

@@ -7,9 +7,9 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { distinct, groupBy, stakeOfOne, stakesField, truthy, without } from "@bft/core";
 import { evidenceText, fateText, type NodesView, type NodeView, toldText } from "@bft/nodes";
 import { faultWords } from "@bft/observe/fault-words";
-import { type Line, type Span, span } from "../terminal/line.js";
-import { column, columnsThatFit, tableLines } from "../terminal/table.js";
-import { verdictTone } from "./report.js";
+import { type Line, type Span, span } from "../terminal/line.ts";
+import { column, columnsThatFit, tableLines } from "../terminal/table.ts";
+import { verdictTone } from "./report.ts";
 
 // What `bft status` and the dashboard show of nodes.
 

@@ -14,8 +14,8 @@ import {
 import { stakeOfOne, sum, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
-import { type Span, span, type Tone } from "../terminal/line.js";
-import { type ColumnOf, column, columnsThatFit } from "../terminal/table.js";
+import { type Span, span, type Tone } from "../terminal/line.ts";
+import { type ColumnOf, column, columnsThatFit } from "../terminal/table.ts";
 
 const looks: Readonly<Partial<Record<ShownState, readonly [sign: string, tone: Tone]>>> = {
   primary: [glyphs.primary, "primary"],

@@ -11,12 +11,12 @@ import { toneOf, type Verdict, verdictOf } from "@bft/cluster/model/verdict";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
-import { type Line, span, type Tone } from "../terminal/line.js";
-import { tableLines } from "../terminal/table.js";
-import { lieClause } from "./lie-words.js";
-import { replicaColumns } from "./replica-cells.js";
-import { authWarning } from "./unauthenticated.js";
-import { strandedLines, upgradeLines } from "./upgrade.js";
+import { type Line, span, type Tone } from "../terminal/line.ts";
+import { tableLines } from "../terminal/table.ts";
+import { lieClause } from "./lie-words.ts";
+import { replicaColumns } from "./replica-cells.ts";
+import { authWarning } from "./unauthenticated.ts";
+import { strandedLines, upgradeLines } from "./upgrade.ts";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {
   const { facts, replicas } = model;

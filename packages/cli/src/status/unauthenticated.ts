@@ -1,9 +1,9 @@
 import { misuse } from "@bft/basics/cli-error";
 import { fit } from "@bft/basics/format";
 import type { ClusterConfig } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
-import { type Line, span } from "../terminal/line.js";
-import { wrapped } from "../terminal/rows.js";
+import type { Output } from "../command-line/output.ts";
+import { type Line, span } from "../terminal/line.ts";
+import { wrapped } from "../terminal/rows.ts";
 
 const WARNINGS = [
   "NOT AUTHENTICATED: messages are not signed, so anyone can impersonate anyone; only for measurements",

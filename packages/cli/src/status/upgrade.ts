@@ -6,7 +6,7 @@ import { type ClusterModel, isHonest, lastExecutedBy, type Reporter } from "@bft
 import type { Verdict } from "@bft/cluster/model/verdict";
 import { epochOf, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import { type Line, span } from "../terminal/line.js";
+import { type Line, span } from "../terminal/line.ts";
 
 // What `bft status` says about a cluster that an earlier release has left behind.
 

@@ -9,10 +9,10 @@ import { faultsText } from "@bft/cluster/model/fault-list";
 import type { Requests } from "@bft/cluster/running/interface";
 import { type Classic, DEFAULT_ROUND_MS, noLogText } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { faultsNow } from "../faults/warning.js";
-import { running } from "../running/running.js";
-import { instanceJson, instanceLines, outputsOf } from "../terminal/instance.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { faultsNow } from "../faults/warning.ts";
+import { running } from "../running/running.ts";
+import { instanceJson, instanceLines, outputsOf } from "../terminal/instance.ts";
 
 /** Ben-Or can take hundreds of rounds. `bft trace` shows them all. */
 const ROWS_MAX = 40;

@@ -2,10 +2,10 @@ import { explainUnanswered } from "@bft/cluster/explain/explain";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import { NoQuorumError } from "@bft/replica";
-import type { Output } from "../command-line/output.js";
-import { shortLines } from "../explain/lines.js";
-import { faultsNow } from "../faults/warning.js";
-import { running } from "../running/running.js";
+import type { Output } from "../command-line/output.ts";
+import { shortLines } from "../explain/lines.ts";
+import { faultsNow } from "../faults/warning.ts";
+import { running } from "../running/running.ts";
 
 /** Says why a request has no answer. Throws any other error again. */
 export async function explainFailure(error: unknown, cluster: Cluster, output: Output): Promise<void> {

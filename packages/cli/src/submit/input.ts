@@ -5,7 +5,7 @@ import { ClusterError } from "@bft/basics/errors";
 import { counted, printable } from "@bft/basics/format";
 import { TooLargeForNodes } from "@bft/cluster/running/nodes/submit";
 import type { OperationResult } from "@bft/core";
-import { refuseOddSpace } from "../command-line/pasted.js";
+import { refuseOddSpace } from "../command-line/pasted.ts";
 
 /** No cluster takes an operation that fills such a line, even in UTF-16. */
 const LINE_BYTES_MAX = 4 << 20;

@@ -5,8 +5,8 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { exampleOperations, submitCommand, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
 import { type SubmitOutcome, serviceInUse } from "@bft/replica";
-import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
-import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
+import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.ts";
+import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.ts";
 
 /** How many arguments each operation needs. */
 type Forms = ReadonlyMap<string, number>;

@@ -2,11 +2,11 @@ import { ClusterError } from "@bft/basics/errors";
 import { printable, shorten, timeSpan } from "@bft/basics/format";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import type { NodeOutcome, RequestStream, RunningCluster } from "@bft/cluster/running/interface";
-import type { Output } from "../command-line/output.js";
-import { faultsNow, warnOfExcess } from "../faults/warning.js";
-import { span } from "../terminal/line.js";
-import { onInterrupt } from "./failure.js";
-import type { InputLines } from "./input.js";
+import type { Output } from "../command-line/output.ts";
+import { faultsNow, warnOfExcess } from "../faults/warning.ts";
+import { span } from "../terminal/line.ts";
+import { onInterrupt } from "./failure.ts";
+import type { InputLines } from "./input.ts";
 
 const SHOWN_MAX = 300;
 

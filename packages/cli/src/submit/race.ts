@@ -6,15 +6,15 @@ import type { Cluster } from "@bft/cluster/folder/cluster";
 import { waitForFailover } from "@bft/cluster/look/failover-wait";
 import type { Wait } from "@bft/cluster/running/interface";
 import { AdminClient, ClusterClient, NoQuorumError, RIVALS_MAX, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
-import { explainError } from "../command-line/explain-error.js";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { warnOfFork } from "../faults/warning.js";
-import { span } from "../terminal/line.js";
-import { explainFailure } from "./failure.js";
-import { findingsAbout, standingOf } from "./lies.js";
-import { hintAbout } from "./mistyped.js";
-import { cutWarning, findingLines, outcomeLines } from "./submit.js";
-import type { SubmitTarget } from "./target.js";
+import { explainError } from "../command-line/explain-error.ts";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { warnOfFork } from "../faults/warning.ts";
+import { span } from "../terminal/line.ts";
+import { explainFailure } from "./failure.ts";
+import { findingsAbout, standingOf } from "./lies.ts";
+import { hintAbout } from "./mistyped.ts";
+import { cutWarning, findingLines, outcomeLines } from "./submit.ts";
+import type { SubmitTarget } from "./target.ts";
 
 /** One request of a race, with its answer or with the reason why it has none. */
 type Rival = Readonly<{ operation: string; client: number } & ({ outcome: SubmitOutcome } | { failure: unknown })>;

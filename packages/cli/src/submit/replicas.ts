@@ -2,16 +2,16 @@ import { bft } from "@bft/basics/commands";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { savedFork } from "@bft/cluster/look/fork-memory";
 import type { RequestStream } from "@bft/cluster/running/interface";
-import { type Output, outputWidth } from "../command-line/output.js";
-import { warnOfFork } from "../faults/warning.js";
-import { running } from "../running/running.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
-import { explainFailure, onInterrupt } from "./failure.js";
-import type { InputLines } from "./input.js";
-import { ALL_WELL, findingsAbout, standingOf } from "./lies.js";
-import { hintAbout, refuseSlips } from "./mistyped.js";
-import { race, reportRace } from "./race.js";
-import { cutWarning, findingLines, outcomeLines, tooFewWarning, waitingText } from "./submit.js";
+import { type Output, outputWidth } from "../command-line/output.ts";
+import { warnOfFork } from "../faults/warning.ts";
+import { running } from "../running/running.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
+import { explainFailure, onInterrupt } from "./failure.ts";
+import type { InputLines } from "./input.ts";
+import { ALL_WELL, findingsAbout, standingOf } from "./lies.ts";
+import { hintAbout, refuseSlips } from "./mistyped.ts";
+import { race, reportRace } from "./race.ts";
+import { cutWarning, findingLines, outcomeLines, tooFewWarning, waitingText } from "./submit.ts";
 
 const WAITING_AFTER_MS = 700;
 

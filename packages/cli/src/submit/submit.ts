@@ -7,9 +7,9 @@ import { amountText, type OperationResult, requestText, sameResults, stakeOf, tr
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { Finding } from "@bft/observe/account";
 import { CUT_ADVICE, quorumOf, rulesForClients, type SubmitOutcome } from "@bft/replica";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { FINDING_TONES } from "../terminal/votes.js";
-import { ALL_WELL, type Standing } from "./lies.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.ts";
+import { FINDING_TONES } from "../terminal/votes.ts";
+import { ALL_WELL, type Standing } from "./lies.ts";
 
 export function tooFewWarning(cluster: Cluster): string | null {
   refuseIfStopped(cluster);

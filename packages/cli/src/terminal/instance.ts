@@ -4,8 +4,8 @@ import { range } from "@bft/core";
 import type { Classic, Value } from "@bft/core/classics";
 import { titleOf } from "@bft/core/protocols";
 import { type InstanceBreach, type InstanceRun, pitfallsIn } from "@bft/observe";
-import { type Line, paragraph, span } from "./line.js";
-import { runLines } from "./rounds.js";
+import { type Line, paragraph, span } from "./line.ts";
+import { runLines } from "./rounds.ts";
 
 export const INSTANCE_TONES = { holds: "good", violated: "bad", "assumption-broken": "warn", open: "warn" } as const;
 

@@ -1,8 +1,8 @@
 import { asciiOf, cut, printable, widthOf, wrappedRows } from "@bft/basics/format";
 import { sum } from "@bft/core";
 import chalk from "chalk";
-import { piecesOf } from "./commands.js";
-import { wrapped } from "./rows.js";
+import { piecesOf } from "./commands.ts";
+import { wrapped } from "./rows.ts";
 
 export type Tone = keyof typeof styles;
 

@@ -1,7 +1,7 @@
 import { fit, glyphs, widthOf } from "@bft/basics/format";
 import { range, runsOf, truthy } from "@bft/core";
 import { type Cell, type Picture, type Row, SIGNS, type Word } from "@bft/observe/picture";
-import { type Line, lineWidth, merged, type Span, span, type Tone } from "./line.js";
+import { type Line, lineWidth, merged, type Span, span, type Tone } from "./line.ts";
 
 /** `tight` has no spaces where it can do without. `bare` also drops the words "round" and "replica". */
 export const DENSITIES = ["loose", "tight", "bare"] as const;

@@ -1,8 +1,8 @@
 import { range, runsOf } from "@bft/core";
 import type { Classic, ClassicRun } from "@bft/core/classics";
 import { type DrawnRun, layoutsFor, type Picture, pictureOfPair, pictureOfRun, type SecondRun } from "@bft/observe/picture";
-import { type Line, lineWidth, paragraph, span } from "./line.js";
-import { DENSITIES, padded, RoundsTable } from "./rounds-table.js";
+import { type Line, lineWidth, paragraph, span } from "./line.ts";
+import { DENSITIES, padded, RoundsTable } from "./rounds-table.ts";
 
 const BETWEEN_RUNS = 3;
 

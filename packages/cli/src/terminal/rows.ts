@@ -1,5 +1,5 @@
 import { asciiOf, printable, wrappedRows } from "@bft/basics/format";
-import { piecesOf } from "./commands.js";
+import { piecesOf } from "./commands.ts";
 
 /** Escapes text only for a terminal. Files and programs get every byte unchanged. */
 export function rowsFor(stream: { readonly isTTY?: boolean | undefined }, text: string): string {

@@ -1,5 +1,5 @@
 import { fit } from "@bft/basics/format";
-import { type Line, lineWidth, type Span, span } from "./line.js";
+import { type Line, lineWidth, type Span, span } from "./line.ts";
 
 const GAP = span("  ");
 

@@ -1,6 +1,6 @@
 import { glyphs } from "@bft/basics/format";
 import type { Finding } from "@bft/observe/account";
-import type { Tone } from "./line.js";
+import type { Tone } from "./line.ts";
 
 /** Nobody counts more slots at a glance. */
 const SLOTS_MAX = 7;

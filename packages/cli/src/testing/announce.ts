@@ -4,10 +4,10 @@ import { ensureFolder } from "@bft/basics/files";
 import { EXIT_CODES } from "@bft/basics/pass/judge";
 import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
-import { fileFlag } from "../command-line/flags.js";
-import { type Output, outputWidth, saveFile } from "../command-line/output.js";
-import { junitOf, junitOfError } from "./junit.js";
-import { verdictLines } from "./lines.js";
+import { fileFlag } from "../command-line/flags.ts";
+import { type Output, outputWidth, saveFile } from "../command-line/output.ts";
+import { junitOf, junitOfError } from "./junit.ts";
+import { verdictLines } from "./lines.ts";
 
 export const junitFlag = fileFlag("also write the verdict to this file, as JUnit XML");
 

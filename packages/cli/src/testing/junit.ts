@@ -6,9 +6,9 @@ import { titleOf } from "@bft/testing/folder/places";
 import { hasTriedAnything } from "@bft/testing/report/coverage";
 import { shortfallText } from "@bft/testing/report/effort";
 import type { TestVerdict } from "@bft/testing/report/verdict";
-import { xmlText } from "../picture/markup.js";
-import { type Line, lineText, span } from "../terminal/line.js";
-import { absentText, entryLines, signatureText, summaryLines } from "./lines.js";
+import { xmlText } from "../picture/markup.ts";
+import { type Line, lineText, span } from "../terminal/line.ts";
+import { absentText, entryLines, signatureText, summaryLines } from "./lines.ts";
 
 const WIDTH = 120;
 

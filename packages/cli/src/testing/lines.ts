@@ -14,11 +14,11 @@ import { shortfallText } from "@bft/testing/report/effort";
 import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
 import { untriedFieldsText } from "@bft/testing/report/untried-fields";
 import { type AbsentFinding, firstOfEachKind, type TestVerdict, unjudgedIn } from "@bft/testing/report/verdict";
-import { neverRanText } from "../explore/never-ran-text.js";
-import { unconfirmedTexts } from "../explore/unconfirmed.js";
-import { debugRows } from "../sim/saved-inputs.js";
-import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
-import { faultsText, liesTexts, loadText, notTriedTexts, simulationRows } from "./live-lines.js";
+import { neverRanText } from "../explore/never-ran-text.ts";
+import { unconfirmedTexts } from "../explore/unconfirmed.ts";
+import { debugRows } from "../sim/saved-inputs.ts";
+import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.ts";
+import { faultsText, liesTexts, loadText, notTriedTexts, simulationRows } from "./live-lines.ts";
 
 const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>> = {
   passed: ["passed", "good"],

@@ -15,8 +15,8 @@ import {
   nodeFlags,
   switchFlag,
   textFlag,
-} from "../command-line/flags.js";
-import { loadFlags } from "../scenario/under-load.js";
+} from "../command-line/flags.ts";
+import { loadFlags } from "../scenario/under-load.ts";
 
 export const systemFlags = {
   ...nodeFlags,

@@ -14,12 +14,12 @@ import type { LiveOptions } from "@bft/testing/live/choices";
 import { type ClusterSetup, flagsText, type LiveSize, type LiveSystem, type NodeSystemChoice } from "@bft/testing/live/system";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import type { Interfaces } from "@oclif/core";
-import { checkedProtocol } from "../command-line/flags.js";
-import { didYouMean } from "../command-line/other-words.js";
-import type { clusterFlags } from "../explore/flags.js";
-import { loadOptionsIn } from "../scenario/under-load.js";
-import { checkersLeftOut } from "../sim/flags.js";
-import { type liveFlags, refuseFlags } from "./live-flags.js";
+import { checkedProtocol } from "../command-line/flags.ts";
+import { didYouMean } from "../command-line/other-words.ts";
+import type { clusterFlags } from "../explore/flags.ts";
+import { loadOptionsIn } from "../scenario/under-load.ts";
+import { checkersLeftOut } from "../sim/flags.ts";
+import { type liveFlags, refuseFlags } from "./live-flags.ts";
 
 /** The flags that describe a real cluster and its faults. */
 export type LiveFlagValues = Omit<Interfaces.InferredFlags<typeof liveFlags & typeof clusterFlags>, "json"> & {

@@ -1,4 +1,4 @@
-import { ProgressLine } from "../sim/lines.js";
+import { ProgressLine } from "../sim/lines.ts";
 
 const TICK_MS = 250;
 

@@ -1,9 +1,9 @@
 import type { Shard } from "@bft/testing/base/shard";
 import { openFolder, runTest, type TestOptions } from "@bft/testing/pipeline/run-test";
 import type { TestSubject } from "@bft/testing/pipeline/subject";
-import type { Context } from "../command-line/command.js";
-import { announce } from "./announce.js";
-import { ProgressTicker } from "./progress.js";
+import type { Context } from "../command-line/command.ts";
+import { announce } from "./announce.ts";
+import { ProgressTicker } from "./progress.ts";
 
 /** What to test. `name` is known even if `load` fails, so that the JUnit file can have the error. */
 export interface TestTarget extends Pick<TestOptions, "budget" | "jobs"> {

@@ -10,14 +10,14 @@ import { ProtocolSubject } from "@bft/testing/subjects/protocol";
 import { RealClusterSubject } from "@bft/testing/subjects/real-cluster";
 import { SingleShotSubject } from "@bft/testing/subjects/single-shot";
 import { programNamed } from "@bft/testing/user-code/custom-code";
-import { PROGRAMS } from "../command-line/bundled.js";
-import type { Output } from "../command-line/output.js";
-import { classicOrderOf } from "../explore/classic-order.js";
-import { describeFinding } from "../explore/finding-lines.js";
-import { type ClusterFlags, testedCluster } from "../explore/flags.js";
-import { running } from "../running/running.js";
-import { phaseLines } from "../sim/program-lines.js";
-import { type LiveFlagValues, livePartsOf } from "./live-options.js";
+import { PROGRAMS } from "../command-line/bundled.ts";
+import type { Output } from "../command-line/output.ts";
+import { classicOrderOf } from "../explore/classic-order.ts";
+import { describeFinding } from "../explore/finding-lines.ts";
+import { type ClusterFlags, testedCluster } from "../explore/flags.ts";
+import { running } from "../running/running.ts";
+import { phaseLines } from "../sim/program-lines.ts";
+import { type LiveFlagValues, livePartsOf } from "./live-options.ts";
 
 // The only place that chooses a kind of subject. From here on, the pipeline of `@bft/testing` treats all of them alike.
 

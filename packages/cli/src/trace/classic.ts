@@ -8,10 +8,10 @@ import { submitToTry } from "@bft/cluster/folder/examples";
 import type { TraceEvent } from "@bft/core";
 import { type Classic, noLogText } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
-import { type Output, outputWidth, saveFile } from "../command-line/output.js";
-import { roundsPage } from "../play/page.js";
-import { instanceJson, instanceLines } from "../terminal/instance.js";
-import { type ChartFormat, formatOf, reportWritten } from "./trace-output.js";
+import { type Output, outputWidth, saveFile } from "../command-line/output.ts";
+import { roundsPage } from "../play/page.ts";
+import { instanceJson, instanceLines } from "../terminal/instance.ts";
+import { type ChartFormat, formatOf, reportWritten } from "./trace-output.ts";
 
 type Flags = Readonly<Record<"seq" | "last" | "view", number | undefined> & { format: ChartFormat | undefined }>;
 

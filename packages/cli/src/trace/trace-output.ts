@@ -3,14 +3,14 @@ import { extname } from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
 import type { Chart } from "@bft/observe/chart";
 import { mergedHeaderLine } from "@bft/replica";
-import { chartMermaid } from "../chart/mermaid.js";
-import { chartSvg } from "../chart/svg.js";
-import { chartLines } from "../chart/text.js";
-import type { TraceSource } from "../chart/trace.js";
-import { LineWriter, type Output, outputWidth, writeRows } from "../command-line/output.js";
-import { pngOf } from "../picture/png.js";
-import { chartPage } from "../play/page.js";
-import { lineText, span } from "../terminal/line.js";
+import { chartMermaid } from "../chart/mermaid.ts";
+import { chartSvg } from "../chart/svg.ts";
+import { chartLines } from "../chart/text.ts";
+import type { TraceSource } from "../chart/trace.ts";
+import { LineWriter, type Output, outputWidth, writeRows } from "../command-line/output.ts";
+import { pngOf } from "../picture/png.ts";
+import { chartPage } from "../play/page.ts";
+import { lineText, span } from "../terminal/line.ts";
 
 const COLUMNS = 100;
 

@@ -8,7 +8,7 @@ import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
 import { distinct, listed } from "@bft/core";
 import { contentOf, foreignFilesIn, shownPath } from "@bft/replica";
-import { clusterNearby, foldersFrom } from "../command-line/nearby-cluster.js";
+import { clusterNearby, foldersFrom } from "../command-line/nearby-cluster.ts";
 
 const NAMES_SHOWN = 10;
 const KEY_NAMES = ["operator.json", "*replica-[0-9]*.json", "*client-[0-9]*.json"];

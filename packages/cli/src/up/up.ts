@@ -18,19 +18,19 @@ import { classicNamed, protocolNamed, titleOf } from "@bft/core/protocols";
 import { type ClusterChanges, clusterExists, DEFAULT_TIMEOUTS, type Lifeline, openLifeline, quorumsOf } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
 import { inspectProtocol, serviceToReplicate } from "@bft/testing/user-code/differences";
-import type { Context } from "../command-line/command.js";
-import { numberFlag, switchFlag } from "../command-line/flags.js";
-import type { Output } from "../command-line/output.js";
-import type { Signals } from "../command-line/signals.js";
-import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
-import { warnOfFork } from "../faults/warning.js";
-import { running } from "../running/running.js";
-import { startReport } from "../running/start-report.js";
-import { noteUnauthenticated } from "../status/unauthenticated.js";
-import { isInBackground } from "../terminal/foreground.js";
-import { span } from "../terminal/line.js";
-import { protocolChanged, scansAreCut, sourceChanged } from "./custom-service.js";
-import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.js";
+import type { Context } from "../command-line/command.ts";
+import { numberFlag, switchFlag } from "../command-line/flags.ts";
+import type { Output } from "../command-line/output.ts";
+import type { Signals } from "../command-line/signals.ts";
+import { hasScreen, printFeed } from "../dashboard/plain-lines.ts";
+import { warnOfFork } from "../faults/warning.ts";
+import { running } from "../running/running.ts";
+import { startReport } from "../running/start-report.ts";
+import { noteUnauthenticated } from "../status/unauthenticated.ts";
+import { isInBackground } from "../terminal/foreground.ts";
+import { span } from "../terminal/line.ts";
+import { protocolChanged, scansAreCut, sourceChanged } from "./custom-service.ts";
+import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.ts";
 
 /** So many liars have thousands of routes for their blocks (docs/protocols/dag.md). */
 const MANY_LIARS = 5;
@@ -148,7 +148,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
 
 async function stayWith({ cluster, output }: Start, showsDashboard: boolean, until: Promise<unknown>): Promise<void> {
   if (showsDashboard) {
-    const { runDashboard } = await import("../dashboard/run-dashboard.js");
+    const { runDashboard } = await import("../dashboard/run-dashboard.tsx");
     return runDashboard(cluster, true, until);
   }
   const at = dirFlag(cluster.dir);

@@ -5,11 +5,11 @@ import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
 import { range } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
-import { type Judgement, judge } from "./judge.js";
-import { randomLecture } from "./lecture.js";
-import { RARE_FAULTS, RUN_SHARES, randomRun } from "./random-run.js";
-import { parseScript, type Script, scriptText } from "./script.js";
-import { shrunk } from "./shrink.js";
+import { type Judgement, judge } from "./judge.ts";
+import { randomLecture } from "./lecture.ts";
+import { RARE_FAULTS, RUN_SHARES, randomRun } from "./random-run.ts";
+import { parseScript, type Script, scriptText } from "./script.ts";
+import { shrunk } from "./shrink.ts";
 
 const USAGE = `usage: npm run campaign -- screens [--seed N] [--rounds N]   looks for false claims
        npm run campaign -- screens --showing WORDS            looks for a script in which a screen shows these words

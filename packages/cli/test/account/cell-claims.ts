@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import type { Account, AccountStep } from "@bft/observe/account";
-import { requestTable } from "../../src/dashboard/overview/request-table.js";
-import { answerIn, type Truth } from "./truth.js";
+import { requestTable } from "../../src/dashboard/overview/request-table.ts";
+import { answerIn, type Truth } from "./truth.ts";
 
 /** Where a cell of the first page stands. `place` is 0 for the proposal, and 1 or 2 for a vote. */
 interface CellPlace {

@@ -1,7 +1,7 @@
 import { range, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { answerIn, type RequestId, type Said, Truth } from "./truth.js";
-import { idsIn, matches, pattern } from "./words.js";
+import { answerIn, type RequestId, type Said, Truth } from "./truth.ts";
+import { idsIn, matches, pattern } from "./words.ts";
 
 /** Where a sentence stands. Outside the figure, it can be about any view. */
 export interface Place {

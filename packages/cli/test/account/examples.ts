@@ -3,9 +3,9 @@ import type { TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Account, Ledger, rulesOf } from "@bft/observe/account";
 import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
-import { stepped } from "../../src/dashboard/figure/replay.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardState } from "../../src/dashboard/state.js";
+import { stepped } from "../../src/dashboard/figure/replay.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardState } from "../../src/dashboard/state.ts";
 
 /** Simulates these orders one after the other. A text is an operation to submit. */
 export function eventsAfter(

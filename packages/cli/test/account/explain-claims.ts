@@ -1,9 +1,9 @@
 import type { Explanation } from "@bft/cluster/explain/explain";
 import { joinerIn } from "@bft/core";
-import type { Lecture } from "./lecture.js";
-import { explanationsIn } from "./screens.js";
-import { type Of, type RequestId, Truth } from "./truth.js";
-import { idsIn, matches } from "./words.js";
+import type { Lecture } from "./lecture.ts";
+import { explanationsIn } from "./screens.ts";
+import { type Of, type RequestId, Truth } from "./truth.ts";
+import { idsIn, matches } from "./words.ts";
 
 // What `bft explain` prints, and what `bft submit` prints when it gives up, beside what the simulator knows.
 

@@ -1,6 +1,6 @@
 import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH, without } from "@bft/core";
-import { answerIn, type Of, Truth } from "./truth.js";
-import { idsIn, matches, pattern } from "./words.js";
+import { answerIn, type Of, Truth } from "./truth.ts";
+import { idsIn, matches, pattern } from "./words.ts";
 
 type HistoryClaim = readonly [pattern: string, holds: (truth: Truth, ...groups: string[]) => boolean];
 

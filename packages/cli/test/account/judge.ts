@@ -1,13 +1,13 @@
 import { distinct, type TraceEvent, without } from "@bft/core";
 import { type Account, findingsOf } from "@bft/observe/account";
-import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.js";
-import { type Lecture, playedLecture } from "./lecture.js";
-import { falseClaimsOfLecture } from "./lecture-claims.js";
-import type { Played } from "./played.js";
-import { looksAt, playedRun } from "./random-run.js";
-import { falseClaimsOfRun } from "./run-claims.js";
-import { explanationsIn, headlineOf, historyOf, narrationOf } from "./screens.js";
-import { type SavedScript, type Script, scriptText } from "./script.js";
+import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.ts";
+import { type Lecture, playedLecture } from "./lecture.ts";
+import { falseClaimsOfLecture } from "./lecture-claims.ts";
+import type { Played } from "./played.ts";
+import { looksAt, playedRun } from "./random-run.ts";
+import { falseClaimsOfRun } from "./run-claims.ts";
+import { explanationsIn, headlineOf, historyOf, narrationOf } from "./screens.ts";
+import { type SavedScript, type Script, scriptText } from "./script.ts";
 
 export interface Judgement {
   /** The broken laws, and the claims that are false. */

@@ -1,13 +1,13 @@
 import { without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.js";
-import { randomLecture } from "./lecture.js";
-import { looksAt, RARE_FAULTS, RUN_SHARES, type Run, randomRun } from "./random-run.js";
-import { drawPictures } from "./screens.js";
-import { scriptText } from "./script.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { brokenLawsOfLecture, brokenLawsOfRun } from "./laws.ts";
+import { randomLecture } from "./lecture.ts";
+import { looksAt, RARE_FAULTS, RUN_SHARES, type Run, randomRun } from "./random-run.ts";
+import { drawPictures } from "./screens.ts";
+import { scriptText } from "./script.ts";
 
 function expectLawsIn(run: Run): void {
   const looks = looksAt(run);

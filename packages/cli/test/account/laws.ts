@@ -6,16 +6,16 @@
 
 import { distinct, joinerIn, range, type TraceEvent } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
-import { requestTable } from "../../src/dashboard/overview/request-table.js";
-import type { DashboardState } from "../../src/dashboard/state.js";
-import { statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import type { Lecture } from "./lecture.js";
-import type { Played } from "./played.js";
-import type { Look } from "./random-run.js";
-import { explanationsIn, headlineOf, historyOf, narrationOf, rowOf } from "./screens.js";
-import { answerIn, type Of, Truth } from "./truth.js";
-import { idsIn, matches } from "./words.js";
+import { requestTable } from "../../src/dashboard/overview/request-table.ts";
+import type { DashboardState } from "../../src/dashboard/state.ts";
+import { statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import type { Lecture } from "./lecture.ts";
+import type { Played } from "./played.ts";
+import type { Look } from "./random-run.ts";
+import { explanationsIn, headlineOf, historyOf, narrationOf, rowOf } from "./screens.ts";
+import { answerIn, type Of, Truth } from "./truth.ts";
+import { idsIn, matches } from "./words.ts";
 
 /** Whether two of these executions have one number, but differ in their batches, or in what they did with them. */
 function haveForked(executions: readonly Of<"executed">[]): boolean {

@@ -4,19 +4,19 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { distinct, range, VIEWS_PER_EPOCH, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { findingsOf } from "@bft/observe/account";
-import { knownSteps } from "../../src/dashboard/figure/replay.js";
-import { notesOf } from "../../src/dashboard/overview/notes.js";
-import { requestTable } from "../../src/dashboard/overview/request-table.js";
-import { statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import { falseSentences } from "./claims.js";
-import { falseExplanations } from "./explain-claims.js";
-import { isTrueItem } from "./history-claims.js";
-import type { Lecture } from "./lecture.js";
-import type { Deed } from "./played.js";
-import { headlineOf, historyOf } from "./screens.js";
-import { answerIn, type Of, type RequestId, Truth } from "./truth.js";
-import { idsIn, matches } from "./words.js";
+import { knownSteps } from "../../src/dashboard/figure/replay.ts";
+import { notesOf } from "../../src/dashboard/overview/notes.ts";
+import { requestTable } from "../../src/dashboard/overview/request-table.ts";
+import { statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { falseSentences } from "./claims.ts";
+import { falseExplanations } from "./explain-claims.ts";
+import { isTrueItem } from "./history-claims.ts";
+import type { Lecture } from "./lecture.ts";
+import type { Deed } from "./played.ts";
+import { headlineOf, historyOf } from "./screens.ts";
+import { answerIn, type Of, type RequestId, Truth } from "./truth.ts";
+import { idsIn, matches } from "./words.ts";
 
 // These claims read the screen's words, as a person does, and compare them with what the simulator knows.
 

@@ -13,16 +13,16 @@ import { behavioursOf } from "@bft/lies";
 import { Ledger, type Rules, rulesOf } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
-import { facts, isDown, isPaused, runs, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { LinkControl, tracedFault } from "../../../replica/src/replica/link-control.js";
-import { stepped } from "../../src/dashboard/figure/replay.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import { type DashboardAction, type DashboardState, initialState } from "../../src/dashboard/state.js";
-import { drawnFault, drawnRequests, type LectureStep, type Scene } from "./lecture-steps.js";
-import { type Deed, noteMessage, type Played, type Proposal } from "./played.js";
-import type { Script, TimedStep } from "./script.js";
-import type { Of } from "./truth.js";
-import { reportOf } from "./watched.js";
+import { facts, isDown, isPaused, runs, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { LinkControl, tracedFault } from "../../../replica/src/replica/link-control.ts";
+import { stepped } from "../../src/dashboard/figure/replay.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import { type DashboardAction, type DashboardState, initialState } from "../../src/dashboard/state.ts";
+import { drawnFault, drawnRequests, type LectureStep, type Scene } from "./lecture-steps.ts";
+import { type Deed, noteMessage, type Played, type Proposal } from "./played.ts";
+import type { Script, TimedStep } from "./script.ts";
+import type { Of } from "./truth.ts";
+import { reportOf } from "./watched.ts";
 
 const EVENTS_MAX = 20_000;
 /** Real traces lack these events of the simulator. They tell the truth about links, and no screen gets them. */

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { complaintsAbout, judge } from "./judge.js";
-import { savedScripts } from "./script.js";
+import { complaintsAbout, judge } from "./judge.ts";
+import { savedScripts } from "./script.ts";
 
 describe("the screens, after each step of a saved lecture", () => {
   for (const { title, scripts } of savedScripts("lectures.txt"))

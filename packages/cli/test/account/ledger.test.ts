@@ -1,6 +1,6 @@
 import { batchName, findingsOf, Ledger, rulesOf, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { accountsAfter, eventsAfter, lying } from "./examples.js";
+import { accountsAfter, eventsAfter, lying } from "./examples.ts";
 
 describe("the account of a sequence number", () => {
   it("has none of the view changes and liars of earlier ones, even if the ledger keeps no other account", () => {

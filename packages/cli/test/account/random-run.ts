@@ -5,11 +5,11 @@ import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import { type Account, Ledger, type Rules, rulesOf } from "@bft/observe/account";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
-import type { DashboardState } from "../../src/dashboard/state.js";
-import { killing, lying } from "./examples.js";
-import { noteMessage, type Played, type Proposal, type Quorum } from "./played.js";
-import type { Script, TimedStep } from "./script.js";
-import { watched } from "./watched.js";
+import type { DashboardState } from "../../src/dashboard/state.ts";
+import { killing, lying } from "./examples.ts";
+import { noteMessage, type Played, type Proposal, type Quorum } from "./played.ts";
+import type { Script, TimedStep } from "./script.ts";
+import { watched } from "./watched.ts";
 
 const LIES = [
   "equivocate",

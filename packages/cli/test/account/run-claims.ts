@@ -11,15 +11,15 @@ import {
 } from "@bft/observe/account";
 import type { Chart, ChartMessage } from "@bft/observe/chart";
 import { buildChart } from "@bft/observe/chart/build";
-import { gridLines } from "../../src/dashboard/figure/grid.js";
-import { lineText } from "../../src/terminal/line.js";
-import { falseCells } from "./cell-claims.js";
-import { falseSentences } from "./claims.js";
-import { isTrueItem } from "./history-claims.js";
-import type { Played } from "./played.js";
-import type { Look } from "./random-run.js";
-import { historyOf, rowOf } from "./screens.js";
-import { type Said, Truth } from "./truth.js";
+import { gridLines } from "../../src/dashboard/figure/grid.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { falseCells } from "./cell-claims.ts";
+import { falseSentences } from "./claims.ts";
+import { isTrueItem } from "./history-claims.ts";
+import type { Played } from "./played.ts";
+import type { Look } from "./random-run.ts";
+import { historyOf, rowOf } from "./screens.ts";
+import { type Said, Truth } from "./truth.ts";
 
 // The claims about the figure, the list, the chart and the history of a run.
 

@@ -1,10 +1,10 @@
 import { getOrCreate } from "@bft/core";
 import { rulesOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { unusedClaims } from "./claims.js";
-import { eventsAfter, killing } from "./examples.js";
-import { complaintsAbout, type Judgement, judge, judgeRun } from "./judge.js";
-import { type SavedScript, savedScripts } from "./script.js";
+import { unusedClaims } from "./claims.ts";
+import { eventsAfter, killing } from "./examples.ts";
+import { complaintsAbout, type Judgement, judge, judgeRun } from "./judge.ts";
+import { type SavedScript, savedScripts } from "./script.ts";
 
 const SAVED = savedScripts("runs.txt");
 

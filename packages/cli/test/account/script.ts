@@ -9,8 +9,8 @@
 import { readFileSync } from "node:fs";
 import { FAULT_WORDS, faultText, IDS_OR_NONE, parseFaultWith } from "@bft/basics/faults";
 import { truthy } from "@bft/core";
-import { inProject } from "../../../../test/support/project.js";
-import type { LectureStep } from "./lecture-steps.js";
+import { inProject } from "../../../../test/support/project.ts";
+import type { LectureStep } from "./lecture-steps.ts";
 
 export type TimedStep = Readonly<{ step: LectureStep; waitMs: number }>;
 

@@ -1,5 +1,5 @@
 import { range } from "@bft/core";
-import type { Script, TimedStep } from "./script.js";
+import type { Script, TimedStep } from "./script.ts";
 
 /** For these faults of a lecture: the state in which a replica must be, and the one in which it is afterwards. */
 const CHANGES = {

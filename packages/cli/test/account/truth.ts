@@ -1,5 +1,5 @@
 import { EMPTY_DIGEST, getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import type { Played } from "./played.js";
+import type { Played } from "./played.ts";
 
 export type Of<Kind> = Extract<TraceEvent, { kind: Kind }>;
 export type RequestId = Readonly<{ client: number | string; timestamp: number }>;

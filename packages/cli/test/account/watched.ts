@@ -3,10 +3,10 @@ import { range, type TraceEvent } from "@bft/core";
 import { leaderOf, protocolNamed } from "@bft/core/protocols";
 import { Ledger, rulesOf } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
-import { facts, isDown, reported, runs, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { stepped } from "../../src/dashboard/figure/replay.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import { type DashboardAction, type DashboardState, initialState, type Size } from "../../src/dashboard/state.js";
+import { facts, isDown, reported, runs, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { stepped } from "../../src/dashboard/figure/replay.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import { type DashboardAction, type DashboardState, initialState, type Size } from "../../src/dashboard/state.ts";
 
 /** The event that a replica reports along with this event of its trace. */
 export function reportOf(event: TraceEvent): ReplicaEvent["event"] | null {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { status } from "../../../cluster/test/support/fixtures.js";
-import { clusterFigures } from "../../src/bench/measurement.js";
+import { status } from "../../../cluster/test/support/fixtures.ts";
+import { clusterFigures } from "../../src/bench/measurement.ts";
 
 const before = [0, 1].map((id) => status(id));
 const after = before.map(({ id }) =>

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { compareCommands } from "../../src/bench/compare.js";
-import { Output } from "../../src/command-line/output.js";
+import { compareCommands } from "../../src/bench/compare.ts";
+import { Output } from "../../src/command-line/output.ts";
 
 class Collected extends Output {
   readonly objects: unknown[] = [];

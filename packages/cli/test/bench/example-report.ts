@@ -1,4 +1,4 @@
-import type { BenchReport } from "../../src/bench/run.js";
+import type { BenchReport } from "../../src/bench/run.ts";
 
 const timeline = {
   sliceMs: 1_000,

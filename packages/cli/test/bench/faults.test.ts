@@ -1,6 +1,6 @@
 import { withIds } from "@bft/sim/perf";
 import { expect } from "chai";
-import { parsePlannedFault } from "../../src/bench/faults.js";
+import { parsePlannedFault } from "../../src/bench/faults.ts";
 
 describe("the parser for planned faults", () => {
   for (const [text, atMs, expected] of [

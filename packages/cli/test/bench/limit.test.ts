@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type LimitFacts, limitOf } from "../../src/bench/limit.js";
+import { type LimitFacts, limitOf } from "../../src/bench/limit.ts";
 
 const idle: LimitFacts = {
   outage: null,

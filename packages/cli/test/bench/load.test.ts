@@ -1,10 +1,10 @@
 import { CallError } from "@bft/replica";
 import { expect } from "chai";
-import { type Answered, closedLoop, type LoadOptions, openLoop, type Submit } from "../../src/bench/load.js";
-import { OfferTally, outstandingThatFit } from "../../src/bench/offer.js";
-import { benchLines } from "../../src/bench/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import { report } from "./example-report.js";
+import { type Answered, closedLoop, type LoadOptions, openLoop, type Submit } from "../../src/bench/load.ts";
+import { OfferTally, outstandingThatFit } from "../../src/bench/offer.ts";
+import { benchLines } from "../../src/bench/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { report } from "./example-report.ts";
 
 const REQUEST = { operations: ["add 1", "add 1"], readOnly: false };
 

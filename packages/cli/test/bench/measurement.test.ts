@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { measureFor } from "../../src/bench/measurement.js";
+import { measureFor } from "../../src/bench/measurement.ts";
 
 function answered(at: number, latencyMs = 1, refused: number | null = 0) {
   return { operations: 2, dueMs: at - latencyMs, atMs: at, refused };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { benchPlot, plotFormatOf } from "../../src/bench/plot.js";
-import type { BenchReport } from "../../src/bench/run.js";
-import { type PlotFormat, plotFile } from "../../src/picture/vega.js";
-import { report } from "./example-report.js";
+import { benchPlot, plotFormatOf } from "../../src/bench/plot.ts";
+import type { BenchReport } from "../../src/bench/run.ts";
+import { type PlotFormat, plotFile } from "../../src/picture/vega.ts";
+import { report } from "./example-report.ts";
 
 const benchPlotFile = (report: BenchReport, format: PlotFormat, widthMm: number) =>
   plotFile(benchPlot(report, widthMm), format, widthMm);

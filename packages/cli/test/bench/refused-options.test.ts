@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createCluster } from "@bft/replica";
 import { expect } from "chai";
-import Bench from "../../src/commands/bench.js";
-import { refusal } from "../support/refusal.js";
+import Bench from "../../src/commands/bench.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("bft bench", () => {
   let dir: string;

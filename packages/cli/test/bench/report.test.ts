@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { benchCsv, benchExitCode, benchLines, plotLines } from "../../src/bench/report.js";
-import type { BenchReport } from "../../src/bench/run.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { report } from "./example-report.js";
+import { benchCsv, benchExitCode, benchLines, plotLines } from "../../src/bench/report.ts";
+import type { BenchReport } from "../../src/bench/run.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
+import { report } from "./example-report.ts";
 
 const { faults } = report;
 const { timeline } = report.clients;

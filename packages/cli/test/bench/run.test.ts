@@ -1,7 +1,7 @@
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { expect } from "chai";
-import { allUp, isDown, isPaused, seen } from "../../../cluster/test/support/fixtures.js";
-import { outageDetector } from "../../src/bench/run.js";
+import { allUp, isDown, isPaused, seen } from "../../../cluster/test/support/fixtures.ts";
+import { outageDetector } from "../../src/bench/run.ts";
 
 const whole = seen(allUp());
 const broken: ClusterModel = seen([...allUp(), isDown(0), isPaused(1)]);

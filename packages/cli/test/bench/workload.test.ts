@@ -1,6 +1,6 @@
 import { clientId, MerkleStore, PrefixStore, SERVICES, StepBudget, seqNum } from "@bft/core";
 import { expect } from "chai";
-import { BENCH_SERVICES, type BenchPlan, type BenchService, workloadFor } from "../../src/bench/workload.js";
+import { BENCH_SERVICES, type BenchPlan, type BenchService, workloadFor } from "../../src/bench/workload.ts";
 
 const plan: BenchPlan = {
   clients: 1,

@@ -3,9 +3,9 @@ import type { Chart, ChartMessage, ReplicaState } from "@bft/observe/chart";
 import { buildChart } from "@bft/observe/chart/build";
 import { ANY } from "@bft/sim";
 import { expect } from "chai";
-import { outcomeOf } from "../../src/chart/chart.js";
-import { message } from "./drawn-chart.js";
-import { chartIn, simRun, without } from "./support.js";
+import { outcomeOf } from "../../src/chart/chart.ts";
+import { message } from "./drawn-chart.ts";
+import { chartIn, simRun, without } from "./support.ts";
 
 function phasesOf(chart: Chart): readonly string[] {
   return chart.bands.map(({ name }) => name);

@@ -3,11 +3,11 @@ import type { Selection } from "@bft/observe/chart/build";
 import { buildChart } from "@bft/observe/chart/build";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { SEEDS } from "../../../../test/support/profile.js";
-import { chartMermaid } from "../../src/chart/mermaid.js";
-import { chartSvg } from "../../src/chart/svg.js";
-import { chartLines } from "../../src/chart/text.js";
-import { lineWidth } from "../../src/terminal/line.js";
+import { SEEDS } from "../../../../test/support/profile.ts";
+import { chartMermaid } from "../../src/chart/mermaid.ts";
+import { chartSvg } from "../../src/chart/svg.ts";
+import { chartLines } from "../../src/chart/text.ts";
+import { lineWidth } from "../../src/terminal/line.ts";
 
 // There are only a few ids, sequence numbers and views, so the events often contradict each other.
 /** In a chart, these words must come only from mistakes. */

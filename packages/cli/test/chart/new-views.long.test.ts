@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import type { Plan } from "@bft/sim";
 import { expect } from "chai";
-import { chartIn, simRun, without } from "./support.js";
+import { chartIn, simRun, without } from "./support.ts";
 
 const write = { kind: "submit", client: 0, operations: ["set x 1"], readOnly: false } as const;
 const writes = range(100).map((index) => ({ ...write, at: 35 * index }));

@@ -3,14 +3,14 @@ import { readFileSync } from "node:fs";
 import { CliError } from "@bft/basics/cli-error";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
-import { chartMermaid } from "../../src/chart/mermaid.js";
-import { chartSvg, PAGE_COLOURS } from "../../src/chart/svg.js";
-import { chartLines } from "../../src/chart/text.js";
-import { chartPage } from "../../src/play/page.js";
-import { lineText } from "../../src/terminal/line.js";
-import { RENDERERS } from "../../src/trace/trace-output.js";
-import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
-import { chartIn, simRun, without } from "./support.js";
+import { chartMermaid } from "../../src/chart/mermaid.ts";
+import { chartSvg, PAGE_COLOURS } from "../../src/chart/svg.ts";
+import { chartLines } from "../../src/chart/text.ts";
+import { chartPage } from "../../src/play/page.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { RENDERERS } from "../../src/trace/trace-output.ts";
+import { drawnChart, HOSTILE, message } from "./drawn-chart.ts";
+import { chartIn, simRun, without } from "./support.ts";
 
 const page = (chart: Chart) => chartPage(chart);
 

@@ -1,11 +1,11 @@
 import { asciiOf } from "@bft/basics/format";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
-import { MARK_LOOKS } from "../../src/chart/drawing.js";
-import { chartLines } from "../../src/chart/text.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
-import { chartIn, simRun, without } from "./support.js";
+import { MARK_LOOKS } from "../../src/chart/drawing.ts";
+import { chartLines } from "../../src/chart/text.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
+import { drawnChart, HOSTILE, message } from "./drawn-chart.ts";
+import { chartIn, simRun, without } from "./support.ts";
 
 function textOf(chart: Chart, columns: number): readonly string[] {
   return chartLines(chart, columns).map((line) => lineText(line).trimEnd());

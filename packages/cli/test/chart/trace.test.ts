@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { Selection } from "@bft/observe/chart/build";
 import { mergedHeaderLine } from "@bft/replica";
 import { expect } from "chai";
-import { chartFrom, fileSource } from "../../src/chart/trace.js";
-import { formatOf, writeEvents } from "../../src/trace/trace-output.js";
-import { simRun, without } from "./support.js";
+import { chartFrom, fileSource } from "../../src/chart/trace.ts";
+import { formatOf, writeEvents } from "../../src/trace/trace-output.ts";
+import { simRun, without } from "./support.ts";
 
 describe("a chart drawn from a trace file", () => {
   const dir = mkdtempSync(join(tmpdir(), "bft-trace-"));

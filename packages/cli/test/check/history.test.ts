@@ -8,7 +8,7 @@ import { type TraceEvent, treeOf } from "@bft/core";
 import { ExecutedOrder } from "@bft/observe";
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { historyLines } from "../../src/check/lines.js";
+import { historyLines } from "../../src/check/lines.ts";
 
 /** A history of one write, and one read that returned this value. */
 function history(read: string | null, service = "kv"): string {

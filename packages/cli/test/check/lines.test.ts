@@ -1,7 +1,7 @@
 import { type CheckLine, line, orUnknown, reportOf } from "@bft/cluster/check/report";
 import { expect } from "chai";
-import { checkExitCode, checkLines } from "../../src/check/lines.js";
-import { lineText } from "../../src/terminal/line.js";
+import { checkExitCode, checkLines } from "../../src/check/lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const good = line("agreement", "12 executions of 3 sequence numbers");
 const bad: CheckLine = {

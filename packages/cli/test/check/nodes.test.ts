@@ -3,9 +3,9 @@ import { byzantineQuorums, range } from "@bft/core";
 import { SOUND_LINK } from "@bft/net";
 import type { NodesReading } from "@bft/nodes";
 import { expect } from "chai";
-import { cutsBetween, DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.js";
-import { nodesCheckLines } from "../../src/check/lines.js";
-import { lineText } from "../../src/terminal/line.js";
+import { cutsBetween, DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.ts";
+import { nodesCheckLines } from "../../src/check/lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const readUpTo = (to: number) => range(4).map(() => ({ from: 1, to, wanted: 12 }));
 const WELL: NodesReading = {

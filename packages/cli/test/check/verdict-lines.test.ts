@@ -3,8 +3,8 @@ import { meaningOf } from "@bft/cluster/check/rules";
 import { ruleLines, TraceTally } from "@bft/cluster/check/trace";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { verdictLines } from "../../src/check/verdict-lines.js";
-import { lineText } from "../../src/terminal/line.js";
+import { verdictLines } from "../../src/check/verdict-lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const agreement = line("agreement", "12 executions");
 const order = line("order", "12 executions");

@@ -15,7 +15,7 @@ describe("the cache of compiled code", () => {
   function run(text: string): string {
     const file = join(dir, "program.cjs");
     writeFileSync(file, text);
-    const module = new URL("../../src/command-line/code-cache.js", import.meta.url);
+    const module = new URL("../../src/command-line/code-cache.ts", import.meta.url);
     const code = `(await import("${module}")).runCached(${JSON.stringify(file)})`;
     return execFileSync(process.execPath, ["--input-type=module", "--eval", code], { encoding: "utf8", stdio: "pipe" });
   }

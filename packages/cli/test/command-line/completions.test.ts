@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { completions, type Grammar } from "../../src/commands/complete.js";
+import { completions, type Grammar } from "../../src/commands/complete.ts";
 
 const COMMANDS = [
   {

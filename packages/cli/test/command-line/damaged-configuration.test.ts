@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { writeConfig } from "../../../replica/src/cluster/directory.js";
-import Down from "../../src/commands/down.js";
-import Restart from "../../src/commands/restart.js";
-import Status from "../../src/commands/status.js";
-import Submit from "../../src/commands/submit.js";
-import Up from "../../src/commands/up.js";
-import { refusal } from "../support/refusal.js";
+import { writeConfig } from "../../../replica/src/cluster/directory.ts";
+import Down from "../../src/commands/down.ts";
+import Restart from "../../src/commands/restart.ts";
+import Status from "../../src/commands/status.ts";
+import Submit from "../../src/commands/submit.ts";
+import Up from "../../src/commands/up.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("a cluster with a damaged cluster.json", () => {
   let dir: string;

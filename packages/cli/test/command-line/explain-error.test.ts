@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { expect } from "chai";
-import { explainError } from "../../src/command-line/explain-error.js";
+import { explainError } from "../../src/command-line/explain-error.ts";
 
 const commands = [
   "up",

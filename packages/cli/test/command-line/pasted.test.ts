@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { refusePastedSigns } from "../../src/command-line/pasted.js";
+import { refusePastedSigns } from "../../src/command-line/pasted.ts";
 
 describe("the check for signs that a text program has put into a command", () => {
   const refused: readonly (readonly [argv: readonly string[], message: string])[] = [

@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
 import { cleanup, render } from "ink-testing-library";
-import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { Dashboard, pressesOf } from "../../src/dashboard/run-dashboard.js";
-import { type Command, type DashboardState, pages } from "../../src/dashboard/state.js";
-import { dashboardStore } from "../../src/dashboard/store.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { Dashboard, pressesOf } from "../../src/dashboard/run-dashboard.tsx";
+import { type Command, type DashboardState, pages } from "../../src/dashboard/state.ts";
+import { dashboardStore } from "../../src/dashboard/store.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 /** Ink and React need several turns of the event loop. */
 async function drawn(): Promise<void> {

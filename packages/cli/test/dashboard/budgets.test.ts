@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { allUp, status } from "../../../cluster/test/support/fixtures.js";
-import type { Page } from "../../src/dashboard/state.js";
-import { dashboard, textOf } from "../support/screens.js";
+import { allUp, status } from "../../../cluster/test/support/fixtures.ts";
+import type { Page } from "../../src/dashboard/state.ts";
+import { dashboard, textOf } from "../support/screens.ts";
 
 function screenWith(page: Page, ...liars: readonly number[]): string {
   const state = dashboard(allUp(1, (id, n) => status(id, n, { behaviour: liars.includes(id) ? "silent" : null })));

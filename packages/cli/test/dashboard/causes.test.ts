@@ -1,8 +1,8 @@
 import { PROSPECTS } from "@bft/cluster/model/cause";
 import { statusWords } from "@bft/cluster/model/verdict-words";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { allUp, crashTolerantCluster, isDown, seen } from "../../../cluster/test/support/fixtures.js";
-import { verdictSentences } from "../../src/dashboard/verdict-sentences.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { allUp, crashTolerantCluster, isDown, seen } from "../../../cluster/test/support/fixtures.ts";
+import { verdictSentences } from "../../src/dashboard/verdict-sentences.ts";
 
 /** A value for each field that some cause has. */
 const FIELDS = {

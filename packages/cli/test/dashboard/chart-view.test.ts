@@ -1,10 +1,10 @@
 import { expect } from "chai";
-import { allUp, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { wantedChart } from "../../src/dashboard/chart-view.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { Command, DashboardState, DrawnChart } from "../../src/dashboard/state.js";
-import { span } from "../../src/terminal/line.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { allUp, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { wantedChart } from "../../src/dashboard/chart-view.tsx";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { Command, DashboardState, DrawnChart } from "../../src/dashboard/state.ts";
+import { span } from "../../src/terminal/line.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const executed = (seq: number): DashboardState => ({
   ...dashboard(allUp(1, (id, n) => status(id, n, { machine: { lastExecuted: seq } }))),

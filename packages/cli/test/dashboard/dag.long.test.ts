@@ -1,9 +1,9 @@
 import { type DagBlock, type DagLeader, type DagStatus, range } from "@bft/core";
 import { expect } from "chai";
-import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardState, Size } from "../../src/dashboard/state.js";
-import { dashboard, rowsOf } from "../support/screens.js";
+import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardState, Size } from "../../src/dashboard/state.ts";
+import { dashboard, rowsOf } from "../support/screens.ts";
 
 /** `name` is the round, the author, and any letter. */
 function block(name: string, links = "", requests = 0): DagBlock {

@@ -1,11 +1,11 @@
 import { type Counterexample, explainPlan } from "@bft/counterexamples";
 import type { Plan } from "@bft/sim";
 import { expect } from "chai";
-import { added, planOf } from "../../../sim/test/flaws/play.js";
-import { FORKS, type Proof, STALLS } from "../../../sim/test/flaws/proofs.js";
-import { afterPress, afterTick, FindingScreen, type FindingState, findingState } from "../../src/dashboard/finding.js";
-import { linesOf } from "../../src/dashboard/picture.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { added, planOf } from "../../../sim/test/flaws/play.ts";
+import { FORKS, type Proof, STALLS } from "../../../sim/test/flaws/proofs.ts";
+import { afterPress, afterTick, FindingScreen, type FindingState, findingState } from "../../src/dashboard/finding.tsx";
+import { linesOf } from "../../src/dashboard/picture.tsx";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const SIZE = { columns: 80, rows: 30 };
 

@@ -2,15 +2,15 @@ import { widthOf } from "@bft/basics/format";
 import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH } from "@bft/core";
 import { findingsOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardAction, DashboardState, Size } from "../../src/dashboard/state.js";
-import { dashboardStore } from "../../src/dashboard/store.js";
-import { eventsAfter, killing, lying } from "../account/examples.js";
-import { watched } from "../account/watched.js";
-import { dashboard, screenOf, textOf } from "../support/screens.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardAction, DashboardState, Size } from "../../src/dashboard/state.ts";
+import { dashboardStore } from "../../src/dashboard/store.ts";
+import { eventsAfter, killing, lying } from "../account/examples.ts";
+import { watched } from "../account/watched.ts";
+import { dashboard, screenOf, textOf } from "../support/screens.ts";
 
 type Orders = Parameters<typeof eventsAfter>[0];
 

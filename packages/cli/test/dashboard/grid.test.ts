@@ -1,8 +1,8 @@
 import { gridRows, rangeOf, type SlotPhase, selectableRange } from "@bft/cluster/model/slots";
 import type { SlotStatus } from "@bft/core";
 import { expect } from "chai";
-import { allUp, isDown, seen, slot, status } from "../../../cluster/test/support/fixtures.js";
-import { accountsAfter, lying } from "../account/examples.js";
+import { allUp, isDown, seen, slot, status } from "../../../cluster/test/support/fixtures.ts";
+import { accountsAfter, lying } from "../account/examples.ts";
 
 const half: Partial<SlotStatus> = { executed: false, committed: false, prepared: false, prepares: [0], commits: [] };
 

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
-import { SettableClocks } from "../../../../test/support/clocks.js";
-import { isAlive, Lab, until } from "../../../../test/support/lab.js";
-import { inProject } from "../../../../test/support/project.js";
-import { prepareCluster } from "../support/prepare.js";
+import { SettableClocks } from "../../../../test/support/clocks.ts";
+import { isAlive, Lab, until } from "../../../../test/support/lab.ts";
+import { inProject } from "../../../../test/support/project.ts";
+import { prepareCluster } from "../support/prepare.ts";
 
 /** The dashboard enters the alternate screen before it draws everything anew. */
 const ALTERNATE = "\u001b[?1049h";

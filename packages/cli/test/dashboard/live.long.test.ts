@@ -10,15 +10,15 @@ import { verdictOf } from "@bft/cluster/model/verdict";
 import { stopAll } from "@bft/cluster/running/stop";
 import { DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
-import { commandRunner } from "../../src/dashboard/command-runner.js";
-import { pictureOf } from "../../src/dashboard/picture.js";
-import { detailsReader } from "../../src/dashboard/read-details.js";
-import { initialState } from "../../src/dashboard/state.js";
-import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
-import { running } from "../../src/running/running.js";
-import { historyOf } from "../account/screens.js";
-import { prepareCluster } from "../support/prepare.js";
-import { screenOf } from "../support/screens.js";
+import { commandRunner } from "../../src/dashboard/command-runner.ts";
+import { pictureOf } from "../../src/dashboard/picture.tsx";
+import { detailsReader } from "../../src/dashboard/read-details.ts";
+import { initialState } from "../../src/dashboard/state.ts";
+import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.ts";
+import { running } from "../../src/running/running.ts";
+import { historyOf } from "../account/screens.ts";
+import { prepareCluster } from "../support/prepare.ts";
+import { screenOf } from "../support/screens.ts";
 
 const PATIENCE_MS = 30_000;
 

@@ -3,12 +3,12 @@ import { nodeWarnings, unansweredView } from "@bft/cluster/model/nodes";
 import { newModel, observe } from "@bft/cluster/model/observe";
 import type { NodesView, ToldLie } from "@bft/nodes";
 import { expect } from "chai";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import { initialState, type Page } from "../../src/dashboard/state.js";
-import { lineText } from "../../src/terminal/line.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import { initialState, type Page } from "../../src/dashboard/state.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const FACTS: ClusterFacts = {
   ...{ dir: ".bft", clusterId: "", protocol: "CometBFT", service: "noop", faults: 1, quorum: 3, addresses: ["", "", "", ""] },

@@ -2,13 +2,13 @@ import { asciiOf } from "@bft/basics/format";
 import { NO_OPERATION, range, VIEWS_PER_EPOCH } from "@bft/core";
 import { type Account, correctExecutions, summaryOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { allUp, facts, isDown, isPaused, reported, runs, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardAction, DashboardState } from "../../src/dashboard/state.js";
-import { slotsText } from "../../src/terminal/votes.js";
-import { accountsAfter, eventsAfter, lying } from "../account/examples.js";
-import { watched } from "../account/watched.js";
-import { dashboard, textOf } from "../support/screens.js";
+import { allUp, facts, isDown, isPaused, reported, runs, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardAction, DashboardState } from "../../src/dashboard/state.ts";
+import { slotsText } from "../../src/terminal/votes.ts";
+import { accountsAfter, eventsAfter, lying } from "../account/examples.ts";
+import { watched } from "../account/watched.ts";
+import { dashboard, textOf } from "../support/screens.ts";
 
 type Orders = Parameters<typeof eventsAfter>[0];
 

@@ -3,7 +3,7 @@ import type { ClusterModel } from "@bft/cluster/model/model";
 import { observe } from "@bft/cluster/model/observe";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
 import {
   allUp,
   crashTolerantCluster,
@@ -14,13 +14,13 @@ import {
   type StatusOther,
   slot,
   status,
-} from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import { topOf } from "../../src/dashboard/sections/pulse.js";
-import { type DashboardState, type Mode, pages } from "../../src/dashboard/state.js";
-import { span } from "../../src/terminal/line.js";
-import { showing } from "../account/examples.js";
-import { dashboard, screenOf, textOf } from "../support/screens.js";
+} from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import { topOf } from "../../src/dashboard/sections/pulse.tsx";
+import { type DashboardState, type Mode, pages } from "../../src/dashboard/state.ts";
+import { span } from "../../src/terminal/line.ts";
+import { showing } from "../account/examples.ts";
+import { dashboard, screenOf, textOf } from "../support/screens.ts";
 
 const HOSTILE = "\u001b[2J\u202e値\n<&\u0007";
 

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { faulty } from "../../../cluster/test/explain/support.js";
-import { allUp, isPaused, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { Command, DashboardState, Press } from "../../src/dashboard/state.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { faulty } from "../../../cluster/test/explain/support.ts";
+import { allUp, isPaused, reported, START_MS, status } from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { Command, DashboardState, Press } from "../../src/dashboard/state.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const names: Readonly<Record<string, Press>> = {
   "<up>": { input: "", upArrow: true },

@@ -2,11 +2,11 @@ import { widthOf } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { allUp } from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardState, Press } from "../../src/dashboard/state.js";
-import { accountsAfter, killing, lying, showing } from "../account/examples.js";
-import { dashboard as overview, screenOf } from "../support/screens.js";
+import { allUp } from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardState, Press } from "../../src/dashboard/state.ts";
+import { accountsAfter, killing, lying, showing } from "../account/examples.ts";
+import { dashboard as overview, screenOf } from "../support/screens.ts";
 
 const dashboard: typeof overview = (...given) => ({ ...overview(...given), page: "votes" });
 

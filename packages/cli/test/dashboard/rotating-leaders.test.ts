@@ -1,11 +1,11 @@
 import type { Turn } from "@bft/core";
 import { Ledger, rulesOf } from "@bft/observe/account";
 import { expect } from "chai";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { allUp, status } from "../../../cluster/test/support/fixtures.js";
-import { noReplay } from "../../src/dashboard/figure/replay.js";
-import type { DashboardState } from "../../src/dashboard/state.js";
-import { dashboard, screenOf, textOf } from "../support/screens.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { allUp, status } from "../../../cluster/test/support/fixtures.ts";
+import { noReplay } from "../../src/dashboard/figure/replay.ts";
+import type { DashboardState } from "../../src/dashboard/state.ts";
+import { dashboard, screenOf, textOf } from "../support/screens.ts";
 
 /** Replica 1 lies, and replica 0 leads. */
 function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn, lie = "equivocate"): DashboardState {

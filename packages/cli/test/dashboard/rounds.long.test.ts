@@ -1,9 +1,9 @@
 import { planOfAttack, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { allUp } from "../../../cluster/test/support/fixtures.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import type { DashboardState, Press } from "../../src/dashboard/state.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { allUp } from "../../../cluster/test/support/fixtures.ts";
+import { reduce } from "../../src/dashboard/reducer.ts";
+import type { DashboardState, Press } from "../../src/dashboard/state.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 /** The dashboard of phase king after one instance for each of these inputs. */
 function after(...inputs: readonly number[]): DashboardState {

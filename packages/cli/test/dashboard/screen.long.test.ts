@@ -10,11 +10,11 @@ import {
   slot,
   status,
   unauthenticated,
-} from "../../../cluster/test/support/fixtures.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { pages, type Size } from "../../src/dashboard/state.js";
-import { lying, showing } from "../account/examples.js";
-import { dashboard, screenOf, textOf } from "../support/screens.js";
+} from "../../../cluster/test/support/fixtures.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { pages, type Size } from "../../src/dashboard/state.ts";
+import { lying, showing } from "../account/examples.ts";
+import { dashboard, screenOf, textOf } from "../support/screens.ts";
 
 function busy(faults: number) {
   const n = 3 * faults + 1;

@@ -3,7 +3,7 @@ import { newModel, observe, type WatchAction } from "@bft/cluster/model/observe"
 import { range } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { SEEDS } from "../../../../test/support/profile.js";
+import { SEEDS } from "../../../../test/support/profile.ts";
 import {
   facts,
   isBusy,
@@ -15,12 +15,12 @@ import {
   slot,
   starts,
   status,
-} from "../../../cluster/test/support/fixtures.js";
-import { titleLine, verdictLines } from "../../src/dashboard/headline.js";
-import { notesOf } from "../../src/dashboard/overview/notes.js";
-import { lineText } from "../../src/terminal/line.js";
-import { idsIn, pattern } from "../account/words.js";
-import { dashboard } from "../support/screens.js";
+} from "../../../cluster/test/support/fixtures.ts";
+import { titleLine, verdictLines } from "../../src/dashboard/headline.ts";
+import { notesOf } from "../../src/dashboard/overview/notes.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { idsIn, pattern } from "../account/words.ts";
+import { dashboard } from "../support/screens.ts";
 
 const CONDITIONS = [
   "up",

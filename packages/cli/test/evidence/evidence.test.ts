@@ -1,7 +1,7 @@
 import type { KeptProof } from "@bft/replica";
 import { expect } from "chai";
-import { evidenceLines, verdictLines } from "../../src/evidence/evidence.js";
-import { lineText } from "../../src/terminal/line.js";
+import { evidenceLines, verdictLines } from "../../src/evidence/evidence.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 function proof(accused: number, rule: KeptProof["rule"], seq: number, foundAtMs: number): KeptProof {
   return { file: `/c/evidence/${rule}-${seq}.json`, accused, rule, view: 0, seq, first: "commit", second: "commit", foundAtMs };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { expect } from "chai";
-import { loadExperiment, reopenStore } from "../../src/experiment/store.js";
+import { loadExperiment, reopenStore } from "../../src/experiment/store.ts";
 
 describe("An experiment's file", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-experiment-"));

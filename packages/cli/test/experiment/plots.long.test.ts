@@ -1,9 +1,9 @@
 import { type Experiment, type Figures, MODEL, type PlotName, parseExperiment } from "@bft/sim/perf";
 import { expect } from "chai";
-import { plotOf } from "../../src/experiment/plots.js";
-import { tableOf } from "../../src/experiment/report.js";
-import { type Row, warningsAbout } from "../../src/experiment/summary.js";
-import { svgOf } from "../../src/picture/vega.js";
+import { plotOf } from "../../src/experiment/plots.ts";
+import { tableOf } from "../../src/experiment/report.ts";
+import { type Row, warningsAbout } from "../../src/experiment/summary.ts";
+import { svgOf } from "../../src/picture/vega.ts";
 
 const WIDTH_MM = 84;
 

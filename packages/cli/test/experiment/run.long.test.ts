@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import type { Context } from "../../src/command-line/command.js";
-import { Output } from "../../src/command-line/output.js";
-import { measureAllLive } from "../../src/experiment/live.js";
-import { mergeExperiment, type RunFlags, runExperiment, verifyExperiment } from "../../src/experiment/run.js";
-import { loadExperiment, storeIn } from "../../src/experiment/store.js";
+import type { Context } from "../../src/command-line/command.ts";
+import { Output } from "../../src/command-line/output.ts";
+import { measureAllLive } from "../../src/experiment/live.ts";
+import { mergeExperiment, type RunFlags, runExperiment, verifyExperiment } from "../../src/experiment/run.ts";
+import { loadExperiment, storeIn } from "../../src/experiment/store.ts";
 
 const SMALL = `
 name: small

@@ -1,8 +1,8 @@
 import { shardOf } from "@bft/testing/base/shard";
 import { expect } from "chai";
-import { costsFrom } from "../../src/experiment/calibrate.js";
-import { timeLeft } from "../../src/experiment/run.js";
-import { rangeOf } from "../../src/experiment/shard.js";
+import { costsFrom } from "../../src/experiment/calibrate.ts";
+import { timeLeft } from "../../src/experiment/run.ts";
+import { rangeOf } from "../../src/experiment/shard.ts";
 
 describe("The shards of an experiment", () => {
   const shards = Array.from({ length: 7 }, (_, index) => ({ index: index + 1, of: 7 }));

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { measure, partsOf, settingOf } from "@bft/sim/perf";
 import { expect } from "chai";
-import { Output } from "../../src/command-line/output.js";
-import { finishedOf, SoFar } from "../../src/experiment/so-far.js";
-import { loadExperiment, storeIn } from "../../src/experiment/store.js";
+import { Output } from "../../src/command-line/output.ts";
+import { finishedOf, SoFar } from "../../src/experiment/so-far.ts";
+import { loadExperiment, storeIn } from "../../src/experiment/store.ts";
 
 const SOURCE = `
 name: growing

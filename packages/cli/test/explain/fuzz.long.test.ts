@@ -3,10 +3,10 @@ import type { SlotStatus } from "@bft/core";
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { explained, REQUEST, type Reported, SEQ } from "../../../cluster/test/explain/support.js";
-import { slot } from "../../../cluster/test/support/fixtures.js";
-import { explainLines, shortLines } from "../../src/explain/lines.js";
-import { lineWidth } from "../../src/terminal/line.js";
+import { explained, REQUEST, type Reported, SEQ } from "../../../cluster/test/explain/support.ts";
+import { slot } from "../../../cluster/test/support/fixtures.ts";
+import { explainLines, shortLines } from "../../src/explain/lines.ts";
+import { lineWidth } from "../../src/terminal/line.ts";
 
 const id = fc.integer({ min: 0, max: 3 });
 const ids = fc.uniqueArray(id, { maxLength: 4 });

@@ -1,9 +1,9 @@
 import { printable } from "@bft/basics/format";
 import type { Explanation } from "@bft/cluster/explain/explain";
 import { expect } from "chai";
-import { at, explained, faulty, open, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.js";
-import { explainLines, shortLines } from "../../src/explain/lines.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { at, explained, faulty, open, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.ts";
+import { explainLines, shortLines } from "../../src/explain/lines.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 /** Two of four replicas are down, and one of the others has refused a message. */
 function stuck(): Explanation {

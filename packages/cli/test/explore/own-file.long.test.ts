@@ -6,10 +6,10 @@ import type { Plan } from "@bft/sim";
 import { neverRanIn } from "@bft/testing/report/never-ran";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { expect } from "chai";
-import { foundText, harmFields } from "../../src/explore/lines.js";
-import { searchProtocol } from "../../src/explore/searching.js";
-import { storyFor, storyLines } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
+import { foundText, harmFields } from "../../src/explore/lines.ts";
+import { searchProtocol } from "../../src/explore/searching.ts";
+import { storyFor, storyLines } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 /** Replica 0 proposes, and a quorum of votes decides. `memory` and `votes` are lines 10 and 2. */
 const sourceWith = (memory: string, votes: string) => `const about = { seq: "number", view: "number", digest: "digest" };

@@ -1,7 +1,7 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { expect } from "chai";
-import { searchProtocol } from "../../src/explore/searching.js";
+import { searchProtocol } from "../../src/explore/searching.ts";
 
 const textOf = ({ closing }: Awaited<ReturnType<typeof searchProtocol>>) =>
   closing

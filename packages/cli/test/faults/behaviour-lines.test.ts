@@ -1,8 +1,8 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { expect } from "chai";
-import { behaviourLines, clientLiesLines, firstLiesLines, grouped, honestLines, lieLines } from "../../src/faults/behaviours.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { behaviourLines, clientLiesLines, firstLiesLines, grouped, honestLines, lieLines } from "../../src/faults/behaviours.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const equivocate = {
   name: "equivocate",

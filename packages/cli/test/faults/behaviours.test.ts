@@ -1,8 +1,8 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { expect } from "chai";
-import { clientBehaviourNamed } from "../../src/faults/behaviours.js";
-import { behaviourNamed } from "../../src/faults/simulated-lies.js";
+import { clientBehaviourNamed } from "../../src/faults/behaviours.ts";
+import { behaviourNamed } from "../../src/faults/simulated-lies.ts";
 
 describe("the search for a lie", () => {
   it("finds every lie by name", () => {

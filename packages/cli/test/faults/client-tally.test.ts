@@ -1,7 +1,7 @@
 import type { ClientEffect, ClientInput, ReplicaId, Timestamp } from "@bft/core";
 import type { PbftMessage } from "@bft/core/pbft";
 import { expect } from "chai";
-import { monitorClient } from "../../src/faults/client-lies.js";
+import { monitorClient } from "../../src/faults/client-lies.ts";
 
 function signed(signer: { role: "client" | "replica"; id: number }, message: object, payload: readonly number[] = []) {
   return {

@@ -5,11 +5,11 @@ import type { LinkFault } from "@bft/net";
 import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
-import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.js";
-import { healLines, linkLines, partitionLines, replacementNotes, unreachedNotes } from "../../src/faults/link-faults.js";
-import { statusLines } from "../../src/status/report.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.ts";
+import { healLines, linkLines, partitionLines, replacementNotes, unreachedNotes } from "../../src/faults/link-faults.ts";
+import { statusLines } from "../../src/status/report.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const sound: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 const cut: LinkFault = { ...sound, cut: true };

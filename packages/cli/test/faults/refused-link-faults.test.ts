@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createCluster } from "@bft/replica";
 import { expect } from "chai";
-import Link from "../../src/commands/link.js";
-import Partition from "../../src/commands/partition.js";
-import { refusal } from "../support/refusal.js";
+import Link from "../../src/commands/link.ts";
+import Partition from "../../src/commands/partition.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("invalid arguments for a link fault", () => {
   let dir: string;

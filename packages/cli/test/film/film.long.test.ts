@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { deserialize } from "node:v8";
 import { brotliDecompressSync } from "node:zlib";
 import { expect } from "chai";
-import { readmeBlocks } from "../../../../test/support/readme.js";
-import type { Frame } from "../../src/picture/svg-screen.js";
-import { lineText } from "../../src/terminal/line.js";
-import { FILM, filmOf, framesOf, RECORDING, type Recording } from "./film.js";
+import { readmeBlocks } from "../../../../test/support/readme.ts";
+import type { Frame } from "../../src/picture/svg-screen.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { FILM, filmOf, framesOf, RECORDING, type Recording } from "./film.ts";
 
 const STALE = "the film is out of date; make it again with: npm run examples -- film";
 

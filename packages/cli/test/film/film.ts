@@ -5,12 +5,12 @@
 
 import type { ClusterFacts } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
-import { inProject } from "../../../../test/support/project.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { type DashboardAction, initialState } from "../../src/dashboard/state.js";
-import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
-import { type Frame, svgFilm } from "../../src/picture/svg-screen.js";
-import { type Line, span } from "../../src/terminal/line.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { type DashboardAction, initialState } from "../../src/dashboard/state.ts";
+import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.ts";
+import { type Frame, svgFilm } from "../../src/picture/svg-screen.ts";
+import { type Line, span } from "../../src/terminal/line.ts";
 
 export const FILM = inProject("docs", "examples", "dashboard-film.svg");
 export const RECORDING = inProject("packages", "cli", "test", "film", "recording.br");

@@ -5,12 +5,12 @@ import { setTimeout } from "node:timers/promises";
 import { serialize } from "node:v8";
 import { brotliCompressSync } from "node:zlib";
 import { loadCluster } from "@bft/replica";
-import { Lab } from "../../../../test/support/lab.js";
-import { readmeBlocks } from "../../../../test/support/readme.js";
-import { detailsReader } from "../../src/dashboard/read-details.js";
-import type { DashboardAction } from "../../src/dashboard/state.js";
-import { running } from "../../src/running/running.js";
-import { FILM, filmOf, framesOf, RECORDING, type Recording, storeFor } from "./film.js";
+import { Lab } from "../../../../test/support/lab.ts";
+import { readmeBlocks } from "../../../../test/support/readme.ts";
+import { detailsReader } from "../../src/dashboard/read-details.ts";
+import type { DashboardAction } from "../../src/dashboard/state.ts";
+import { running } from "../../src/running/running.ts";
+import { FILM, filmOf, framesOf, RECORDING, type Recording, storeFor } from "./film.ts";
 
 /** How long the film stays with each of README's commands, and the keys of the dashboard that set the speed for it. */
 const SCENES = [

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { FLAWED } from "@bft/core/flaws";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { FLAW_NAMES, FLAWS } from "../../src/flaws/catalogue.js";
-import { listLines } from "../../src/flaws/lines.js";
-import { repairIn, sourceOf } from "../../src/flaws/source.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { FLAW_NAMES, FLAWS } from "../../src/flaws/catalogue.ts";
+import { listLines } from "../../src/flaws/lines.ts";
+import { repairIn, sourceOf } from "../../src/flaws/source.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 describe("the catalogue of bft flaws", () => {
   it("has the same protocols as the core, and the same facts as the manual", () => {

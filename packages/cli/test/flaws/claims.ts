@@ -1,6 +1,6 @@
 import { ascending, distinct, range } from "@bft/core";
-import type { DrawnStep } from "../../src/flaws/diagram/diagram.js";
-import type { EventOf, Trace } from "./trace.js";
+import type { DrawnStep } from "../../src/flaws/diagram/diagram.ts";
+import type { EventOf, Trace } from "./trace.ts";
 
 // What each text in a lesson's diagram claims about the trace of its run. A text without a claim fails.
 

@@ -6,9 +6,9 @@ import type { ClassicRun, Told } from "@bft/core/classics";
 import { layoutsFor, passageKey } from "@bft/observe/picture";
 import { MISTAKES, type UsualMistake } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import { Output } from "../../src/command-line/output.js";
-import { mistakeLines, type Shown, teachMistake } from "../../src/flaws/mistake-lesson.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { Output } from "../../src/command-line/output.ts";
+import { mistakeLines, type Shown, teachMistake } from "../../src/flaws/mistake-lesson.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 /** The texts of the lessons count replicas and votes, so they rely on these sizes. */
 const REPLICAS = { "phase-king": 4, bracha: 4, "ben-or": 6 } as Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
 import { distinct, type TraceEvent } from "@bft/core";
 import { lyingReplicas, type Plan, simulate } from "@bft/sim";
-import type { RequestNames } from "../../src/flaws/diagram/request-names.js";
+import type { RequestNames } from "../../src/flaws/diagram/request-names.ts";
 
 export type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
 

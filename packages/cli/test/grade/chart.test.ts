@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { addSimProtocol, programProtocol, shortStory } from "@bft/sim/program";
 import { expect } from "chai";
-import { chartOfWorld } from "../../src/grade/chart.js";
+import { chartOfWorld } from "../../src/grade/chart.ts";
 
 describe("the chart of a graded program", () => {
   const protocol = programProtocol("idle.py", () => ({ ask: () => "[]", end() {} }));

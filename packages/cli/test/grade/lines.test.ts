@@ -1,7 +1,7 @@
 import type { TestResult } from "@bft/grader";
 import { expect } from "chai";
-import { gradeLine, withoutRepetition } from "../../src/grade/lines.js";
-import { FAILED, gradeOf, UNFINISHED } from "./support.js";
+import { gradeLine, withoutRepetition } from "../../src/grade/lines.ts";
+import { FAILED, gradeOf, UNFINISHED } from "./support.ts";
 
 describe("the line of a program in a class", () => {
   it("has the message of an exception, not where it was thrown", () => {

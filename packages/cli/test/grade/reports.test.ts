@@ -1,7 +1,7 @@
 import { ungraded } from "@bft/grader";
 import { expect } from "chai";
-import { classroomLine, gradescopeJson } from "../../src/grade/reports.js";
-import { ALL, FAILED, gradeOf, PASSED, tableWith, UNFINISHED } from "./support.js";
+import { classroomLine, gradescopeJson } from "../../src/grade/reports.ts";
+import { ALL, FAILED, gradeOf, PASSED, tableWith, UNFINISHED } from "./support.ts";
 
 const GRADE = gradeOf("ann.py", [PASSED, FAILED]);
 

@@ -1,7 +1,7 @@
 import { range, type TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { heardBefore } from "../../src/grade/story.js";
-import { lineText } from "../../src/terminal/line.js";
+import { heardBefore } from "../../src/grade/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 describe("what a replica had heard before it executed something", () => {
   const took = (at: number, message: string, via: string) => ({ at, kind: "took", replica: 0, message, via }) as TraceEvent;

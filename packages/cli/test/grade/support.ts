@@ -1,7 +1,7 @@
 import { type Choice, type TestResult, UNTESTED } from "@bft/grader";
-import type { Grade } from "../../src/grade/reports.js";
-import { type Turn, withGrades } from "../../src/grade/table.js";
-import { tableIn, textOf } from "../../src/grade/table-format.js";
+import type { Grade } from "../../src/grade/reports.ts";
+import { type Turn, withGrades } from "../../src/grade/table.ts";
+import { tableIn, textOf } from "../../src/grade/table-format.ts";
 
 export const ALL: Choice = { stage: null, test: null, world: null, seed: 1 };
 

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { parse } from "csv-parse/sync";
-import { submissionsOf } from "../../src/grade/submissions.js";
-import { withGrades } from "../../src/grade/table.js";
-import { TableFile } from "../../src/grade/table-file.js";
-import { gradeOf, PASSED } from "./support.js";
+import { submissionsOf } from "../../src/grade/submissions.ts";
+import { withGrades } from "../../src/grade/table.ts";
+import { TableFile } from "../../src/grade/table-file.ts";
+import { gradeOf, PASSED } from "./support.ts";
 
 const HEAD = "program,points,1.1,1.2,1.3,first problem";
 const ZOE = `${HEAD}\nzoë,10,4,3,3,\n`;

@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { parse } from "csv-parse/sync";
-import type { Grade } from "../../src/grade/reports.js";
-import { FAILED, gradeOf as gradeWith, PASSED, tableWith, UNFINISHED } from "./support.js";
+import type { Grade } from "../../src/grade/reports.ts";
+import { FAILED, gradeOf as gradeWith, PASSED, tableWith, UNFINISHED } from "./support.ts";
 
 const gradeOf: typeof gradeWith = (name, results, choice) => gradeWith(name, results, { seed: 7, ...choice });
 

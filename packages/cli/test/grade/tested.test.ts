@@ -1,7 +1,7 @@
 import type { SimulationStats } from "@bft/sim";
 import { programProtocol } from "@bft/sim/program";
 import { expect } from "chai";
-import { Tested } from "../../src/grade/tested.js";
+import { Tested } from "../../src/grade/tested.ts";
 
 function linesFor(declares: object | null, ...seeds: readonly NonNullable<SimulationStats["tested"]>[]): readonly string[] {
   const answer = JSON.stringify(declares === null ? [] : [{ do: "declare", tolerates: "lies", ...declares }]);

@@ -19,10 +19,10 @@ import { treeOf } from "@bft/core";
 import { createHostFolders } from "@bft/replica";
 import { expect } from "chai";
 import { parse, parseAllDocuments } from "yaml";
-import Init from "../../src/commands/init.js";
-import { writeDeployment } from "../../src/init/deployment.js";
-import { hostsOf } from "../../src/init/hosts.js";
-import { refusal } from "../support/refusal.js";
+import Init from "../../src/commands/init.ts";
+import { writeDeployment } from "../../src/init/deployment.ts";
+import { hostsOf } from "../../src/init/hosts.ts";
+import { refusal } from "../support/refusal.ts";
 
 const SCHEMAS = {
   "v1 PersistentVolumeClaim": () => import("kubernetes-models/_schemas/IoK8sApiCoreV1PersistentVolumeClaim"),

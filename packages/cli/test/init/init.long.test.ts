@@ -6,12 +6,12 @@ import { promisify } from "node:util";
 import { sameEntries, treeOf } from "@bft/core";
 import { createHostFolders, loadCluster, writeBackup } from "@bft/replica";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../../replica/src/cluster/config.js";
-import { initialState } from "../../../replica/src/cluster/service.js";
-import Init from "../../src/commands/init.js";
-import { hostsOf, startCommands } from "../../src/init/hosts.js";
-import { refusal } from "../support/refusal.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../../replica/src/cluster/config.ts";
+import { initialState } from "../../../replica/src/cluster/service.ts";
+import Init from "../../src/commands/init.ts";
+import { hostsOf, startCommands } from "../../src/init/hosts.ts";
+import { refusal } from "../support/refusal.ts";
 
 const bin = inProject("packages", "cli", "bin", "bft.js");
 

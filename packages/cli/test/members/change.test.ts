@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterPaths, createCluster, takeLock } from "@bft/replica";
 import { expect } from "chai";
-import Grow from "../../src/commands/grow.js";
-import ServiceUpgrade from "../../src/commands/service/upgrade.js";
-import Up from "../../src/commands/up.js";
-import { refusal } from "../support/refusal.js";
+import Grow from "../../src/commands/grow.ts";
+import ServiceUpgrade from "../../src/commands/service/upgrade.ts";
+import Up from "../../src/commands/up.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("a command that starts or changes a cluster", () => {
   it("changes nothing while another one does", async () => {

@@ -5,10 +5,10 @@ import { replicaId, replicaPrincipal, toHex } from "@bft/core";
 import { writeKeyFile } from "@bft/net";
 import { type ClusterConfig, ClusterPaths, createHostFolders, type MemberChange } from "@bft/replica";
 import { expect } from "chai";
-import { newKey, renameKeys } from "../../../replica/src/cluster/keys.js";
-import { writeDeployment } from "../../src/init/deployment.js";
-import { hostsOf } from "../../src/init/hosts.js";
-import { addUnit, isDone, placeFor } from "../../src/members/hosts.js";
+import { newKey, renameKeys } from "../../../replica/src/cluster/keys.ts";
+import { writeDeployment } from "../../src/init/deployment.ts";
+import { hostsOf } from "../../src/init/hosts.ts";
+import { addUnit, isDone, placeFor } from "../../src/members/hosts.ts";
 
 describe("the folder for the host of a new replica", () => {
   const change: MemberChange = { kind: "replace", replicas: [1] };

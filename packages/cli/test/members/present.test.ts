@@ -1,6 +1,6 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { haveData } from "../../src/members/present.js";
+import { haveData } from "../../src/members/present.ts";
 
 describe("a lying replica cannot prevent a change of the members", () => {
   it("by saying that it still has no data", () => {

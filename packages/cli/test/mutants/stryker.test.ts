@@ -1,7 +1,7 @@
 import { recipesFor } from "@bft/testing/mutants/changes/recipes";
 import { type MutationReport, UNTESTED } from "@bft/testing/mutants/report";
 import { expect } from "chai";
-import { strykerReportOf } from "../../src/mutants/stryker.js";
+import { strykerReportOf } from "../../src/mutants/stryker.ts";
 
 describe("the report in Stryker's format", () => {
   it("has a replacement only if that gives the copy", () => {

@@ -3,9 +3,9 @@ import { fillingJobs, laterPassMs, scheduleFor } from "@bft/testing/mutants/sche
 import { mutationVerdictOf } from "@bft/testing/mutants/verdict";
 import { faultlessPlans } from "@bft/testing/simulated/faultless";
 import { expect } from "chai";
-import { verdictLines } from "../../src/mutants/lines.js";
-import { progressText } from "../../src/mutants/progress.js";
-import { lineText } from "../../src/terminal/line.js";
+import { verdictLines } from "../../src/mutants/lines.ts";
+import { progressText } from "../../src/mutants/progress.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const searched = { views: 50_000, runs: 20, processorMs: 40_000, unconfirmed: 0, excused: 0, unfinished: 0 };
 const location = { start: { line: 3, column: 7 }, end: { line: 3, column: 12 } };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { differenceFrom, parseTranscript, simulate, tracedRun } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inProject } from "../../../../test/support/project.ts";
 
 describe("The protocol that bft new protocol --tolerates lies writes", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-template-"));

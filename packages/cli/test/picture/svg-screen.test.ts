@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { svgScreen } from "../../src/picture/svg-screen.js";
-import { type Line, span } from "../../src/terminal/line.js";
+import { svgScreen } from "../../src/picture/svg-screen.ts";
+import { type Line, span } from "../../src/terminal/line.ts";
 
 const picture = (lines: readonly Line[], title = "t") => svgScreen(title, 40, lines);
 

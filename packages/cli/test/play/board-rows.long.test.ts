@@ -2,7 +2,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { Board, type BoardMove, type BoardPicture, type BoardRow, type Chip, openingText } from "@bft/counterexamples/board";
 import { movesIn } from "@bft/counterexamples/board-moves";
 import { expect } from "chai";
-import { addTemplate } from "./levels.js";
+import { addTemplate } from "./levels.ts";
 
 async function freePlay(template: string): Promise<Board> {
   return new Board(openingText({ protocol: await addTemplate(template), liars: [], ms: 14_000, mustFinish: false }));

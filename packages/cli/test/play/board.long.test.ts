@@ -4,8 +4,8 @@ import type { Board, BoardPosition } from "@bft/counterexamples/board";
 import { attackOn, BOARD_LEVELS, RULE_LESSONS, wholeOf } from "@bft/play";
 import { parseTranscript, replayOf } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { boardOf, randomMove } from "./levels.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { boardOf, randomMove } from "./levels.ts";
 
 function savedVerdict(position: BoardPosition): string | null {
   const parsed = parseTranscript(position.transcript());

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inProject } from "../../../../test/support/project.ts";
 
 describe("bft play", () => {
   it("prints the address of its page if the system finds no browser", () => {

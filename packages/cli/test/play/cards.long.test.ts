@@ -14,10 +14,10 @@ import {
   wholeOf,
 } from "@bft/play";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { keptRunOf } from "../../src/flaws/source.js";
-import { cellsIn, checkClaims, hasOwn, isFull } from "./claims.js";
-import { addTemplate, boardOf, randomMove } from "./levels.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { keptRunOf } from "../../src/flaws/source.ts";
+import { cellsIn, checkClaims, hasOwn, isFull } from "./claims.ts";
+import { addTemplate, boardOf, randomMove } from "./levels.ts";
 
 const levelNamed = (name: string) => BOARD_LEVELS.find((level) => level.name === name) ?? expect.fail(name);
 const lose = (message: string, from: number, to: number): BoardMove => ({ kind: "lose", message, view: 0, seq: 1, from, to });

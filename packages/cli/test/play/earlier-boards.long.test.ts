@@ -6,8 +6,8 @@ import { Board } from "@bft/counterexamples/board";
 import { movesIn } from "@bft/counterexamples/board-moves";
 import { BOARD_LEVELS } from "@bft/play";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { addTemplate, boardOf } from "./levels.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { addTemplate, boardOf } from "./levels.ts";
 
 // The page of 0.9.0 has saved these transcripts, while its address was the link with the same level.
 

@@ -1,7 +1,7 @@
 import { Board, openingText } from "@bft/counterexamples/board";
 import { expect } from "chai";
-import { keptRunOf } from "../../src/flaws/source.js";
-import { addTemplate } from "./levels.js";
+import { keptRunOf } from "../../src/flaws/source.ts";
+import { addTemplate } from "./levels.ts";
 
 describe("the board of a template", () => {
   for (const name of ["chained-hotstuff", "fast-hotstuff", "two-phase-hotstuff", "ibft", "zyzzyva"])

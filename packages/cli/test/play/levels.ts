@@ -3,7 +3,7 @@ import type { Random } from "@bft/basics/random";
 import { addProtocol } from "@bft/core/protocols";
 import { Board, type BoardMove, type BoardPosition, openingText } from "@bft/counterexamples/board";
 import { type BoardLevel, guideOf, openingOf } from "@bft/play";
-import { bundled } from "../../src/command-line/bundled.js";
+import { bundled } from "../../src/command-line/bundled.ts";
 
 /** Loads a protocol of `bft new protocol --like`, or its repair, and returns the name under which transcripts find it. */
 export async function addTemplate(name: string): Promise<string> {

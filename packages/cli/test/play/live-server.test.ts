@@ -1,7 +1,7 @@
 import type { Observation } from "@bft/cluster/model/model";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
-import { isComplete } from "../../src/play/live-server.js";
+import { isComplete } from "../../src/play/live-server.ts";
 
 function replica(id: number, lastExecuted: number, behaviour: string | null = null, answers = true): Observation {
   return { id, answers, status: { behaviour, machine: { lastExecuted } } } as unknown as Observation;

@@ -1,7 +1,7 @@
 import { Board, type BoardMove, type BoardPicture, type Chip } from "@bft/counterexamples/board";
 import { expect } from "chai";
-import { cellsIn, checkClaims } from "./claims.js";
-import { addTemplate } from "./levels.js";
+import { cellsIn, checkClaims } from "./claims.ts";
+import { addTemplate } from "./levels.ts";
 
 const about = (view: number, value: string) => `view: ${view}, seq: 1, digest: <digest of set x ${value}>`;
 const proposal = (view: number, value: string) => `pre-prepare {${about(view, value)}, batch: <batch of set x ${value}>}`;

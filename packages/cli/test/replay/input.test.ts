@@ -1,8 +1,8 @@
 import type { Effect, MachineStatus, MessageBase } from "@bft/core";
 import { expect } from "chai";
-import { inputLines, listLines, machineStateLines } from "../../src/replay/input.js";
-import { effectText, inputText } from "../../src/replay/replay.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { inputLines, listLines, machineStateLines } from "../../src/replay/input.ts";
+import { effectText, inputText } from "../../src/replay/replay.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const identity = { protocol: "pbft", replica: 1, replicas: 4 } as const;
 const status: MachineStatus = {

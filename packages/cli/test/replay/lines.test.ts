@@ -2,8 +2,8 @@ import type { Effect, MachineStatus, MessageBase } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
 import type { NotDone, ReplayedInput, ReplayedLife } from "@bft/replica";
 import { expect } from "chai";
-import { kindsText, type ReplayReport, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { kindsText, type ReplayReport, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const facts = {
   protocol: "pbft",

@@ -1,8 +1,8 @@
 import { ClusterPaths, type ReplayWish, recordedParts } from "@bft/replica";
 import { expect } from "chai";
-import { CLUSTER, recordRun, request } from "../../../replica/test/recording/support.js";
-import { Folders } from "../../../replica/test/support/folders.js";
-import { listInputs } from "../../src/replay/input.js";
+import { CLUSTER, recordRun, request } from "../../../replica/test/recording/support.ts";
+import { Folders } from "../../../replica/test/support/folders.ts";
+import { listInputs } from "../../src/replay/input.ts";
 
 describe("the list of recorded inputs", () => {
   const folders = new Folders();

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { replicaId } from "@bft/core";
 import { type ClusterConfig, createHostFolders } from "@bft/replica";
 import { expect } from "chai";
-import { hostsOf } from "../../src/init/hosts.js";
-import { narrator } from "../../src/run/narrator.js";
+import { hostsOf } from "../../src/init/hosts.ts";
+import { narrator } from "../../src/run/narrator.ts";
 
 describe("what bft run says", () => {
   let home: string;

@@ -7,11 +7,11 @@ import { makeFolder } from "@bft/basics/files";
 import { NEVER_VOTED } from "@bft/core";
 import { ClusterPaths, createCluster, createHostFolders, loadCluster, lockHolder, takeLock } from "@bft/replica";
 import { expect } from "chai";
-import { writeSuperblock } from "../../../replica/src/disk/superblock.js";
-import Run from "../../src/commands/run.js";
-import Up from "../../src/commands/up.js";
-import { hostsOf } from "../../src/init/hosts.js";
-import { refusal } from "../support/refusal.js";
+import { writeSuperblock } from "../../../replica/src/disk/superblock.ts";
+import Run from "../../src/commands/run.ts";
+import Up from "../../src/commands/up.ts";
+import { hostsOf } from "../../src/init/hosts.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("bft run", () => {
   let home: string;

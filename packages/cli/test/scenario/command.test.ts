@@ -1,8 +1,8 @@
 import { CliError } from "@bft/basics/cli-error";
 import { type Outcome, parseScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import type { Signals } from "../../src/command-line/signals.js";
-import { type PlayOptions, playScenario } from "../../src/scenario/command.js";
+import type { Signals } from "../../src/command-line/signals.ts";
+import { type PlayOptions, playScenario } from "../../src/scenario/command.ts";
 
 function scenarioOf(steps: string): Scenario {
   const parsed = parseScenario(`name: mine\nabout: x\nprotocols: [raft, pbft]\nsteps:\n${steps}`);

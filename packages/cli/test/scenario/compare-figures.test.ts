@@ -1,7 +1,7 @@
 import type { Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { figuresOf } from "../../src/scenario/compare-lines.js";
-import { OUTCOME } from "./outcome.js";
+import { figuresOf } from "../../src/scenario/compare-lines.ts";
+import { OUTCOME } from "./outcome.ts";
 
 function outcome(latencies: readonly (number | null)[], rest: Partial<Outcome> = {}): Outcome {
   return {

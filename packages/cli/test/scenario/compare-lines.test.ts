@@ -1,8 +1,8 @@
 import type { Entry, Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { compareJson, compareLines, shortCompareLines } from "../../src/scenario/compare-lines.js";
-import { type Line, lineText, lineWidth } from "../../src/terminal/line.js";
-import { OUTCOME } from "./outcome.js";
+import { compareJson, compareLines, shortCompareLines } from "../../src/scenario/compare-lines.ts";
+import { type Line, lineText, lineWidth } from "../../src/terminal/line.ts";
+import { OUTCOME } from "./outcome.ts";
 
 const PBFT: Outcome = {
   ...OUTCOME,

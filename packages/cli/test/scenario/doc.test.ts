@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type Problem, parseScenario } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.ts";
 
 /** The YAML examples in docs/reference/scenarios.md. */
 const EXAMPLES = readFileSync(inManual("scenarios"), "utf8")

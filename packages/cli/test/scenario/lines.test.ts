@@ -7,9 +7,9 @@ import {
   scenarioExitCode,
   scenarioListJson,
   scenarioListLines,
-} from "../../src/scenario/lines.js";
-import { lineText } from "../../src/terminal/line.js";
-import { OUTCOME } from "./outcome.js";
+} from "../../src/scenario/lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { OUTCOME } from "./outcome.ts";
 
 const ENTRY: Entry = { at: 1234, step: 3, kind: "kill", say: null, did: "replica 0 is killed", verdict: "done", why: null };
 

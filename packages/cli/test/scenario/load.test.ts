@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { expect } from "chai";
-import { loadScenario, reported, shippedScenarios } from "../../src/scenario/load.js";
+import { loadScenario, reported, shippedScenarios } from "../../src/scenario/load.ts";
 
 async function refusal(work: Promise<unknown>): Promise<CliError> {
   const error = await work.catch((reason: unknown) => reason);

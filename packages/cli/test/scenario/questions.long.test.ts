@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { type Outcome, runScenario, type Scenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { entryLines, introLines, questionIn, questionListLines } from "../../src/scenario/lines.js";
-import { loadScenario, questionScenarios } from "../../src/scenario/load.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { entryLines, introLines, questionIn, questionListLines } from "../../src/scenario/lines.ts";
+import { loadScenario, questionScenarios } from "../../src/scenario/load.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const COLUMNS = 80;
 const ROWS_MAX = 50;

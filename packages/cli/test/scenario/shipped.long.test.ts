@@ -1,6 +1,6 @@
 import { type Outcome, runScenario, type Scenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { shippedScenarios } from "../../src/scenario/load.js";
+import { shippedScenarios } from "../../src/scenario/load.ts";
 
 const scenarios = await shippedScenarios();
 

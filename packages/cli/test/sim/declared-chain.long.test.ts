@@ -5,10 +5,10 @@ import { type Counterexample, explainPlan } from "@bft/counterexamples";
 import { type Plan, parseTranscript } from "@bft/sim";
 import { loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.js";
-import { storyLines } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.ts";
+import { storyLines } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 describe("the report about a declared chain in which all replicas propose and echo", () => {
   let folder: string;

@@ -4,10 +4,10 @@ import path from "node:path";
 import { parseTranscript } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { sourceOf } from "../../src/flaws/source.js";
-import { storyAndVerdict, storyFor } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { sourceOf } from "../../src/flaws/source.ts";
+import { storyAndVerdict, storyFor } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 // The folder findings/ has runs that `bft sim explore` has found. Unlike in scripts by hand, their liars make up messages.
 

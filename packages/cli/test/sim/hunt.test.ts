@@ -1,6 +1,6 @@
 import { drawPlan, Steering } from "@bft/sim";
 import { expect } from "chai";
-import { type HuntProgress, hunt, type SeedOutcome, type SeedRunner } from "../../src/sim/hunt.js";
+import { type HuntProgress, hunt, type SeedOutcome, type SeedRunner } from "../../src/sim/hunt.ts";
 
 const stats = {
   simulatedMs: 1000,

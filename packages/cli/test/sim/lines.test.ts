@@ -13,9 +13,9 @@ import {
   statsLine,
   verdictLine,
   violationLines,
-} from "../../src/sim/lines.js";
-import { NamedEffects } from "../../src/sim/observed.js";
-import { lineText } from "../../src/terminal/line.js";
+} from "../../src/sim/lines.ts";
+import { NamedEffects } from "../../src/sim/observed.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const totals = {
   simulatedMs: 7_200_000,

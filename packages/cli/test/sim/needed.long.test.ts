@@ -6,8 +6,8 @@ import { type Counterexample, explainPlan } from "@bft/counterexamples";
 import { keptTranscript, type Plan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { REPORT_CASES, type ReportCase, writeCase } from "../../../../bench/reports/cases.js";
-import { scaled } from "../../../../test/support/profile.js";
+import { REPORT_CASES, type ReportCase, writeCase } from "../../../../bench/reports/cases.ts";
+import { scaled } from "../../../../test/support/profile.ts";
 
 // Holds a report against the lines of its transcript, which it reads as text.
 

@@ -1,11 +1,11 @@
 import { stepsOf } from "@bft/observe/account";
 import { type Plan, parseTranscript, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { loadFiveOfSix } from "../../../../test/support/five-of-six.js";
-import { trueStory } from "../../../counterexamples/test/report/told.js";
-import { storyLines } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
-import { accountsAfter, killing } from "../account/examples.js";
+import { loadFiveOfSix } from "../../../../test/support/five-of-six.ts";
+import { trueStory } from "../../../counterexamples/test/report/told.ts";
+import { storyLines } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { accountsAfter, killing } from "../account/examples.ts";
 
 function planOf(...script: readonly string[]): Plan {
   const parsed = parseTranscript([`protocol: ${loadFiveOfSix()}`, "script:", ...script].join("\n"));

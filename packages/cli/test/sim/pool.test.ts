@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { startWorkers } from "../../src/sim/hunt.js";
+import { startWorkers } from "../../src/sim/hunt.ts";
 
 /** A worker thread that answers for some seeds and fails for others. */
 const PROGRAM = `

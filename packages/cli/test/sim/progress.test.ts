@@ -1,6 +1,6 @@
 import { mock } from "node:test";
 import { expect } from "chai";
-import { ProgressLine } from "../../src/sim/lines.js";
+import { ProgressLine } from "../../src/sim/lines.ts";
 
 describe("the line of progress", () => {
   it("appears every two minutes, however long the work takes", () => {

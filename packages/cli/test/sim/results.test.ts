@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { ResultsFolder } from "../../src/sim/results.js";
+import { ResultsFolder } from "../../src/sim/results.ts";
 
 describe("the results folder", () => {
   let out: string;

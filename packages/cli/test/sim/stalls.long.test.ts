@@ -5,12 +5,12 @@ import type { Counterexample, Tracer } from "@bft/counterexamples";
 import { type Plan, parseTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.js";
-import { sourceOf } from "../../src/flaws/source.js";
-import { storyLines } from "../../src/sim/story.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.ts";
+import { sourceOf } from "../../src/flaws/source.ts";
+import { storyLines } from "../../src/sim/story.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 /** Decides one batch in view 0, which replica 0 leads. It has no way out if that fails. */
 const BALLOT = `const about = { view: "number", seq: "number", digest: "digest" };

@@ -6,8 +6,8 @@ import { drawPlan, type Plan } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { codeAt } from "@bft/testing/user-code/slicer";
 import { expect } from "chai";
-import { storyFor, storyLines } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
+import { storyFor, storyLines } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 /** Each replica executes the first request that it gets. */
 const HASTY = `export default {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { shellWord } from "@bft/basics/errors";
 import { drawPlan, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { flagsToRepeat, type PinFlags, pinsOf, pinTextsOf, subjectOf } from "../../src/sim/subject.js";
+import { flagsToRepeat, type PinFlags, pinsOf, pinTextsOf, subjectOf } from "../../src/sim/subject.ts";
 
 const refusal = (call: () => Promise<unknown>) => call().catch(({ message }: Error) => message);
 

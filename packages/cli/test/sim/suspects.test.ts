@@ -1,9 +1,9 @@
 import { widthOf } from "@bft/basics/format";
 import type { Quote } from "@bft/counterexamples";
 import { expect } from "chai";
-import { gridLines } from "../../src/sim/grid.js";
-import { suspectLines } from "../../src/sim/suspects.js";
-import { lineText } from "../../src/terminal/line.js";
+import { gridLines } from "../../src/sim/grid.ts";
+import { suspectLines } from "../../src/sim/suspects.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 function printed(width: number, ...quotes: readonly Partial<Quote>[]): readonly string[] {
   const lines = quotes.map((quote) => ({ file: "mine.ts", line: 12, code: "", value: null, rank: 0, ...quote }));

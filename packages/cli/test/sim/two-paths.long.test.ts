@@ -7,11 +7,11 @@ import { outcomeOf, shownRound, stepsOf, tallyOf } from "@bft/observe/account";
 import { type Plan, parseTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { textsIn, trueStory } from "../../../counterexamples/test/report/told.js";
-import { storyLines } from "../../src/sim/story.js";
-import { lineText } from "../../src/terminal/line.js";
-import { accountsAfter, killing } from "../account/examples.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { textsIn, trueStory } from "../../../counterexamples/test/report/told.ts";
+import { storyLines } from "../../src/sim/story.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { accountsAfter, killing } from "../account/examples.ts";
 
 type Change = readonly [before: string, after: string];
 

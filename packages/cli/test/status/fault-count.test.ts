@@ -13,8 +13,8 @@ import {
   starts,
   status,
   statusWithCuts,
-} from "../../../cluster/test/support/fixtures.js";
-import { dashboard, screenOf } from "../support/screens.js";
+} from "../../../cluster/test/support/fixtures.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const lies = (id: number, n = 4) => reported(status(id, n, { behaviour: "equivocate" }));
 const after = (...actions: readonly WatchAction[]) => seen([...allUp(), ...actions]);

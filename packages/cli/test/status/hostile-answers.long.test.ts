@@ -2,11 +2,11 @@ import { readAs } from "@bft/basics/decode";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import type { ReplicaEvent } from "@bft/replica";
 import { expect } from "chai";
-import { reported, START_MS, seen, slot, status } from "../../../cluster/test/support/fixtures.js";
-import { reportSchema } from "../../../replica/src/admin/status.js";
-import { statusJson, statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { reported, START_MS, seen, slot, status } from "../../../cluster/test/support/fixtures.ts";
+import { reportSchema } from "../../../replica/src/admin/status.ts";
+import { statusJson, statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const EVENTS: readonly ReplicaEvent["event"][] = [
   { kind: "executed", seq: 1, view: 0, operations: 1, first: "set x 1" },

@@ -1,10 +1,10 @@
 import type { ReplicaLog } from "@bft/cluster/look/logs";
 import { NO_OPERATION, range } from "@bft/core";
 import { expect } from "chai";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { compareLogs } from "../../src/status/log.js";
-import { logLines } from "../../src/status/log-lines.js";
-import { lineText } from "../../src/terminal/line.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { compareLogs } from "../../src/status/log.ts";
+import { logLines } from "../../src/status/log-lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 /** Null stands for a batch that the replica has only in its state. */
 function logOf(id: number, texts: readonly (string | null)[], state: ReplicaLog["state"] = "up"): ReplicaLog {

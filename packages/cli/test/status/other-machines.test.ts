@@ -4,10 +4,10 @@ import { ONLY_OPERATOR } from "@bft/cluster/model/links";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { expect } from "chai";
-import { isDown, reported, START_MS, type StatusOther, seen, status } from "../../../cluster/test/support/fixtures.js";
-import { statusJson, statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { isDown, reported, START_MS, type StatusOther, seen, status } from "../../../cluster/test/support/fixtures.ts";
+import { statusJson, statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 const REFUSED = "no answer at host-c:7000 (connection refused)";
 

@@ -1,12 +1,12 @@
 import type { WatchAction } from "@bft/cluster/model/observe";
 import { expect } from "chai";
-import { executed, explained, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.js";
-import { allUp, isPaused, reported, START_MS, type StatusOther, seen, status } from "../../../cluster/test/support/fixtures.js";
-import { notesOf } from "../../src/dashboard/overview/notes.js";
-import type { DashboardState } from "../../src/dashboard/state.js";
-import { explainLines } from "../../src/explain/lines.js";
-import { statusJson, statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
+import { executed, explained, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.ts";
+import { allUp, isPaused, reported, START_MS, type StatusOther, seen, status } from "../../../cluster/test/support/fixtures.ts";
+import { notesOf } from "../../src/dashboard/overview/notes.ts";
+import type { DashboardState } from "../../src/dashboard/state.ts";
+import { explainLines } from "../../src/explain/lines.ts";
+import { statusJson, statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 const drops = (count: number, other: StatusOther) => ({ dropped: { "client-window-full": count }, ...other });
 const reports = (count: number, other: StatusOther) => reported(status(1, 4, drops(count, other)));

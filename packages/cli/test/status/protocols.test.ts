@@ -3,11 +3,11 @@ import { observe } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { expect } from "chai";
-import { crashTolerantCluster, isDown, reported, slot, status } from "../../../cluster/test/support/fixtures.js";
-import { statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
-import { showing } from "../account/examples.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { crashTolerantCluster, isDown, reported, slot, status } from "../../../cluster/test/support/fixtures.ts";
+import { statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { showing } from "../account/examples.ts";
+import { dashboard, screenOf } from "../support/screens.ts";
 
 /** Returns the first row of the dashboard. */
 function titleRow(cluster: ClusterModel): string | undefined {

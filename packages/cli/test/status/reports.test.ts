@@ -2,11 +2,11 @@ import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import type { SubmitOutcome } from "@bft/replica";
 import { expect } from "chai";
-import { allUp, isDown, reported, seen, status, unauthenticated } from "../../../cluster/test/support/fixtures.js";
-import { lieClause } from "../../src/status/lie-words.js";
-import { statusJson, statusLines } from "../../src/status/report.js";
-import { outcomeLines, outcomeSentence } from "../../src/submit/submit.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { allUp, isDown, reported, seen, status, unauthenticated } from "../../../cluster/test/support/fixtures.ts";
+import { lieClause } from "../../src/status/lie-words.ts";
+import { statusJson, statusLines } from "../../src/status/report.ts";
+import { outcomeLines, outcomeSentence } from "../../src/submit/submit.ts";
+import { lineText, lineWidth } from "../../src/terminal/line.ts";
 
 const answered = {
   operations: ["get x"],

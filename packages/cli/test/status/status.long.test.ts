@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { lookAt } from "@bft/cluster/look/look";
 import { ClusterPaths, createCluster, takeLock } from "@bft/replica";
 import { expect } from "chai";
-import { statusLines } from "../../src/status/report.js";
-import { lineText } from "../../src/terminal/line.js";
+import { statusLines } from "../../src/status/report.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 describe("the cluster status", () => {
   it("distinguishes busy replicas from those that are down", async () => {

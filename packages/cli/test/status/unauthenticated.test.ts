@@ -4,9 +4,9 @@ import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import type { UpRequest } from "@bft/cluster/lifecycle/settings";
 import { expect } from "chai";
-import { verifyEvidence } from "../../src/evidence/evidence.js";
-import { refuseIdleCrypto } from "../../src/status/unauthenticated.js";
-import { prepareCluster } from "../support/prepare.js";
+import { verifyEvidence } from "../../src/evidence/evidence.ts";
+import { refuseIdleCrypto } from "../../src/status/unauthenticated.ts";
+import { prepareCluster } from "../support/prepare.ts";
 
 describe("a cluster", () => {
   let dir: string;

@@ -5,9 +5,9 @@ import { ClusterError } from "@bft/basics/errors";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { createCluster, type SubmitOutcome } from "@bft/replica";
 import { expect } from "chai";
-import { Output } from "../../src/command-line/output.js";
-import { hintAbout } from "../../src/submit/mistyped.js";
-import { reportRace } from "../../src/submit/race.js";
+import { Output } from "../../src/command-line/output.ts";
+import { hintAbout } from "../../src/submit/mistyped.ts";
+import { reportRace } from "../../src/submit/race.ts";
 
 class Collected extends Output {
   readonly objects: unknown[] = [];

@@ -1,6 +1,6 @@
 import { SERVICES } from "@bft/core";
 import { expect } from "chai";
-import { withQuotes } from "../../src/submit/mistyped.js";
+import { withQuotes } from "../../src/submit/mistyped.ts";
 
 describe("the check for missing quotes", () => {
   const usageOf = (name: string) => SERVICES.get(name)?.usage ?? "";

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { InputLines } from "../../src/submit/input.js";
+import { InputLines } from "../../src/submit/input.ts";
 
 async function read(text: string): Promise<string[]> {
   const requests = new InputLines(Readable.from([text])).requestsUntil(new AbortController().signal);

@@ -1,7 +1,7 @@
 import type { Command } from "@oclif/core";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { type ErrorReport, explainError } from "../../src/command-line/explain-error.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { type ErrorReport, explainError } from "../../src/command-line/explain-error.ts";
 
 /** Runs a command that must fail, and returns the error that `bft` would report. This is much faster than starting `bft`. */
 export async function refusal(command: typeof Command, ...argv: readonly string[]): Promise<ErrorReport> {

@@ -1,8 +1,8 @@
 import type { WatchAction } from "@bft/cluster/model/observe";
-import { seen } from "../../../cluster/test/support/fixtures.js";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { type DashboardState, initialState, type Size } from "../../src/dashboard/state.js";
-import { lineText } from "../../src/terminal/line.js";
+import { seen } from "../../../cluster/test/support/fixtures.ts";
+import { frameOf } from "../../src/dashboard/picture.tsx";
+import { type DashboardState, initialState, type Size } from "../../src/dashboard/state.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 export function dashboard(actions: readonly WatchAction[], size: Size = { columns: 80, rows: 24 }, faults = 1): DashboardState {
   const behaviours = [

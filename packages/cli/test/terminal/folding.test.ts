@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { folded, lineText, span } from "../../src/terminal/line.js";
-import { wrapped } from "../../src/terminal/rows.js";
+import { folded, lineText, span } from "../../src/terminal/line.ts";
+import { wrapped } from "../../src/terminal/rows.ts";
 
 const rows = (text: string, columns: number) => folded([span(text)], columns).map(lineText);
 

@@ -11,8 +11,8 @@ import {
   type Value,
 } from "@bft/core/classics";
 import { expect } from "chai";
-import { type Line, lineText, lineWidth } from "../../src/terminal/line.js";
-import { pairLines, runLines } from "../../src/terminal/rounds.js";
+import { type Line, lineText, lineWidth } from "../../src/terminal/line.ts";
+import { pairLines, runLines } from "../../src/terminal/rounds.ts";
 
 const { "oral-messages": oral, "phase-king": king, "ben-or": benOr } = CLASSICS;
 

@@ -3,9 +3,9 @@ import { parseDuration } from "@bft/basics/duration";
 import { asciiOf, compact, timeSpan } from "@bft/basics/format";
 import { nearest } from "@bft/core";
 import { expect } from "chai";
-import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.js";
-import { columnsOf, rowsFor, wantsAscii } from "../../src/terminal/rows.js";
-import { columnsThatFit } from "../../src/terminal/table.js";
+import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.ts";
+import { columnsOf, rowsFor, wantsAscii } from "../../src/terminal/rows.ts";
+import { columnsThatFit } from "../../src/terminal/table.ts";
 
 describe("the parser for time spans", () => {
   const good: readonly [string, number][] = [

@@ -2,14 +2,14 @@ import { cut, fit, printable, replicasNamed, shorten, widthOf } from "@bft/basic
 import { listed } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../../test/support/characters.js";
-import { wrapped } from "../../src/terminal/rows.js";
+import { anyCharacter } from "../../../../test/support/characters.ts";
+import { wrapped } from "../../src/terminal/rows.ts";
 
 describe("text for the terminal", () => {
   it("has its control characters escaped", () => {
     expect(printable("a\u001b[2Jb\u0007\n\u202ec")).to.equal("a\\u001b[2Jb\\u0007\\n\\u202ec");
     expect(printable("größe 値 ✓ 🎉")).to.equal("größe 値 ✓ 🎉");
-    expect(printable("\uffff\ud800\u{1ffff}")).to.equal("\\uffff\\ud800\\u{1ffff}");
+    expect(printable(String.fromCodePoint(0xffff, 0xd800, 0x1ffff))).to.equal("\\uffff\\ud800\\u{1ffff}");
   });
 
   it("contains only characters that terminals and XML can show, whatever the input", () => {

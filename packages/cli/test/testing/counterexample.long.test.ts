@@ -5,9 +5,9 @@ import { HarmSearch } from "@bft/search";
 import { keptTranscript } from "@bft/sim";
 import { identified } from "@bft/testing/simulated/finding";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { describeFinding } from "../../src/explore/finding-lines.js";
-import { lineText } from "../../src/terminal/line.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { describeFinding } from "../../src/explore/finding-lines.ts";
+import { lineText } from "../../src/terminal/line.ts";
 
 describe("the search of bft test", () => {
   it("gives a finding the id of its transcript, even if a lie quotes votes that only a restart has caused", async () => {

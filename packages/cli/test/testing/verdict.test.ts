@@ -4,10 +4,10 @@ import type { ReplayResult } from "@bft/testing/report/report";
 import { fromStored, type StoredReport } from "@bft/testing/report/stored";
 import { verdictOf } from "@bft/testing/report/verdict";
 import { expect } from "chai";
-import { CLEAN, ID, NOTHING, STALL, type StoredFinding } from "../../../testing/test/report/examples.js";
-import { lineText } from "../../src/terminal/line.js";
-import { junitOf } from "../../src/testing/junit.js";
-import { summaryLines, verdictLines } from "../../src/testing/lines.js";
+import { CLEAN, ID, NOTHING, STALL, type StoredFinding } from "../../../testing/test/report/examples.ts";
+import { lineText } from "../../src/terminal/line.ts";
+import { junitOf } from "../../src/testing/junit.ts";
+import { summaryLines, verdictLines } from "../../src/testing/lines.ts";
 
 const judged = (report: Partial<StoredReport>, ...known: readonly string[]) =>
   verdictOf({ reports: [fromStored({ ...CLEAN, ...report })], missing: [] }, new Map(known.map((id) => [id, "why"])), "folder");

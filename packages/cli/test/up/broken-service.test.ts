@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createCluster, loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import Up from "../../src/commands/up.js";
-import { prepareCluster } from "../support/prepare.js";
-import { refusal } from "../support/refusal.js";
+import Up from "../../src/commands/up.ts";
+import { prepareCluster } from "../support/prepare.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("bft up with a broken service", () => {
   let folder: string;

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { builtModule } from "@bft/modules";
 import { createCluster, loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import Init from "../../src/commands/init.js";
-import Up from "../../src/commands/up.js";
-import { protocolChanged } from "../../src/up/custom-service.js";
-import { prepareCluster } from "../support/prepare.js";
-import { refusal } from "../support/refusal.js";
+import Init from "../../src/commands/init.ts";
+import Up from "../../src/commands/up.ts";
+import { protocolChanged } from "../../src/up/custom-service.ts";
+import { prepareCluster } from "../support/prepare.ts";
+import { refusal } from "../support/refusal.ts";
 
 describe("A cluster with a user's own protocol", () => {
   const dir = mkdtempSync(join(tmpdir(), "bft-changed-"));

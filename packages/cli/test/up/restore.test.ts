@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import type { Backup } from "@bft/replica";
 import { expect } from "chai";
-import { prepareCluster } from "../support/prepare.js";
+import { prepareCluster } from "../support/prepare.ts";
 
 describe("bft restore", () => {
   it("does not convert a cluster of the first release that is already in the folder", async () => {

@@ -10,7 +10,7 @@ import { drawPlan, type Pins, simulate } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { SimulatedModule } from "@bft/testing/user-code/simulated-module";
 import { expect } from "chai";
-import { labPage } from "../../src/play/page.js";
+import { labPage } from "../../src/play/page.ts";
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,8 +1,8 @@
 import { ascending, type TraceEvent } from "@bft/core";
 import { type Account, Ledger, type Race, type Rules, rulesOf } from "@bft/observe/account";
 import { ClusterPaths, measuredClock, TraceFollower, traceNow } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { CLOCK_BEGAN_MS } from "../model/clock.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { CLOCK_BEGAN_MS } from "../model/clock.ts";
 
 /** A replica writes its events this much later. Younger events wait, so that those of all replicas come in order. */
 const SETTLED_MS = 150;

@@ -4,19 +4,19 @@ import { provenBeginning, reconfigurationCodec, replicaId, type TraceEvent } fro
 import { protocolNamed } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { ClusterTrace, hasEnded, keptVerdicts, proofOfEnd, publicKeysOf, traceNow } from "@bft/replica";
-import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.js";
-import { collectParts } from "../folder/collect.js";
-import { failoverLimit } from "../look/failover-wait.js";
-import { lookAt } from "../look/look.js";
-import { type ClusterModel, factsOf } from "../model/model.js";
-import { newModel } from "../model/observe.js";
-import { checkClients } from "./history.js";
-import { SEARCH_MS } from "./limits.js";
-import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
-import { lastingIn, remembering, seenFork, withEarlier } from "./memory.js";
-import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
-import { judgedNow } from "./suspects.js";
-import { checkTrace } from "./trace.js";
+import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.ts";
+import { collectParts } from "../folder/collect.ts";
+import { failoverLimit } from "../look/failover-wait.ts";
+import { lookAt } from "../look/look.ts";
+import { type ClusterModel, factsOf } from "../model/model.ts";
+import { newModel } from "../model/observe.ts";
+import { checkClients } from "./history.ts";
+import { SEARCH_MS } from "./limits.ts";
+import { livenessOf, stateLine, unlessLinksFail } from "./live.ts";
+import { lastingIn, remembering, seenFork, withEarlier } from "./memory.ts";
+import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.ts";
+import { judgedNow } from "./suspects.ts";
+import { checkTrace } from "./trace.ts";
 
 /** A replica writes each event to its trace within this time. */
 export const SETTLE_MS = 500;

@@ -4,11 +4,11 @@ import { ascending, distinct, replicasDo } from "@bft/core";
 import { type Classic, promisesOf, testedBy } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
 import { type ClusterTrace, keepInstanceVerdict } from "@bft/replica";
-import { readInstances } from "../classic/follow.js";
-import { submitInstance } from "../classic/submit.js";
-import type { Cluster } from "../folder/cluster.js";
-import { remembering } from "./memory.js";
-import { type CheckLine, type CheckReport, line, orUnknown, type Recall, reportOf, unlessEmpty, violated } from "./report.js";
+import { readInstances } from "../classic/follow.ts";
+import { submitInstance } from "../classic/submit.ts";
+import type { Cluster } from "../folder/cluster.ts";
+import { remembering } from "./memory.ts";
+import { type CheckLine, type CheckReport, line, orUnknown, type Recall, reportOf, unlessEmpty, violated } from "./report.ts";
 
 const POLL_MS = 250;
 

@@ -2,9 +2,9 @@ import { bft } from "@bft/basics/commands";
 import { replicasNamed } from "@bft/basics/format";
 import { getOrCreate, groupBy, itemAtStake, requestText, stakeOf, type TraceEvent, without } from "@bft/core";
 import type { Acknowledged } from "@bft/replica";
-import { heldBy } from "../folder/stakes.js";
-import { type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy } from "../model/model.js";
-import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";
+import { heldBy } from "../folder/stakes.ts";
+import { type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy } from "../model/model.ts";
+import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.ts";
 
 // After a restart, each replica may lack what it had not synced (`monotone`). But together, the replicas must get back
 // to all that clients were told. If they don't, nothing shows whose disk has failed, so no replica is accused.

@@ -10,9 +10,9 @@ import { manualPage } from "@bft/basics/manual";
 import { SERVICES, type Service } from "@bft/core";
 import { checkHistory, type History, type HistoryFile, parseHistory, valueText } from "@bft/observe";
 import { checkJepsen, formatOf, type JepsenVerdict } from "@bft/observe/jepsen";
-import { judged, lookedAt, NAME } from "./history.js";
-import { searchLimits } from "./limits.js";
-import { type CheckLine, type CheckReport, line, orUnknown, reportOf } from "./report.js";
+import { judged, lookedAt, NAME } from "./history.ts";
+import { searchLimits } from "./limits.ts";
+import { type CheckLine, type CheckReport, line, orUnknown, reportOf } from "./report.ts";
 
 /** A file belongs to no cluster, so it has neither a folder nor a way to authenticate. */
 export type HistoryReport = CheckReport & { readonly dir: null; readonly auth: null; readonly readAs: string };

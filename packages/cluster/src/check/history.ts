@@ -12,9 +12,9 @@ import {
   type LinearizabilityVerdict,
 } from "@bft/observe";
 import { type ClusterTrace, ENGINE, initialState, isSpread, serviceOf } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { searchLimits } from "./limits.js";
-import { type CheckLine, doubted, line, orUnknown, violated } from "./report.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { searchLimits } from "./limits.ts";
+import { type CheckLine, doubted, line, orUnknown, violated } from "./report.ts";
 
 export const NAME = "linearizability";
 const ENDED = `the client histories are full, so later requests are not checked; to continue in a new cluster: ${bft`backup saved`}`;

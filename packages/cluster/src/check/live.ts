@@ -2,12 +2,12 @@ import { bft } from "@bft/basics/commands";
 import { idsOf, replicasNamed, timeSpan } from "@bft/basics/format";
 import { amountText, groupBy, moreThanFaulty, type Staked, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
-import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { excessOf } from "../model/fault-count.js";
-import { stateConflict } from "../model/fork.js";
-import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes } from "../model/model.js";
-import { coreOf } from "../model/quorum.js";
-import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.js";
+import { heldBy, votersNeeded } from "../folder/stakes.ts";
+import { excessOf } from "../model/fault-count.ts";
+import { stateConflict } from "../model/fork.ts";
+import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes } from "../model/model.ts";
+import { coreOf } from "../model/quorum.ts";
+import { type CheckLine, line, orUnknown, unlessEmpty, violated } from "./report.ts";
 
 const REPAIR = `some links are faulty; heal them with: ${bft`heal`}`;
 

@@ -1,7 +1,7 @@
 import { reasonOf } from "@bft/basics/cli-error";
 import { getOrCreate, type TraceEvent } from "@bft/core";
 import { type LoggedProgress, loggedProgress, type TraceSummary } from "@bft/replica";
-import { type Cluster, isHere } from "../folder/cluster.js";
+import { type Cluster, isHere } from "../folder/cluster.ts";
 
 /** A killed process loses the events of about 0.1 s. On a busy host, that can be several times as much. */
 const LOST_MS_MAX = 2_000;

@@ -3,8 +3,8 @@ import { whyUnwritable } from "@bft/basics/cli-error";
 import { replicasNamed } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "@bft/replica";
-import { reviewedFork } from "../look/fork-memory.js";
-import { type CheckLine, doubted, line, wordFor } from "./report.js";
+import { reviewedFork } from "../look/fork-memory.ts";
+import { type CheckLine, doubted, line, wordFor } from "./report.ts";
 
 // What was violated stays violated, although records roll over, and witnesses crash or begin to lie.
 

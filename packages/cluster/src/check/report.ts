@@ -1,7 +1,7 @@
 import { missesFor, type UnmetJson, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import type { SparedFiles } from "@bft/replica";
-import type { Before } from "../folder/cluster.js";
-import { titleOf } from "./rules.js";
+import type { Before } from "../folder/cluster.ts";
+import { titleOf } from "./rules.ts";
 
 export type CheckVerdict = "holds" | "violated" | "unknown";
 

@@ -1,8 +1,8 @@
 import { idsOf, replicasNamed } from "@bft/basics/format";
 import type { Watch } from "@bft/observe";
-import type { ClusterModel } from "../model/model.js";
-import { searchLimits } from "./limits.js";
-import { type CheckLine, doubted } from "./report.js";
+import type { ClusterModel } from "../model/model.ts";
+import { searchLimits } from "./limits.ts";
+import { type CheckLine, doubted } from "./report.ts";
 
 /** Replicas without whose reports no rule is broken, or the limit at which the search for them has ended. */
 export type Suspects = Readonly<{ hosts: readonly number[] } | { limit: string }>;

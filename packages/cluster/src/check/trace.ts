@@ -19,14 +19,14 @@ import { protocolNamed, trustsLeader, usesRuntime } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/observe";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { missingTexts } from "../folder/collect.js";
-import type { ClusterModel } from "../model/model.js";
-import { Durability } from "./durability.js";
-import { searchLimits } from "./limits.js";
-import { LogEnds } from "./log-ends.js";
-import { type CheckLine, doubted, line, orUnknown, unlessEmpty, violated } from "./report.js";
-import { type Suspects, suspectsIn, unlessTheyLie } from "./suspects.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { missingTexts } from "../folder/collect.ts";
+import type { ClusterModel } from "../model/model.ts";
+import { Durability } from "./durability.ts";
+import { searchLimits } from "./limits.ts";
+import { LogEnds } from "./log-ends.ts";
+import { type CheckLine, doubted, line, orUnknown, unlessEmpty, violated } from "./report.ts";
+import { type Suspects, suspectsIn, unlessTheyLie } from "./suspects.ts";
 
 /** @param isShort stop at the first violation */
 export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: (event: TraceEvent) => void, isShort = false) {

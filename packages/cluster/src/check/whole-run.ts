@@ -1,8 +1,8 @@
 import { type TraceEvent, truthy } from "@bft/core";
 import { ClusterTrace } from "@bft/replica";
-import { type Cluster, clustersIn } from "../folder/cluster.js";
-import { checkClients } from "./history.js";
-import { judgeTrace } from "./trace.js";
+import { type Cluster, clustersIn } from "../folder/cluster.ts";
+import { checkClients } from "./history.ts";
+import { judgeTrace } from "./trace.ts";
 
 /** Judges a cluster and its predecessors, as a scenario does at its end. `until` is a time from `traceNow`. */
 export async function judgeWholeRun(cluster: Cluster, until: number) {

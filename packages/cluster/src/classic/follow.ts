@@ -10,7 +10,7 @@ import {
   TraceFollower,
   traceNow,
 } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
+import type { Cluster } from "../folder/cluster.ts";
 
 /** Without a clock, a message counts as lost after the time of so many rounds. */
 const OVERDUE_ROUNDS = 8;

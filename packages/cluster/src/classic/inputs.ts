@@ -3,8 +3,8 @@ import { shellOperation } from "@bft/basics/commands";
 import { cut } from "@bft/basics/format";
 import { range, truthy } from "@bft/core";
 import { type Classic, hasInput, type Value } from "@bft/core/classics";
-import type { Cluster } from "../folder/cluster.js";
-import { submitToTry } from "../folder/examples.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { submitToTry } from "../folder/examples.ts";
 
 const WORD_SHOWN = 20;
 /** The generals' words for 0 and 1. */

@@ -7,9 +7,9 @@ import { truthy, without } from "@bft/core";
 import { type Classic, DEFAULT_ROUND_MS, type Value } from "@bft/core/classics";
 import { correctIn, type InstanceRun } from "@bft/observe";
 import { AdminClient, newInstanceNumber, type ReplicaStatus, replicaProcess } from "@bft/replica";
-import { type Cluster, refuseIfStopped } from "../folder/cluster.js";
-import { followInstances, overdueMsOf } from "./follow.js";
-import { inputsIn } from "./inputs.js";
+import { type Cluster, refuseIfStopped } from "../folder/cluster.ts";
+import { followInstances, overdueMsOf } from "./follow.ts";
+import { inputsIn } from "./inputs.ts";
 
 const POLL_MS = 50;
 const ANSWER_MS = 30_000;

@@ -6,21 +6,21 @@ import { idsOf, missingText, printable } from "@bft/basics/format";
 import { ascending, type RequestName, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
 import { type Finding, liesShownBy, type RequestFate, requestWords } from "@bft/observe/account";
 import { type Fork, isSpread, type ReplicaStatus } from "@bft/replica";
-import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.js";
-import { collectFiles } from "../folder/collect.js";
-import { submitToTry } from "../folder/examples.js";
-import { unsignedKinds } from "../folder/unsigned.js";
-import { rememberForkIn } from "../look/cluster-watch.js";
-import { askForLogs } from "../look/logs.js";
-import { lookAt } from "../look/look.js";
-import { faultList } from "../model/fault-list.js";
-import { forkOf } from "../model/fork.js";
-import { type ClusterModel, isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.js";
-import { type PoolDrops, poolDropsIn } from "../model/pool.js";
-import { fateOf, judgeSkipped, skipClause, withSkipsIn } from "./fate.js";
-import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
-import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
-import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.js";
+import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.ts";
+import { collectFiles } from "../folder/collect.ts";
+import { submitToTry } from "../folder/examples.ts";
+import { unsignedKinds } from "../folder/unsigned.ts";
+import { rememberForkIn } from "../look/cluster-watch.ts";
+import { askForLogs } from "../look/logs.ts";
+import { lookAt } from "../look/look.ts";
+import { faultList } from "../model/fault-list.ts";
+import { forkOf } from "../model/fork.ts";
+import { type ClusterModel, isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.ts";
+import { type PoolDrops, poolDropsIn } from "../model/pool.ts";
+import { fateOf, judgeSkipped, skipClause, withSkipsIn } from "./fate.ts";
+import { adviceFor, faultsOf, refusalsOf } from "./faults.ts";
+import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.ts";
+import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.ts";
 import {
   batchOf,
   type ExplainKind,
@@ -33,10 +33,10 @@ import {
   situationOf,
   slotOf,
   voteAwaited,
-} from "./situation.js";
-import { isAmong, type Subject } from "./subject.js";
-import { noTrace, readTrace, type TraceFacts } from "./trace-search.js";
-import { type Upcoming, upcoming } from "./upcoming.js";
+} from "./situation.ts";
+import { isAmong, type Subject } from "./subject.ts";
+import { noTrace, readTrace, type TraceFacts } from "./trace-search.ts";
+import { type Upcoming, upcoming } from "./upcoming.ts";
 
 const UNANSWERED_MS_MAX = 2_000;
 const UNANSWERED_READ_MS = 500;

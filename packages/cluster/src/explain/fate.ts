@@ -1,10 +1,10 @@
 import { replicasNamed } from "@bft/basics/format";
 import { distinct, requestText } from "@bft/core";
 import { type RequestFate, skipName, skipOf, skipText } from "@bft/observe/account";
-import type { ReplicaLog } from "../look/logs.js";
-import type { ExplainKind, Judgement, Situation } from "./situation.js";
-import { isAmong, type Subject } from "./subject.js";
-import { isTooOld, type SkipAt, type TraceFacts } from "./trace-search.js";
+import type { ReplicaLog } from "../look/logs.ts";
+import type { ExplainKind, Judgement, Situation } from "./situation.ts";
+import { isAmong, type Subject } from "./subject.ts";
+import { isTooOld, type SkipAt, type TraceFacts } from "./trace-search.ts";
 
 // A replica's status says only that it has executed a sequence number. It can have skipped the requests in it.
 

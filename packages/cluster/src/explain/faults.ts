@@ -3,17 +3,17 @@ import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, truthy } from "@bft/core";
 import { faultWords } from "@bft/observe/fault-words";
-import { heldBy, stakeNote } from "../folder/stakes.js";
-import { absences, clausesText, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";
-import { formerLiarsText } from "../model/dag.js";
-import { endsTexts } from "../model/fault-list.js";
-import { isCut, isUnreached, linkOf } from "../model/links.js";
-import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.js";
-import { quorumOutlook } from "../model/quorum.js";
-import { missingKindText } from "../model/verdict-words.js";
-import { awaitedView } from "../model/view-change.js";
-import { wordsOfReason } from "./reasons.js";
-import type { ExplainKind, Judgement, Point, Refusal, Situation } from "./situation.js";
+import { heldBy, stakeNote } from "../folder/stakes.ts";
+import { absences, clausesText, remedyCommand, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.ts";
+import { formerLiarsText } from "../model/dag.ts";
+import { endsTexts } from "../model/fault-list.ts";
+import { isCut, isUnreached, linkOf } from "../model/links.ts";
+import { absenceFrom, isLying, LOST_DISK, type Observation } from "../model/model.ts";
+import { quorumOutlook } from "../model/quorum.ts";
+import { missingKindText } from "../model/verdict-words.ts";
+import { awaitedView } from "../model/view-change.ts";
+import { wordsOfReason } from "./reasons.ts";
+import type { ExplainKind, Judgement, Point, Refusal, Situation } from "./situation.ts";
 
 export function faultsOf({
   facts,

@@ -1,13 +1,13 @@
 import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "@bft/basics/format";
 import { amountText, distinct, groupBy, listed, range, type Said, type SlotStatus, stakeOf, without } from "@bft/core";
 import { awaitedChange, decidedByText, divergenceText, outcomeOf } from "@bft/observe/account";
-import { heldBy } from "../folder/stakes.js";
-import { absences, being, both, clausesText, whyAbsent, whyNotVoting } from "../model/absence.js";
-import { executedBatches, stateConflict } from "../model/fork.js";
-import { isCut } from "../model/links.js";
-import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../model/model.js";
-import { blockerOf, faultsOf, primaryProblem } from "./faults.js";
-import { batchOf, type Judgement, type Situation, slotOf, voteAwaited } from "./situation.js";
+import { heldBy } from "../folder/stakes.ts";
+import { absences, being, both, clausesText, whyAbsent, whyNotVoting } from "../model/absence.ts";
+import { executedBatches, stateConflict } from "../model/fork.ts";
+import { isCut } from "../model/links.ts";
+import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../model/model.ts";
+import { blockerOf, faultsOf, primaryProblem } from "./faults.ts";
+import { batchOf, type Judgement, type Situation, slotOf, voteAwaited } from "./situation.ts";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const { replicas, sections, words, trace } = s;

@@ -1,11 +1,11 @@
 import { counted, idsOf, plural, replicasNamed, replicasThat } from "@bft/basics/format";
 import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus } from "@bft/core";
 import { EMPTY_NAME } from "@bft/observe/account";
-import { tallyText } from "../folder/stakes.js";
-import { isCut } from "../model/links.js";
-import { blockerOf, primaryProblem } from "./faults.js";
-import type { Judgement, Point, Refusal, Situation } from "./situation.js";
-import { isAmong } from "./subject.js";
+import { tallyText } from "../folder/stakes.ts";
+import { isCut } from "../model/links.ts";
+import { blockerOf, primaryProblem } from "./faults.ts";
+import type { Judgement, Point, Refusal, Situation } from "./situation.ts";
+import { isAmong } from "./subject.ts";
 
 /** Judges a sequence number that appears in no replica's status. */
 export function judgeNumber(s: Situation, seq: number): Judgement {

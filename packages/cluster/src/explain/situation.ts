@@ -25,11 +25,11 @@ import {
   type Observation,
   type Reporter,
   votes,
-} from "../model/model.js";
-import { coreOf } from "../model/quorum.js";
-import { wordsOfReason } from "./reasons.js";
-import { isAmong, type Subject } from "./subject.js";
-import type { SkipAt, TraceFacts } from "./trace-search.js";
+} from "../model/model.ts";
+import { coreOf } from "../model/quorum.ts";
+import { wordsOfReason } from "./reasons.ts";
+import { isAmong, type Subject } from "./subject.ts";
+import type { SkipAt, TraceFacts } from "./trace-search.ts";
 
 /** Everything that `bft explain` knows when it judges its subject. */
 export interface Situation extends Omit<QuorumSystem, "replicas">, ClusterModel {

@@ -4,9 +4,9 @@ import { replicasNamed } from "@bft/basics/format";
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
 import { type Account, Ledger, type Rules, requestKey, type Skip, skipOf } from "@bft/observe/account";
 import { ClusterTrace, type TraceWindow, traceNow } from "@bft/replica";
-import { rulesIn } from "../account/live-accounts.js";
-import { type Cluster, crashedIn } from "../folder/cluster.js";
-import { isAmong, type Subject } from "./subject.js";
+import { rulesIn } from "../account/live-accounts.ts";
+import { type Cluster, crashedIn } from "../folder/cluster.ts";
+import { isAmong, type Subject } from "./subject.ts";
 
 /** A request that one replica has skipped at `seq`. */
 export type SkipAt = Skip & Readonly<Record<"replica" | "seq", number>>;

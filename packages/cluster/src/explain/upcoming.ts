@@ -2,9 +2,9 @@ import { idsOf, prefixed, replicasNamed, timeSpan } from "@bft/basics/format";
 import { groupBy, idRanges, type MachineStatus, viewName } from "@bft/core";
 import { leaderOf, protocolNamed } from "@bft/core/protocols";
 import { requestWords } from "@bft/observe/account";
-import type { ClusterModel, Reporter } from "../model/model.js";
-import { blockerOf } from "./faults.js";
-import type { ExplainKind, Point, Situation } from "./situation.js";
+import type { ClusterModel, Reporter } from "../model/model.ts";
+import { blockerOf } from "./faults.ts";
+import type { ExplainKind, Point, Situation } from "./situation.ts";
 
 /** Something that will happen even if the user does nothing. */
 export interface Upcoming extends Point {

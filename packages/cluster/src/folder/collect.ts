@@ -1,7 +1,7 @@
 import { printable, replicasNamed } from "@bft/basics/format";
 import { groupBy } from "@bft/core";
 import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
-import { type Cluster, clustersIn } from "./cluster.js";
+import { type Cluster, clustersIn } from "./cluster.ts";
 
 /** Copying stops after this time. The next command copies the rest. */
 const COLLECT_MS_MAX = 120_000;

@@ -4,7 +4,7 @@ import { hasInput } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
 import type { Turn } from "@bft/nodes";
 import { serviceInUse } from "@bft/replica";
-import type { Cluster } from "./cluster.js";
+import type { Cluster } from "./cluster.ts";
 
 /** A user's service can bring its own examples. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {

@@ -10,8 +10,8 @@ import {
   quorumsOf,
   UnreachableError,
 } from "@bft/replica";
-import type { Cluster } from "./cluster.js";
-import { type Answer, hasMovedOn } from "./moved-on.js";
+import type { Cluster } from "./cluster.ts";
+import { type Answer, hasMovedOn } from "./moved-on.ts";
 
 /**
  * Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077).

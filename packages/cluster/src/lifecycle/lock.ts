@@ -18,7 +18,7 @@ import {
   refuseTaken,
   takeLock,
 } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
+import type { Cluster } from "../folder/cluster.ts";
 
 const UP_ENDS_WITHIN_MS = 10_000;
 const END_POLL_MS = 20;

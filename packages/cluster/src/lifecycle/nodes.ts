@@ -15,7 +15,7 @@ import {
   sourceOf,
 } from "@bft/nodes";
 import { ClusterPaths, clusterExists, obstacleTo, refuseTaken } from "@bft/replica";
-import { flagNotForNodes, type UpRequest } from "./settings.js";
+import { flagNotForNodes, type UpRequest } from "./settings.ts";
 
 /**
  * Returns null if the user wants a cluster of bft's own replicas.

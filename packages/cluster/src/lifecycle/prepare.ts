@@ -30,10 +30,10 @@ import {
   restoreBackup,
   whyNotRead,
 } from "@bft/replica";
-import { type AnyCluster, refuseIfEnded } from "../folder/cluster.js";
-import { lockCluster } from "./lock.js";
-import { prepareNodes } from "./nodes.js";
-import { asksForChange, refuseFlagsOfClassics, refuseUnfitFlags, type UpRequest } from "./settings.js";
+import { type AnyCluster, refuseIfEnded } from "../folder/cluster.ts";
+import { lockCluster } from "./lock.ts";
+import { prepareNodes } from "./nodes.ts";
+import { asksForChange, refuseFlagsOfClassics, refuseUnfitFlags, type UpRequest } from "./settings.ts";
 
 /** How the caller shows a note, and inspects a user's code. This package can't import `testing`, which does that. */
 export interface UpHelpers {

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { CliError } from "@bft/basics/cli-error";
 import { type CreateClusterOptions, createCluster, type Lifeline, openLifeline } from "@bft/replica";
-import type { AnyCluster, Cluster } from "../folder/cluster.js";
-import type { Programs } from "../running/interface.js";
-import { runningCluster } from "../running/running-cluster.js";
-import { killAll } from "../running/stop.js";
+import type { AnyCluster, Cluster } from "../folder/cluster.ts";
+import type { Programs } from "../running/interface.ts";
+import { runningCluster } from "../running/running-cluster.ts";
+import { killAll } from "../running/stop.ts";
 
 /** A running cluster in a temporary folder. */
 export interface TemporaryCluster<Kind = Cluster> {

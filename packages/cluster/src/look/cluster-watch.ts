@@ -10,13 +10,13 @@
 
 import type { Account } from "@bft/observe/account";
 import type { Fork } from "@bft/replica";
-import type { AccountNews } from "../account/live-accounts.js";
-import { type AnyCluster, type Cluster, isNodes } from "../folder/cluster.js";
-import { modelNow } from "../model/clock.js";
-import { withForksIn } from "../model/fork.js";
-import { type ClusterModel, factsOf } from "../model/model.js";
-import { newModel, observe, type WatchAction } from "../model/observe.js";
-import { recallLiars, rememberFork } from "./fork-memory.js";
+import type { AccountNews } from "../account/live-accounts.ts";
+import { type AnyCluster, type Cluster, isNodes } from "../folder/cluster.ts";
+import { modelNow } from "../model/clock.ts";
+import { withForksIn } from "../model/fork.ts";
+import { type ClusterModel, factsOf } from "../model/model.ts";
+import { newModel, observe, type WatchAction } from "../model/observe.ts";
+import { recallLiars, rememberFork } from "./fork-memory.ts";
 
 /** Something that a watch has learned. An *account* says what the traces show about one sequence number. */
 export type WatchEvent = WatchAction | Readonly<{ kind: "accounts"; news: AccountNews; atMs: number }>;

@@ -1,12 +1,12 @@
 import { timeSpan } from "@bft/basics/format";
 import { clamp } from "@bft/core";
 import { answerTimeoutOf, type SubmitOptions } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { failoverOf } from "../model/failover.js";
-import type { ClusterModel } from "../model/model.js";
-import { verdictOf } from "../model/verdict.js";
-import { failoverText } from "../model/verdict-words.js";
-import { lookAt } from "./look.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { failoverOf } from "../model/failover.ts";
+import type { ClusterModel } from "../model/model.ts";
+import { verdictOf } from "../model/verdict.ts";
+import { failoverText } from "../model/verdict-words.ts";
+import { lookAt } from "./look.ts";
 
 const LOOK_EVERY_MS = 1_000;
 /** After a failover, the new leader needs a moment for the requests that have piled up. */

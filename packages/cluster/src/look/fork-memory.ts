@@ -13,10 +13,10 @@ import {
   showsLie,
   showsLieBefore,
 } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { modelNow } from "../model/clock.js";
-import { saysMore, wasCorrectAt } from "../model/fork.js";
-import type { WatchAction } from "../model/observe.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { modelNow } from "../model/clock.ts";
+import { saysMore, wasCorrectAt } from "../model/fork.ts";
+import type { WatchAction } from "../model/observe.ts";
 
 export function recallLiars(cluster: Cluster): WatchAction<"liars"> {
   return { kind: "liars", atMs: modelNow(), liars: keptLiars(cluster) };

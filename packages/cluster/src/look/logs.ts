@@ -1,5 +1,5 @@
 import { AdminClient, type RecentBatch } from "@bft/replica";
-import type { ClusterModel, Observation } from "../model/model.js";
+import type { ClusterModel, Observation } from "../model/model.ts";
 
 /** The latest batches that a replica has executed. `lastExecuted` is null if it gave no answer. */
 export interface ReplicaLog {

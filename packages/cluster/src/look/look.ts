@@ -2,16 +2,16 @@ import { setTimeout } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { askNodes, type NodeCluster, whyNodesStopped } from "@bft/nodes";
 import { AdminClient, accessTo, otherUserText, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import { eventDater, hasStepped, modelNow, wallAheadNow } from "../model/clock.js";
-import { ONLY_OPERATOR } from "../model/links.js";
-import type { ClusterModel } from "../model/model.js";
-import { stoppedView } from "../model/nodes.js";
-import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
-import { WAITING_MS } from "../model/quorum.js";
-import { verdictOf } from "../model/verdict.js";
-import { ClusterWatch } from "./cluster-watch.js";
-import { recallLiars } from "./fork-memory.js";
+import type { Cluster } from "../folder/cluster.ts";
+import { eventDater, hasStepped, modelNow, wallAheadNow } from "../model/clock.ts";
+import { ONLY_OPERATOR } from "../model/links.ts";
+import type { ClusterModel } from "../model/model.ts";
+import { stoppedView } from "../model/nodes.ts";
+import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.ts";
+import { WAITING_MS } from "../model/quorum.ts";
+import { verdictOf } from "../model/verdict.ts";
+import { ClusterWatch } from "./cluster-watch.ts";
+import { recallLiars } from "./fork-memory.ts";
 
 /** For callers that keep to a schedule, or that look again. */
 export const BRIEFLY_MS = 800;

@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import { type Account, isComplete } from "@bft/observe/account";
 import { ClusterPaths, isSpread, traceNow } from "@bft/replica";
-import { followHistories, roundTripsAfter } from "../account/histories.js";
-import { LiveAccounts } from "../account/live-accounts.js";
-import type { Cluster } from "../folder/cluster.js";
-import { collectFiles } from "../folder/collect.js";
-import { modelNow } from "../model/clock.js";
-import { ClusterWatch } from "./cluster-watch.js";
+import { followHistories, roundTripsAfter } from "../account/histories.ts";
+import { LiveAccounts } from "../account/live-accounts.ts";
+import type { Cluster } from "../folder/cluster.ts";
+import { collectFiles } from "../folder/collect.ts";
+import { modelNow } from "../model/clock.ts";
+import { ClusterWatch } from "./cluster-watch.ts";
 
 /** A read that takes longer means that the cluster is busy. The reader then rests, and reports only a sample. */
 const COSTLY_MS = 15;

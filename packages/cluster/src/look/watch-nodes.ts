@@ -3,13 +3,13 @@ import { reasonOf } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
 import { type NodeCluster, type NodesView, nodesIn } from "@bft/nodes";
 import { ClusterPaths } from "@bft/replica";
-import { modelNow } from "../model/clock.js";
-import { factsOfNodes } from "../model/model.js";
-import { stoppedView, unansweredView } from "../model/nodes.js";
-import { newModel, type WatchAction } from "../model/observe.js";
-import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.js";
-import { lookAtNodes, withWallClock } from "./look.js";
-import { type LiveWatch, TICK_MS } from "./watcher.js";
+import { modelNow } from "../model/clock.ts";
+import { factsOfNodes } from "../model/model.ts";
+import { stoppedView, unansweredView } from "../model/nodes.ts";
+import { newModel, type WatchAction } from "../model/observe.ts";
+import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.ts";
+import { lookAtNodes, withWallClock } from "./look.ts";
+import { type LiveWatch, TICK_MS } from "./watcher.ts";
 
 const SILENT_MS = 5_000;
 

@@ -1,14 +1,14 @@
 import { getOrCreate } from "@bft/core";
 import { AdminClient, accessTo, type StatusAnswer } from "@bft/replica";
-import { type Cluster, newMembers } from "../folder/cluster.js";
-import { followedCluster } from "../folder/followed-cluster.js";
-import { eventDater, modelNow, withoutRepeatedEvents } from "../model/clock.js";
-import { ONLY_OPERATOR } from "../model/links.js";
-import { factsOf } from "../model/model.js";
-import { SILENT_AFTER_MS } from "../model/observe.js";
-import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.js";
-import { lookAtProcess, stateIn, unreached, whyUnreached, withWallClock } from "./look.js";
-import { type LiveWatch, TICK_MS } from "./watcher.js";
+import { type Cluster, newMembers } from "../folder/cluster.ts";
+import { followedCluster } from "../folder/followed-cluster.ts";
+import { eventDater, modelNow, withoutRepeatedEvents } from "../model/clock.ts";
+import { ONLY_OPERATOR } from "../model/links.ts";
+import { factsOf } from "../model/model.ts";
+import { SILENT_AFTER_MS } from "../model/observe.ts";
+import { ClusterWatch, type WatchSubscriber } from "./cluster-watch.ts";
+import { lookAtProcess, stateIn, unreached, whyUnreached, withWallClock } from "./look.ts";
+import { type LiveWatch, TICK_MS } from "./watcher.ts";
 
 const CONNECT_TIMEOUT_MS = 1000;
 

@@ -1,4 +1,4 @@
-import type { ClusterWatch } from "./cluster-watch.js";
+import type { ClusterWatch } from "./cluster-watch.ts";
 
 /** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;

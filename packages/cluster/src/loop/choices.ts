@@ -1,9 +1,9 @@
 import { ONLY_NEEDS_NODES } from "@bft/basics/faults";
 import { fittingIn, range, truthy } from "@bft/core";
-import type { RunningCluster } from "../running/interface.js";
-import { type Choices, exampleOf, LASTING } from "./draw.js";
-import type { FaultName } from "./rates.js";
-import { isCondition, type Move } from "./steps.js";
+import type { RunningCluster } from "../running/interface.ts";
+import { type Choices, exampleOf, LASTING } from "./draw.ts";
+import type { FaultName } from "./rates.ts";
+import { isCondition, type Move } from "./steps.ts";
 
 const NEED_PEERS: readonly FaultName[] = ["kill-all", "partition", "slow-link", "lossy-link", "outage"];
 

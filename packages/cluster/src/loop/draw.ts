@@ -2,8 +2,8 @@ import { type Fault, type NodePart, SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { ascending, fittingIn, groupBy, mostMissing, type QuorumSystem, range, sum, without } from "@bft/core";
 import type { Turn } from "@bft/nodes";
-import { type FaultName, RATES, type Span, WEIGHTS } from "./rates.js";
-import type { AimedKill, Episode, Move, Plan, Step } from "./steps.js";
+import { type FaultName, RATES, type Span, WEIGHTS } from "./rates.ts";
+import type { AimedKill, Episode, Move, Plan, Step } from "./steps.ts";
 
 type Start = Omit<Extract<Fault, { kind: "restart" }>, "kind" | "replicas">;
 

@@ -2,9 +2,9 @@ import { replicasNamed, replicasThat, timeSpan } from "@bft/basics/format";
 import { clamp, sum, truthy } from "@bft/core";
 import type { Crash } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
-import { mightBeSlow } from "../check/nodes/liveness.js";
-import type { CheckLine } from "../check/report.js";
-import { type Ballot, nonVotersIn } from "./non-voters.js";
+import { mightBeSlow } from "../check/nodes/liveness.ts";
+import type { CheckLine } from "../check/report.ts";
+import { type Ballot, nonVotersIn } from "./non-voters.ts";
 
 /** One check of a repaired cluster. */
 export interface Look {

@@ -2,7 +2,7 @@ import type { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { fateOf, fateText, type LieOutcome } from "@bft/nodes";
 import { APP_LIES, countVariants } from "@bft/nodes/faults";
-import { RATES } from "./rates.js";
+import { RATES } from "./rates.ts";
 
 /** By fate, such as `refused`, how often one lie was told. */
 export type LieCounts = Readonly<Record<string, number>>;

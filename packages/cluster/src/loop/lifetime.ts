@@ -1,7 +1,7 @@
 import { without } from "@bft/core";
-import { type Choices, drawPlan } from "./draw.js";
-import { type FaultName, RATES } from "./rates.js";
-import type { Episode, Plan } from "./steps.js";
+import { type Choices, drawPlan } from "./draw.ts";
+import { type FaultName, RATES } from "./rates.ts";
+import type { Episode, Plan } from "./steps.ts";
 
 /** Where a new cluster stands in its test. Jobs count from 0, shards from 1, and `spent` is a share of the budget. */
 export type Birth = Readonly<{ job: number; shard: number; spent: number }>;

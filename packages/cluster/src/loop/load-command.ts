@@ -1,5 +1,5 @@
 import { oneLine } from "@bft/nodes";
-import { startCommand } from "../running/user-command.js";
+import { startCommand } from "../running/user-command.ts";
 
 const LINE_MAX = 1 << 20;
 const STDERR_MAX = 4_096;

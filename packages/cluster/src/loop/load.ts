@@ -4,12 +4,12 @@ import { reasonOf } from "@bft/basics/cli-error";
 import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import type { Turn } from "@bft/nodes";
-import type { RunningCluster } from "../running/interface.js";
-import { variablesOf } from "../running/user-command.js";
-import { between, drawTurn } from "./draw.js";
-import { linesOf } from "./load-command.js";
-import { RATES } from "./rates.js";
-import { waitUntil } from "./working.js";
+import type { RunningCluster } from "../running/interface.ts";
+import { variablesOf } from "../running/user-command.ts";
+import { between, drawTurn } from "./draw.ts";
+import { linesOf } from "./load-command.ts";
+import { RATES } from "./rates.ts";
+import { waitUntil } from "./working.ts";
 
 export const CLIENTS = 8;
 const ANSWER_MS = 20_000;

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import type { RunningCluster } from "../running/interface.js";
-import { RATES } from "./rates.js";
+import type { RunningCluster } from "../running/interface.ts";
+import { RATES } from "./rates.ts";
 
 const POLL_MS = 400;
 

@@ -5,15 +5,15 @@ import type { Fault, KillPoint } from "@bft/basics/faults";
 import { effectsOf, FaultWatch } from "@bft/basics/pass/fault-watch";
 import { Random } from "@bft/basics/random";
 import type { ToldLie } from "@bft/nodes";
-import { seriesOf } from "../folder/spared-text.js";
-import { liesOfBehaviour } from "../model/model.js";
-import type { FaultOf, RunningCluster } from "../running/interface.js";
-import { pickPoint } from "./draw.js";
-import type { Ruling } from "./judge.js";
-import { LieDeck, whyNoFault } from "./lie-deck.js";
-import type { Load } from "./load.js";
-import { awaitBlocks } from "./outage.js";
-import { type FaultName, RATES } from "./rates.js";
+import { seriesOf } from "../folder/spared-text.ts";
+import { liesOfBehaviour } from "../model/model.ts";
+import type { FaultOf, RunningCluster } from "../running/interface.ts";
+import { pickPoint } from "./draw.ts";
+import type { Ruling } from "./judge.ts";
+import { LieDeck, whyNoFault } from "./lie-deck.ts";
+import type { Load } from "./load.ts";
+import { awaitBlocks } from "./outage.ts";
+import { type FaultName, RATES } from "./rates.ts";
 import {
   type AimedKill,
   type AnyLie,
@@ -29,9 +29,9 @@ import {
   repairsOf,
   type Step,
   tellsLie,
-} from "./steps.js";
-import { type Circumstances, watch } from "./watch.js";
-import { untilJoined, untilStored, waitUntil } from "./working.js";
+} from "./steps.ts";
+import { type Circumstances, watch } from "./watch.ts";
+import { untilJoined, untilStored, waitUntil } from "./working.ts";
 
 export const WARM_UP_MS = 20_000;
 /** A younger cluster seldom has a snapshot, so a state sync could not be shrunk to the first episode. */

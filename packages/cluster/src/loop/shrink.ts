@@ -1,5 +1,5 @@
 import { distinct, range, sum, truthy } from "@bft/core";
-import { type Episode, type Move, type Plan, tellsLie } from "./steps.js";
+import { type Episode, type Move, type Plan, tellsLie } from "./steps.ts";
 
 const partsOf = ({ moves, stayDown }: Episode) => moves.length + Math.min(1, stayDown.length);
 

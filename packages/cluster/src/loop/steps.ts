@@ -1,6 +1,6 @@
 import { type Fault, faultText, type NodePart } from "@bft/basics/faults";
 import { ascending, truthy, without } from "@bft/core";
-import type { FaultName } from "./rates.js";
+import type { FaultName } from "./rates.ts";
 
 /** A step of a scenario, as far as the loop uses them. A `seed` of null stops the load. */
 export type Step = Fault | Readonly<{ kind: "wait"; ms: number } | { kind: "load"; seed: number | null } | { kind: "check" }>;

@@ -1,9 +1,9 @@
 import { replicasThat } from "@bft/basics/format";
 import { crashSymptom, withoutDetails } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
-import { titleOf } from "../check/rules.js";
-import { wrongHashIn } from "./cause.js";
-import type { Violation } from "./judge.js";
+import { titleOf } from "../check/rules.ts";
+import { wrongHashIn } from "./cause.ts";
+import type { Violation } from "./judge.ts";
 
 const SYMPTOM_MAX = 160;
 

@@ -1,10 +1,10 @@
 import { cpus, loadavg } from "node:os";
 import { setTimeout } from "node:timers/promises";
-import type { RunningCluster } from "../running/interface.js";
-import { checkInvariant } from "../running/nodes/invariant.js";
-import { type Look, patienceOf, type Ruling, rulingOn, rulingOnInvariant } from "./judge.js";
-import type { Load } from "./load.js";
-import { ballotOf } from "./non-voters.js";
+import type { RunningCluster } from "../running/interface.ts";
+import { checkInvariant } from "../running/nodes/invariant.ts";
+import { type Look, patienceOf, type Ruling, rulingOn, rulingOnInvariant } from "./judge.ts";
+import type { Load } from "./load.ts";
+import { ballotOf } from "./non-voters.ts";
 
 const LOOK_MS = 8_000;
 const BETWEEN_LOOKS_MS = 500;

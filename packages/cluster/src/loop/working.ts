@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { until } from "@bft/basics/until";
-import type { RunningCluster } from "../running/interface.js";
+import type { RunningCluster } from "../running/interface.ts";
 
 const WORKING_MS = 10_000;
 /** If a replica answers, but no replica gets a block for this long, other faults have probably halted the cluster. */

@@ -2,9 +2,9 @@ import { dirFlag } from "@bft/basics/errors";
 import { exact, idsOf, printable, replicasNamed, replicasThat } from "@bft/basics/format";
 import { firstWith, groupBy, type Said, truthy, without } from "@bft/core";
 import type { ReplayProgress } from "@bft/replica";
-import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { connectedTo } from "./links.js";
-import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";
+import { heldBy, votersNeeded } from "../folder/stakes.ts";
+import { connectedTo } from "./links.ts";
+import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.ts";
 
 export const both = (words: string): Said => ({ one: words, many: words });
 export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });

@@ -1,6 +1,6 @@
 import type { Fork } from "@bft/replica";
-import type { Remedy } from "./absence.js";
-import type { Absence } from "./model.js";
+import type { Remedy } from "./absence.ts";
+import type { Absence } from "./model.ts";
 
 type Ids = readonly number[];
 

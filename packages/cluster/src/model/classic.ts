@@ -1,5 +1,5 @@
 import { classicNamed, protocolNamed } from "@bft/core/protocols";
-import type { ClusterModel } from "./model.js";
+import type { ClusterModel } from "./model.ts";
 
 /** Null if the cluster has as many replicas as its classic says that it needs. */
 export function tooFewText(protocol: string, replicas: number, faults: number): string | null {

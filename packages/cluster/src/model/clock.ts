@@ -1,5 +1,5 @@
 import { type StatusAnswer, traceNow, wallNow } from "@bft/replica";
-import type { ClusterModel, Dated } from "./model.js";
+import type { ClusterModel, Dated } from "./model.ts";
 
 // All times in the model come from the steady clock, so a wall clock that is set changes no duration and no order.
 // They are counted from 1970 as the wall clock saw it when this program began. Until the wall clock is set, or the host

@@ -2,8 +2,8 @@ import { idsOf, replicasThat } from "@bft/basics/format";
 import { without } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { DagPicture } from "@bft/observe/account";
-import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { type ClusterModel, isHonest, votes } from "./model.js";
+import { heldBy, votersNeeded } from "../folder/stakes.ts";
+import { type ClusterModel, isHonest, votes } from "./model.ts";
 
 /** In a DAG, all replicas propose. A round's leader is no role, and nobody replaces it. */
 export function isDag(protocol: string): boolean {

@@ -1,10 +1,10 @@
 import { idsOf } from "@bft/basics/format";
 import { areUneven, leaderAt, mostMissing, range } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
-import { heldBy } from "../folder/stakes.js";
-import { type ClusterFacts, type ClusterModel, commonestView, machinesOf, type Reporter } from "./model.js";
-import { PATIENCE_MS, quorumOutlook } from "./quorum.js";
-import { hasViewTimer } from "./view-change.js";
+import { heldBy } from "../folder/stakes.ts";
+import { type ClusterFacts, type ClusterModel, commonestView, machinesOf, type Reporter } from "./model.ts";
+import { PATIENCE_MS, quorumOutlook } from "./quorum.ts";
+import { hasViewTimer } from "./view-change.ts";
 
 // If several faulty replicas lead one after the other, a request waits for each, and longer each time. That is no
 // stall. This file tells the two apart by what correct replicas report: they wait for a faulty leader with a timer, or

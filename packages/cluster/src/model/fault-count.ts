@@ -4,14 +4,14 @@ import { counted, idsOf, replicasNamed } from "@bft/basics/format";
 import { listed, mostMissing, type Said, truthy, without } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
 import type { Fork } from "@bft/replica";
-import { heldBy } from "../folder/stakes.js";
-import { absences, being } from "./absence.js";
-import { isOfClassic } from "./classic.js";
-import { forkOf } from "./fork.js";
-import { isUnreached } from "./links.js";
-import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, type Observation, votes } from "./model.js";
-import { nodeWarnings } from "./nodes.js";
-import { uncutGroup } from "./quorum.js";
+import { heldBy } from "../folder/stakes.ts";
+import { absences, being } from "./absence.ts";
+import { isOfClassic } from "./classic.ts";
+import { forkOf } from "./fork.ts";
+import { isUnreached } from "./links.ts";
+import { absenceOf, type ClusterFacts, type ClusterModel, isHonest, type Observation, votes } from "./model.ts";
+import { nodeWarnings } from "./nodes.ts";
+import { uncutGroup } from "./quorum.ts";
 
 /** How a replica counts against f. */
 type Fault = "down" | "paused" | "out of reach" | "cut off" | "abstaining" | "lying";

@@ -2,9 +2,9 @@ import { replicasNamed, replicasThat } from "@bft/basics/format";
 import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import { faultWords } from "@bft/observe/fault-words";
-import { absences, whyNotVoting } from "./absence.js";
-import type { ClusterModel } from "./model.js";
-import { falsifyingIn, twinnedIn } from "./nodes.js";
+import { absences, whyNotVoting } from "./absence.ts";
+import type { ClusterModel } from "./model.ts";
+import { falsifyingIn, twinnedIn } from "./nodes.ts";
 
 /** One direction of a link. */
 export type DirectedLink = Readonly<Record<"from" | "to", number>>;

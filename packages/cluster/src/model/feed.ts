@@ -4,10 +4,10 @@ import { wordsOf } from "@bft/core/protocols";
 import { EMPTY_NAME, internalName } from "@bft/observe/account";
 import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaEvent } from "@bft/replica";
-import { labelOf } from "./clock.js";
-import { isDag } from "./dag.js";
-import { type Dated, type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";
-import type { Tone } from "./tone.js";
+import { labelOf } from "./clock.ts";
+import { isDag } from "./dag.ts";
+import { type Dated, type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.ts";
+import type { Tone } from "./tone.ts";
 
 const ENTRIES_MAX = 200;
 /** Under load, routine entries would push out the rare ones. So only this many of them displace others. */

@@ -14,9 +14,9 @@ import { ascending, distinct, epochOf, groupBy, stakeOf } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type Account, correctExecutions } from "@bft/observe/account";
 import type { Fork, Liar } from "@bft/replica";
-import { heldBy } from "../folder/stakes.js";
-import { wallNowOf, wallTimeOf } from "./clock.js";
-import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.js";
+import { heldBy } from "../folder/stakes.ts";
+import { wallNowOf, wallTimeOf } from "./clock.ts";
+import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, type Reporter } from "./model.ts";
 
 /** What one replica says about one sequence number: the digest of the batch, or of the state after it. */
 export type Testimony = Readonly<{ id: number; seq: number; digest: string }>;

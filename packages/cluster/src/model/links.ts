@@ -2,7 +2,7 @@ import { affectsKind } from "@bft/basics/faults";
 import { groupBy } from "@bft/core";
 import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
-import { isHonest, type Observation, type Reporter } from "./model.js";
+import { isHonest, type Observation, type Reporter } from "./model.ts";
 
 export function linksByFault(links: readonly ReplicaLink[] = []) {
   const faulty = links.flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));

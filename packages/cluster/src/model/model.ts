@@ -4,8 +4,8 @@ import { protocolNamed, trustsLeader } from "@bft/core/protocols";
 import type { LinkFault } from "@bft/net";
 import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
 import { type ClusterConfig, type Fork, isSpread, quorumsOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
-import type { Tone } from "./tone.js";
+import type { Cluster } from "../folder/cluster.ts";
+import type { Tone } from "./tone.ts";
 
 /** What screens show of a cluster's configuration. */
 export interface ClusterFacts

@@ -3,11 +3,11 @@ import { dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasThat } from "@bft/basics/format";
 import { ascending, distinct, listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
 import { mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
-import type { CauseOfNodes } from "./cause.js";
-import { datedHere } from "./clock.js";
-import { withNote } from "./feed.js";
-import { isIsolated } from "./links.js";
-import type { ClusterFacts, ClusterModel, Feed, FeedFact } from "./model.js";
+import type { CauseOfNodes } from "./cause.ts";
+import { datedHere } from "./clock.ts";
+import { withNote } from "./feed.ts";
+import { isIsolated } from "./links.ts";
+import type { ClusterFacts, ClusterModel, Feed, FeedFact } from "./model.ts";
 
 // The model of a cluster of nodes. It has only what their supervisor has read from them.
 

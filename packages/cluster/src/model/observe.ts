@@ -3,9 +3,9 @@ import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { NodesView } from "@bft/nodes";
 import type { Fork, Liar, ReplicaStatus } from "@bft/replica";
-import { modelNow } from "./clock.js";
-import { type DatedEvent, emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
-import { saysMore, type Testimony, withForkInLogs, withSeenFork } from "./fork.js";
+import { modelNow } from "./clock.ts";
+import { type DatedEvent, emptyFeed, withEvent, withMembers, withNote } from "./feed.ts";
+import { saysMore, type Testimony, withForkInLogs, withSeenFork } from "./fork.ts";
 import {
   type ClusterModel,
   currentPrimary,
@@ -17,10 +17,10 @@ import {
   type Sample,
   startedMsOf,
   throughput,
-} from "./model.js";
-import { withNodes } from "./nodes.js";
-import type { Tone } from "./tone.js";
-import { viewChangeOf, wantedAfter } from "./view-change.js";
+} from "./model.ts";
+import { withNodes } from "./nodes.ts";
+import type { Tone } from "./tone.ts";
+import { viewChangeOf, wantedAfter } from "./view-change.ts";
 
 type Observed =
   | { kind: "status"; id: number; status: ReplicaStatus; events: readonly DatedEvent[] }

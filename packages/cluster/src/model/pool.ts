@@ -1,6 +1,6 @@
 import { exact, timeSpan } from "@bft/basics/format";
 import { poolDropsOf, RECENT_DROP_MS } from "@bft/replica";
-import type { Observation } from "./model.js";
+import type { Observation } from "./model.ts";
 
 // Whether a pool has room depends on a request's size, its client, and the replica that has relayed it. So "full" is
 // not a state that a replica could report. Screens say what has happened: how many requests found no room, and when.

@@ -1,9 +1,9 @@
 import { type Staked, truthy, without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { isDag } from "./dag.js";
-import { dropsKind, isConnecting, isCut, isUnreached, linkOf } from "./links.js";
-import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
+import { heldBy, votersNeeded } from "../folder/stakes.ts";
+import { isDag } from "./dag.ts";
+import { dropsKind, isConnecting, isCut, isUnreached, linkOf } from "./links.ts";
+import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.ts";
 
 /** Whether a quorum can vote, and which replicas it could consist of. */
 export interface QuorumOutlook {

@@ -2,7 +2,7 @@ import { idsOf } from "@bft/basics/format";
 import { ascending, clamp, range, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type Account, deceivedIn, liesIn } from "@bft/observe/account";
-import { isHonest, lastExecutedBy, type Observation } from "./model.js";
+import { isHonest, lastExecutedBy, type Observation } from "./model.ts";
 
 export function executorsOf(replicas: readonly Observation[], seq: number): readonly number[] {
   return idsOf(replicas.filter((replica) => replica.answers && lastExecutedBy(replica) >= seq));

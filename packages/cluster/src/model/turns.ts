@@ -1,6 +1,6 @@
 import { viewName } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
-import { type ClusterModel, isLying } from "./model.js";
+import { type ClusterModel, isLying } from "./model.ts";
 
 /** The lies that a replica tells only as the leader. The others can begin at once. */
 const LEADERS_LIES: readonly string[] = ["equivocate", "ignore-client", "one-by-one"];

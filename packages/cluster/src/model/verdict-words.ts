@@ -4,16 +4,16 @@ import { counted, plural, prefixed, replicasNamed, replicasThat, timeSpan } from
 import { listed, replicasDo, shareText, stakeOf, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { forkText } from "@bft/nodes";
-import { heldBy, neededText, stakeNote } from "../folder/stakes.js";
-import { absences, both, remedyText, replayText } from "./absence.js";
-import type { NodeTurnout, VerdictCause } from "./cause.js";
-import { tooFewText } from "./classic.js";
-import { formerLiarsText } from "./dag.js";
-import { forkAdvice } from "./fault-count.js";
-import { isConnectingTo, isCutFrom } from "./links.js";
-import { absenceOf, type ClusterModel, type Observation, votes } from "./model.js";
-import { missingText, nodeFaults } from "./nodes.js";
-import { WAITING_MS } from "./quorum.js";
+import { heldBy, neededText, stakeNote } from "../folder/stakes.ts";
+import { absences, both, remedyText, replayText } from "./absence.ts";
+import type { NodeTurnout, VerdictCause } from "./cause.ts";
+import { tooFewText } from "./classic.ts";
+import { formerLiarsText } from "./dag.ts";
+import { forkAdvice } from "./fault-count.ts";
+import { isConnectingTo, isCutFrom } from "./links.ts";
+import { absenceOf, type ClusterModel, type Observation, votes } from "./model.ts";
+import { missingText, nodeFaults } from "./nodes.ts";
+import { WAITING_MS } from "./quorum.ts";
 
 /** The parts of a line such as `STALLED: 2 of 4 up, quorum 3; bring one back with: bft restart 2`. */
 export interface StatusWords {

@@ -2,16 +2,16 @@ import { idsOf, prefixed } from "@bft/basics/format";
 import { without } from "@bft/core";
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
 import { answerTimeoutWith } from "@bft/replica";
-import { heldBy, votersNeeded } from "../folder/stakes.js";
-import { remedyFor } from "./absence.js";
-import { type Backlog, PROSPECTS, type Prospect, type VerdictCause } from "./cause.js";
-import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
-import { labelOf, wallNowOf } from "./clock.js";
-import { isDag } from "./dag.js";
-import { failoverOf, overdueMsOf } from "./failover.js";
-import { faultList } from "./fault-list.js";
-import { forkOf } from "./fork.js";
-import { isCutFrom, isUnreached, ONLY_OPERATOR } from "./links.js";
+import { heldBy, votersNeeded } from "../folder/stakes.ts";
+import { remedyFor } from "./absence.ts";
+import { type Backlog, PROSPECTS, type Prospect, type VerdictCause } from "./cause.ts";
+import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.ts";
+import { labelOf, wallNowOf } from "./clock.ts";
+import { isDag } from "./dag.ts";
+import { failoverOf, overdueMsOf } from "./failover.ts";
+import { faultList } from "./fault-list.ts";
+import { forkOf } from "./fork.ts";
+import { isCutFrom, isUnreached, ONLY_OPERATOR } from "./links.ts";
 import {
   absenceOf,
   type ClusterModel,
@@ -26,12 +26,12 @@ import {
   type Observation,
   type Reporter,
   votes,
-} from "./model.js";
-import { causeOfNodes } from "./nodes.js";
-import { type QuorumOutlook, quorumOutlook, soonConnected, WAITING_MS } from "./quorum.js";
-import { checkpointOf } from "./slots.js";
-import { statusWords } from "./verdict-words.js";
-import { awaitedView } from "./view-change.js";
+} from "./model.ts";
+import { causeOfNodes } from "./nodes.ts";
+import { type QuorumOutlook, quorumOutlook, soonConnected, WAITING_MS } from "./quorum.ts";
+import { checkpointOf } from "./slots.ts";
+import { statusWords } from "./verdict-words.ts";
+import { awaitedView } from "./view-change.ts";
 
 /** Whether a cluster works, and why. `bft status --json` prints this object. */
 export interface Verdict extends Prospect {

@@ -11,7 +11,7 @@ import {
   machinesOf,
   type Observation,
   type Reporter,
-} from "./model.js";
+} from "./model.ts";
 
 /** A view change or election in progress, as the honest replicas report it. */
 export interface ViewChange {

@@ -4,14 +4,14 @@ import type { QuorumSystem } from "@bft/core";
 import type { LieOutcome, Turn, TwinsOutcome } from "@bft/nodes";
 import type { Discarded } from "@bft/nodes/faults";
 import type { ClusterConfig, SparedFiles, SubmitOutcome } from "@bft/replica";
-import type { NodesReport } from "../check/nodes/check.js";
-import type { CheckReport } from "../check/report.js";
-import type { AnyCluster, Cluster, Members } from "../folder/cluster.js";
-import type { WatchSubscriber } from "../look/cluster-watch.js";
-import type { LiveWatch } from "../look/watcher.js";
-import type { ClusterFacts, ClusterModel } from "../model/model.js";
-import type { LinkChangeResult } from "./links.js";
-import type { StartOutcome, StartReport } from "./start.js";
+import type { NodesReport } from "../check/nodes/check.ts";
+import type { CheckReport } from "../check/report.ts";
+import type { AnyCluster, Cluster, Members } from "../folder/cluster.ts";
+import type { WatchSubscriber } from "../look/cluster-watch.ts";
+import type { LiveWatch } from "../look/watcher.ts";
+import type { ClusterFacts, ClusterModel } from "../model/model.ts";
+import type { LinkChangeResult } from "./links.ts";
+import type { StartOutcome, StartReport } from "./start.ts";
 
 /**
  * A cluster of bft's own replicas, or of another program's nodes, as commands, scenarios and benchmarks use it.

@@ -4,7 +4,7 @@ import { allGroups, type Fault } from "@bft/basics/faults";
 import { idsOf } from "@bft/basics/format";
 import { ascending } from "@bft/core";
 import type { LinkChange } from "@bft/replica";
-import { groupOf, type Members } from "../folder/cluster.js";
+import { groupOf, type Members } from "../folder/cluster.ts";
 
 /** Links between replicas, each in one direction. */
 export type Links = readonly Readonly<Record<"from" | "to", number>>[];

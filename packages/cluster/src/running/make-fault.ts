@@ -1,7 +1,7 @@
 import { CliError } from "@bft/basics/cli-error";
 import type { Fault } from "@bft/basics/faults";
 import { replicasNamed } from "@bft/basics/format";
-import type { RunningCluster } from "./interface.js";
+import type { RunningCluster } from "./interface.ts";
 
 /**
  * Like `cause`, but throws if a change of links is incomplete.

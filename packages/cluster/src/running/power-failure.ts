@@ -5,9 +5,9 @@ import { counted } from "@bft/basics/format";
 import { groupBy, listed } from "@bft/core";
 import { type Discarded, SPARING_REASONS } from "@bft/nodes/faults";
 import { keepSpared, type Lineage, type SparedFiles } from "@bft/replica";
-import type { CheckReport } from "../check/report.js";
-import { filesNamed, sparedNamed } from "../folder/spared-text.js";
-import type { Killed } from "./interface.js";
+import type { CheckReport } from "../check/report.ts";
+import { filesNamed, sparedNamed } from "../folder/spared-text.ts";
+import type { Killed } from "./interface.ts";
 
 const NAMED_MAX = 3;
 

@@ -2,7 +2,7 @@ import { CliError } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag } from "@bft/basics/errors";
 import type { Fault } from "@bft/basics/faults";
-import { groupOf, type Members } from "../folder/cluster.js";
+import { groupOf, type Members } from "../folder/cluster.ts";
 
 /** The state of a process that exists. */
 export type UpState = "starting" | "running" | "paused";

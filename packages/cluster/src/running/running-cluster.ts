@@ -1,7 +1,7 @@
-import { type AnyCluster, isNodes } from "../folder/cluster.js";
-import type { OutcomeOf, Programs, RunningCluster } from "./interface.js";
-import { runningNodes } from "./nodes/cluster.js";
-import { runningOwnReplicas } from "./replicas/cluster.js";
+import { type AnyCluster, isNodes } from "../folder/cluster.ts";
+import type { OutcomeOf, Programs, RunningCluster } from "./interface.ts";
+import { runningNodes } from "./nodes/cluster.ts";
+import { runningOwnReplicas } from "./replicas/cluster.ts";
 
 /** The only place that chooses between the implementations. Both read `cluster.config` anew at each call. */
 export function runningCluster<Kind extends AnyCluster>(cluster: Kind, programs: Programs): RunningCluster<OutcomeOf<Kind>>;

@@ -14,7 +14,7 @@ import {
   replicasIn,
   stopReplica,
 } from "@bft/replica";
-import type { Cluster } from "../folder/cluster.js";
+import type { Cluster } from "../folder/cluster.ts";
 
 type InFolder = Pick<Cluster, "dir">;
 

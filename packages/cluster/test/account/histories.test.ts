@@ -2,7 +2,7 @@ import { appendFile, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { followHistories, roundTripsAfter } from "../../src/account/histories.js";
+import { followHistories, roundTripsAfter } from "../../src/account/histories.ts";
 
 const event = (at: number, kind: string, timestamp: number, more: object = {}) =>
   `${JSON.stringify({ at, kind, client: 0, timestamp, operations: [], readOnly: false, seq: 1, results: [], ...more })}\n`;

@@ -1,10 +1,10 @@
 import { byzantineQuorums, range } from "@bft/core";
 import type { NodesReading } from "@bft/nodes";
 import { expect } from "chai";
-import { judgeNodes } from "../../src/check/nodes/check.js";
-import { judgeInvariant } from "../../src/check/nodes/invariant.js";
-import { wordFor } from "../../src/check/report.js";
-import { DOWN, viewOf } from "../support/node-views.js";
+import { judgeNodes } from "../../src/check/nodes/check.ts";
+import { judgeInvariant } from "../../src/check/nodes/invariant.ts";
+import { wordFor } from "../../src/check/report.ts";
+import { DOWN, viewOf } from "../support/node-views.ts";
 
 const WELL: NodesReading = {
   ...{ view: viewOf(), failures: [], readsLogs: true, requests: [], olderRequests: 0, haveFaultsChanged: false },

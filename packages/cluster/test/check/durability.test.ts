@@ -1,8 +1,8 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { Durability } from "../../src/check/durability.js";
-import type { ClusterFacts } from "../../src/model/model.js";
-import { allUp, facts, isDown, seen, slot, status } from "../support/fixtures.js";
+import { Durability } from "../../src/check/durability.ts";
+import type { ClusterFacts } from "../../src/model/model.ts";
+import { allUp, facts, isDown, seen, slot, status } from "../support/fixtures.ts";
 
 const ANSWERED = [{ client: 0, timestamp: 7, seq: 4, after: 3 }];
 

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { livenessOf, stateLine, unlessLinksFail } from "../../src/check/live.js";
-import { judgedNow } from "../../src/check/suspects.js";
-import { observe } from "../../src/model/observe.js";
-import { allUp, crashTolerantCluster, isDown, reported, seen, status, statusWithCuts } from "../support/fixtures.js";
+import { livenessOf, stateLine, unlessLinksFail } from "../../src/check/live.ts";
+import { judgedNow } from "../../src/check/suspects.ts";
+import { observe } from "../../src/model/observe.ts";
+import { allUp, crashTolerantCluster, isDown, reported, seen, status, statusWithCuts } from "../support/fixtures.ts";
 
 type Machine = Parameters<typeof status>[2] extends { machine?: infer M } | undefined ? M : never;
 

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import type { LoggedProgress } from "@bft/replica";
 import { expect } from "chai";
-import { LogEnds } from "../../src/check/log-ends.js";
+import { LogEnds } from "../../src/check/log-ends.ts";
 
 /** The others have executed the batches 1 to 4, and the last one much later. */
 function isWhole(traced: number, lastExecuted: number, isClosed: boolean, lastDigest = `${lastExecuted}`): boolean {

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterPaths, keepFork, keptFork, keptVerdicts } from "@bft/replica";
 import { expect } from "chai";
-import { remembering } from "../../src/check/memory.js";
-import { line, violated } from "../../src/check/report.js";
-import { saysMore } from "../../src/model/fork.js";
+import { remembering } from "../../src/check/memory.ts";
+import { line, violated } from "../../src/check/report.ts";
+import { saysMore } from "../../src/model/fork.ts";
 
 const FORK = { seq: 7, replicas: [0, 1], differs: "batch", areCorrect: true, seenAtMs: 1 };
 const [FIRST, SECOND] = ["a1", "b2"].map((pair) => pair.repeat(16));

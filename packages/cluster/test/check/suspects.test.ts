@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { line, violated } from "../../src/check/report.js";
-import { suspectsIn, unlessTheyLie } from "../../src/check/suspects.js";
+import { line, violated } from "../../src/check/report.ts";
+import { suspectsIn, unlessTheyLie } from "../../src/check/suspects.ts";
 
 describe("the search for hosts that have forged their reports", () => {
   const members = { replicas: 31, faults: 10, faulty: [] };

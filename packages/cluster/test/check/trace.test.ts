@@ -1,6 +1,6 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { ruleLines, TraceTally } from "../../src/check/trace.js";
+import { ruleLines, TraceTally } from "../../src/check/trace.ts";
 
 const violation = { at: 1, what: "replicas 0 and 1 differ", replicas: [0, 1], seq: 4 };
 

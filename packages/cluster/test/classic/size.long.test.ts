@@ -1,6 +1,6 @@
 import { CLASSICS } from "@bft/core/classics";
 import { expect } from "chai";
-import { sizeWarning } from "../../src/classic/size.js";
+import { sizeWarning } from "../../src/classic/size.ts";
 
 const oral = CLASSICS["oral-messages"];
 

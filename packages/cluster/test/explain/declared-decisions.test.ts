@@ -1,15 +1,15 @@
 import { range } from "@bft/core";
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { loadFiveOfSix } from "../../../../test/support/five-of-six.js";
-import { explainSlot } from "../../src/explain/explain.js";
-import { situationOf } from "../../src/explain/situation.js";
-import { noTrace } from "../../src/explain/trace-search.js";
-import type { Cluster } from "../../src/folder/cluster.js";
-import { factsOf } from "../../src/model/model.js";
-import { newModel, observe } from "../../src/model/observe.js";
-import { verdictOf } from "../../src/model/verdict.js";
-import { isDown, reported, runs, START_MS, slot, status } from "../support/fixtures.js";
+import { loadFiveOfSix } from "../../../../test/support/five-of-six.ts";
+import { explainSlot } from "../../src/explain/explain.ts";
+import { situationOf } from "../../src/explain/situation.ts";
+import { noTrace } from "../../src/explain/trace-search.ts";
+import type { Cluster } from "../../src/folder/cluster.ts";
+import { factsOf } from "../../src/model/model.ts";
+import { newModel, observe } from "../../src/model/observe.ts";
+import { verdictOf } from "../../src/model/verdict.ts";
+import { isDown, reported, runs, START_MS, slot, status } from "../support/fixtures.ts";
 
 /** The first `up` replicas have voted for number 1, and the others are down. */
 function clusterWith(up: number) {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { reasonText } from "../../src/explain/reasons.js";
-import { KINDS } from "../../src/explain/situation.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { reasonText } from "../../src/explain/reasons.ts";
+import { KINDS } from "../../src/explain/situation.ts";
 
 describe("docs/clusters/explain.md", () => {
   const text = readFileSync(inManual("explain"), "utf8");

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import type { SlotStatus } from "@bft/core";
 import { ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { explainIn, explainUnanswered, subjectNow } from "../../src/explain/explain.js";
-import type { Cluster } from "../../src/folder/cluster.js";
-import { allUp, reported, seen, slot, status } from "../support/fixtures.js";
+import { explainIn, explainUnanswered, subjectNow } from "../../src/explain/explain.ts";
+import type { Cluster } from "../../src/folder/cluster.ts";
+import { allUp, reported, seen, slot, status } from "../support/fixtures.ts";
 
 describe("bft explain on a stopped cluster", () => {
   let cluster: Cluster;

@@ -1,12 +1,12 @@
 import { expect } from "chai";
-import { KINDS } from "../../src/explain/situation.js";
-import { CRASH } from "./cases/crash.js";
-import { EXECUTED } from "./cases/executed.js";
-import { IN_FLIGHT } from "./cases/in-flight.js";
-import { NOT_PROPOSED } from "./cases/not-proposed.js";
-import { NUMBERS } from "./cases/numbers.js";
-import { REQUESTS } from "./cases/requests.js";
-import { allFour, at, explained, REQUEST, SEQ, waits } from "./support.js";
+import { KINDS } from "../../src/explain/situation.ts";
+import { CRASH } from "./cases/crash.ts";
+import { EXECUTED } from "./cases/executed.ts";
+import { IN_FLIGHT } from "./cases/in-flight.ts";
+import { NOT_PROPOSED } from "./cases/not-proposed.ts";
+import { NUMBERS } from "./cases/numbers.ts";
+import { REQUESTS } from "./cases/requests.ts";
+import { allFour, at, explained, REQUEST, SEQ, waits } from "./support.ts";
 
 const CASES = [...EXECUTED, ...IN_FLIGHT, ...NOT_PROPOSED, ...NUMBERS, ...REQUESTS, ...CRASH];
 

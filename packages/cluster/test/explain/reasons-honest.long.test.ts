@@ -1,8 +1,8 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { wordsOfReason } from "../../src/explain/reasons.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { wordsOfReason } from "../../src/explain/reasons.ts";
 
 /** Crashes, lost disks, faulty links and view changes can happen, but nobody lies. */
 const HONEST = { liars: 0, "lying-clients": 0 } as const;

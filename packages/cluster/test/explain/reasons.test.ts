@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { type CloseReason, isRefusal } from "@bft/net";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { NET_REASONS, reasonText, wordsOfReason } from "../../src/explain/reasons.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { NET_REASONS, reasonText, wordsOfReason } from "../../src/explain/reasons.ts";
 
 describe("the explanation for a refused message", () => {
   const tables = [...ALL_PROTOCOL_NAMES.map((name) => protocolNamed(name).explanations.reasons), NET_REASONS];

@@ -1,6 +1,6 @@
 import { requestText } from "@bft/core";
 import { expect } from "chai";
-import { subjectOf } from "../../src/explain/subject.js";
+import { subjectOf } from "../../src/explain/subject.ts";
 
 describe("the parser for the argument of bft explain", () => {
   it("accepts a sequence number or a request", () => {

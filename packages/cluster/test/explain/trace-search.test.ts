@@ -1,7 +1,7 @@
 import type { ClientId, Digest, SeqNum, Timestamp, TraceEvent, View } from "@bft/core";
 import { expect } from "chai";
-import { searchFor } from "../../src/explain/trace-search.js";
-import { REQUEST } from "./support.js";
+import { searchFor } from "../../src/explain/trace-search.ts";
+import { REQUEST } from "./support.ts";
 
 let at = 0;
 function event(untimed: object): TraceEvent {

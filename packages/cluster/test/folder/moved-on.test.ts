@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { byzantineQuorums } from "@bft/core";
 import { expect } from "chai";
-import { type Answer, hasMovedOn } from "../../src/folder/moved-on.js";
+import { type Answer, hasMovedOn } from "../../src/folder/moved-on.ts";
 
 const never = () => new Promise<never>(() => {});
 

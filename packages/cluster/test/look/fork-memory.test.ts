@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { range } from "@bft/core";
 import { ClusterPaths, ClusterTrace, createCluster, keepLiar, keptFork, keptLiars, removeCluster } from "@bft/replica";
 import { expect } from "chai";
-import { remembering, seenFork } from "../../src/check/memory.js";
-import { line, violated } from "../../src/check/report.js";
-import type { Cluster } from "../../src/folder/cluster.js";
-import { rememberForkIn } from "../../src/look/cluster-watch.js";
+import { remembering, seenFork } from "../../src/check/memory.ts";
+import { line, violated } from "../../src/check/report.ts";
+import type { Cluster } from "../../src/folder/cluster.ts";
+import { rememberForkIn } from "../../src/look/cluster-watch.ts";
 
 /** Each replica has executed the batch that its letter names, and none of them lied about this number. */
 const account = (seq: number, digests: string) => ({

@@ -3,11 +3,11 @@ import { byzantineQuorums, range, sum } from "@bft/core";
 import type { LieOutcome } from "@bft/nodes";
 import { APP_LIES, countVariants } from "@bft/nodes/faults";
 import { expect } from "chai";
-import { drawPlan } from "../../src/loop/draw.js";
-import { LieDeck, whyNoFault } from "../../src/loop/lie-deck.js";
-import { drawLongPlan, withLieFirst } from "../../src/loop/lifetime.js";
-import { smallerPlans } from "../../src/loop/shrink.js";
-import { type Move, tellsLie } from "../../src/loop/steps.js";
+import { drawPlan } from "../../src/loop/draw.ts";
+import { LieDeck, whyNoFault } from "../../src/loop/lie-deck.ts";
+import { drawLongPlan, withLieFirst } from "../../src/loop/lifetime.ts";
+import { smallerPlans } from "../../src/loop/shrink.ts";
+import { type Move, tellsLie } from "../../src/loop/steps.ts";
 
 const variantsOf = (name: string) => sum(APP_LIES, (lie) => (lie.name === name ? countVariants(lie) : 0));
 

@@ -1,8 +1,8 @@
 import { ONLY_NEEDS_NODES } from "@bft/basics/faults";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { whyNever } from "../../src/loop/choices.js";
-import { FAULT_NAMES } from "../../src/loop/rates.js";
+import { whyNever } from "../../src/loop/choices.ts";
+import { FAULT_NAMES } from "../../src/loop/rates.ts";
 
 describe("a fault that a test cannot draw", () => {
   it("is explained without the flag --only of bft kill", () => {

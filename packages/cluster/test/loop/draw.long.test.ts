@@ -1,10 +1,10 @@
 import { distinct, range, stakeOf } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { type Choices, drawPlan, LASTING } from "../../src/loop/draw.js";
-import { drawLongPlan, livesOn } from "../../src/loop/lifetime.js";
-import { FAULT_NAMES } from "../../src/loop/rates.js";
-import { sizeOf, smallerPlans } from "../../src/loop/shrink.js";
+import { type Choices, drawPlan, LASTING } from "../../src/loop/draw.ts";
+import { drawLongPlan, livesOn } from "../../src/loop/lifetime.ts";
+import { FAULT_NAMES } from "../../src/loop/rates.ts";
+import { sizeOf, smallerPlans } from "../../src/loop/shrink.ts";
 import {
   after,
   fitted,
@@ -15,7 +15,7 @@ import {
   type Plan,
   repairsOf,
   type Step,
-} from "../../src/loop/steps.js";
+} from "../../src/loop/steps.ts";
 
 const pbft = protocolNamed("pbft");
 const USUAL: Choices = { system: pbft.quorums(4, 1), faults: FAULT_NAMES, lies: ["silent"], upgrade: { app: "next" } };

@@ -1,9 +1,9 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { type CheckLine, line, orUnknown, violated } from "../../src/check/report.js";
-import { type Look, patienceOf, rulingOn } from "../../src/loop/judge.js";
-import { type Ballot, ballotOf } from "../../src/loop/non-voters.js";
-import { partingOf, symptomOf } from "../../src/loop/symptom.js";
+import { type CheckLine, line, orUnknown, violated } from "../../src/check/report.ts";
+import { type Look, patienceOf, rulingOn } from "../../src/loop/judge.ts";
+import { type Ballot, ballotOf } from "../../src/loop/non-voters.ts";
+import { partingOf, symptomOf } from "../../src/loop/symptom.ts";
 
 const PATIENCE_MS = 40_000;
 const live = line("liveness", "");

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { awaitBlocks } from "../../src/loop/outage.js";
+import { awaitBlocks } from "../../src/loop/outage.ts";
 
 describe("an outage", () => {
   it("lasts until the furthest replica has made enough new blocks", async () => {

@@ -1,6 +1,6 @@
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { Player } from "../../src/loop/player.js";
+import { Player } from "../../src/loop/player.ts";
 
 describe("a power failure before which no request has got through", () => {
   async function played(): Promise<Player> {

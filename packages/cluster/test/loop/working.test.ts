@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { untilStored } from "../../src/loop/working.js";
+import { untilStored } from "../../src/loop/working.ts";
 
 describe("the wait before a kill at a write", () => {
   const { signal } = new AbortController();

@@ -5,10 +5,10 @@ import { behavioursOf } from "@bft/lies";
 import type { LinkFault } from "@bft/net";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { newModel, observe } from "../../src/model/observe.js";
-import { verdictOf } from "../../src/model/verdict.js";
-import { facts, isDown, isPaused, reported, runs, status } from "../support/fixtures.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { newModel, observe } from "../../src/model/observe.ts";
+import { verdictOf } from "../../src/model/verdict.ts";
+import { facts, isDown, isPaused, reported, runs, status } from "../support/fixtures.ts";
 
 const SOUND: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 /** How long clients wait by default. */

@@ -1,11 +1,11 @@
 import { type StatusAnswer, traceNow } from "@bft/replica";
 import { expect } from "chai";
-import { withWallClock } from "../../src/look/look.js";
-import { eventDater, labelOf, modelNow, wallTimeOf, withoutRepeatedEvents } from "../../src/model/clock.js";
-import { withNodes } from "../../src/model/nodes.js";
-import { newModel, observe, type WatchAction } from "../../src/model/observe.js";
-import { facts, START_MS, status } from "../support/fixtures.js";
-import { viewOf } from "../support/node-views.js";
+import { withWallClock } from "../../src/look/look.ts";
+import { eventDater, labelOf, modelNow, wallTimeOf, withoutRepeatedEvents } from "../../src/model/clock.ts";
+import { withNodes } from "../../src/model/nodes.ts";
+import { newModel, observe, type WatchAction } from "../../src/model/observe.ts";
+import { facts, START_MS, status } from "../support/fixtures.ts";
+import { viewOf } from "../support/node-views.ts";
 
 const HOUR = 3_600_000;
 const entered = (view: number) => ({ kind: "view-entered", view, primary: view }) as const;

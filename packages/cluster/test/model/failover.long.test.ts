@@ -4,12 +4,12 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { expect } from "chai";
-import { Waiting } from "../../../replica/src/replica/waiting.js";
-import { failoverLimit } from "../../src/look/failover-wait.js";
-import type { ClusterModel } from "../../src/model/model.js";
-import { newModel, observe } from "../../src/model/observe.js";
-import { verdictOf } from "../../src/model/verdict.js";
-import { facts, isDown, isPaused, reported, runs, status } from "../support/fixtures.js";
+import { Waiting } from "../../../replica/src/replica/waiting.ts";
+import { failoverLimit } from "../../src/look/failover-wait.ts";
+import type { ClusterModel } from "../../src/model/model.ts";
+import { newModel, observe } from "../../src/model/observe.ts";
+import { verdictOf } from "../../src/model/verdict.ts";
+import { facts, isDown, isPaused, reported, runs, status } from "../support/fixtures.ts";
 
 const LOOK_EVERY_MS = 500;
 

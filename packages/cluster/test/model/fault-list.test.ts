@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { explained, faulty, REQUEST } from "../explain/support.js";
+import { explained, faulty, REQUEST } from "../explain/support.ts";
 
 describe("the list of faults", () => {
   it("names each kind, although one would explain the failure", () => {

@@ -1,10 +1,10 @@
 import { idempotencyOperation, NO_OPERATION } from "@bft/core";
 import type { ReplicaEvent } from "@bft/replica";
 import { expect } from "chai";
-import { viewChangeOf } from "../../../core/test/support/forge.js";
-import { Lone } from "../../../core/test/support/lone.js";
-import { emptyFeed, entryText, withEvent, withMembers, withNote } from "../../src/model/feed.js";
-import type { Feed } from "../../src/model/model.js";
+import { viewChangeOf } from "../../../core/test/support/forge.ts";
+import { Lone } from "../../../core/test/support/lone.ts";
+import { emptyFeed, entryText, withEvent, withMembers, withNote } from "../../src/model/feed.ts";
+import type { Feed } from "../../src/model/model.ts";
 
 type Reported = readonly [replica: number, atMs: number, event: ReplicaEvent["event"]];
 

@@ -1,8 +1,8 @@
 import { VIEWS_PER_EPOCH } from "@bft/core";
 import { expect } from "chai";
-import { forkOf, saysMore, withForkInLogs, withForksIn } from "../../src/model/fork.js";
-import { newModel, observe } from "../../src/model/observe.js";
-import { allUp, facts, START_MS, seen, slot, status } from "../support/fixtures.js";
+import { forkOf, saysMore, withForkInLogs, withForksIn } from "../../src/model/fork.ts";
+import { newModel, observe } from "../../src/model/observe.ts";
+import { allUp, facts, START_MS, seen, slot, status } from "../support/fixtures.ts";
 
 const executing = (digests, other = () => ({})) =>
   allUp(1, (id) => status(id, 4, { machine: { lastExecuted: 2, slots: [slot(2, 4, { digest: digests[id] })] }, ...other(id) }));

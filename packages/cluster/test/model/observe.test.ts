@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { rateOf } from "../../src/model/model.js";
-import { observe } from "../../src/model/observe.js";
-import { allUp, facts, isDown, isPaused, reported, runs, START_MS, seen, status } from "../support/fixtures.js";
+import { rateOf } from "../../src/model/model.ts";
+import { observe } from "../../src/model/observe.ts";
+import { allUp, facts, isDown, isPaused, reported, runs, START_MS, seen, status } from "../support/fixtures.ts";
 
 describe("the cluster model", () => {
   it("computes rates from the counters of the last two seconds", () => {

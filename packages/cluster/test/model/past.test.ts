@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type Past, throughput } from "../../src/model/model.js";
-import { nothingPast, withRoundTrips, withTime } from "../../src/model/observe.js";
-import { isDown, reported, runs, START_MS, seen, status } from "../support/fixtures.js";
+import { type Past, throughput } from "../../src/model/model.ts";
+import { nothingPast, withRoundTrips, withTime } from "../../src/model/observe.ts";
+import { isDown, reported, runs, START_MS, seen, status } from "../support/fixtures.ts";
 
 const second = (past: Past, at: number, operations: number | null = 5) => withTime(past, operations, START_MS + at * 1000);
 

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { convictionsOf } from "../../src/model/model.js";
-import { checkpointOf, clusterCheckpoint } from "../../src/model/slots.js";
-import { allUp, crashTolerantCluster, isDown, seen, status } from "../support/fixtures.js";
+import { convictionsOf } from "../../src/model/model.ts";
+import { checkpointOf, clusterCheckpoint } from "../../src/model/slots.ts";
+import { allUp, crashTolerantCluster, isDown, seen, status } from "../support/fixtures.ts";
 
 describe("the displayed progress towards the next checkpoint", () => {
   it("counts every vote that an honest replica reports", () => {

@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { expect } from "chai";
-import { coreOf, quorumOutlook } from "../../src/model/quorum.js";
-import { verdictOf } from "../../src/model/verdict.js";
-import { allUp, crashTolerantCluster, START_MS, seen, status, statusWithCuts } from "../support/fixtures.js";
+import { coreOf, quorumOutlook } from "../../src/model/quorum.ts";
+import { verdictOf } from "../../src/model/verdict.ts";
+import { allUp, crashTolerantCluster, START_MS, seen, status, statusWithCuts } from "../support/fixtures.ts";
 
 type Cuts = Parameters<typeof statusWithCuts>[0];
 

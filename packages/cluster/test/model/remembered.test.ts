@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { remembered } from "../../src/model/observe.js";
-import { slot, status } from "../support/fixtures.js";
+import { remembered } from "../../src/model/observe.ts";
+import { slot, status } from "../support/fixtures.ts";
 
 function machine(seqs: readonly number[], lowWaterMark = 0) {
   return status(0, 4, { machine: { lowWaterMark, slots: seqs.map((seq) => slot(seq)) } }).machine;

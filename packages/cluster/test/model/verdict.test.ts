@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { currentPrimary, currentView } from "../../src/model/model.js";
-import { observe } from "../../src/model/observe.js";
-import { verdictOf } from "../../src/model/verdict.js";
-import { allUp, isBusy, isDown, isPaused, reported, START_MS, seen, slot, starts, status } from "../support/fixtures.js";
+import { currentPrimary, currentView } from "../../src/model/model.ts";
+import { observe } from "../../src/model/observe.ts";
+import { verdictOf } from "../../src/model/verdict.ts";
+import { allUp, isBusy, isDown, isPaused, reported, START_MS, seen, slot, starts, status } from "../support/fixtures.ts";
 
 const lying = (id: number, liesTold = 1) => reported(status(id, 4, { behaviour: "silent", liesTold }));
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { nextViewChangeTimer, viewChangeOf } from "../../src/model/view-change.js";
-import { allUp, crashTolerantCluster, isDown, reported, START_MS, seen, status } from "../support/fixtures.js";
+import { nextViewChangeTimer, viewChangeOf } from "../../src/model/view-change.ts";
+import { allUp, crashTolerantCluster, isDown, reported, START_MS, seen, status } from "../support/fixtures.ts";
 
 const wants = (replica: number, view: number) => ({ replica, view });
 

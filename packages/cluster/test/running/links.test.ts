@@ -1,6 +1,6 @@
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { directionsOf, planPartition } from "../../src/running/links.js";
+import { directionsOf, planPartition } from "../../src/running/links.ts";
 
 /** The part of a cluster's configuration that a plan needs. */
 const config = { replicas: [0, 1, 2, 3].map((id) => ({ id })) } as unknown as ClusterConfig;

@@ -1,7 +1,7 @@
 import type { SlotStatus } from "@bft/core";
 import type { ReplayProgress, ReplicaEvent, ReplicaStatus } from "@bft/replica";
-import type { ClusterFacts, ClusterModel } from "../../src/model/model.js";
-import { newModel, observe, type WatchAction } from "../../src/model/observe.js";
+import type { ClusterFacts, ClusterModel } from "../../src/model/model.ts";
+import { newModel, observe, type WatchAction } from "../../src/model/observe.ts";
 
 export const START_MS = 1_760_000_000_000;
 

@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import { SOUND_LINK } from "@bft/net";
 import type { NodesView, NodeView } from "@bft/nodes";
-import { stoppedView } from "../../src/model/nodes.js";
+import { stoppedView } from "../../src/model/nodes.ts";
 
 export const DOWN = { process: "down", height: null } as const;
 export const HALTED = { failure: "panic", hasHalted: true } as const;

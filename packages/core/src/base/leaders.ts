@@ -1,5 +1,5 @@
-import { range } from "./collections.js";
-import { itemAtStake, type Staked, totalStake } from "./stakes.js";
+import { range } from "./collections.ts";
+import { itemAtStake, type Staked, totalStake } from "./stakes.ts";
 
 /** 2^32 divided by the golden ratio. */
 const GOLDEN_STEP = 0x9e3779b9;

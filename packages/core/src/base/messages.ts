@@ -1,4 +1,4 @@
-import type { Digest, Principal } from "./ids.js";
+import type { Digest, Principal } from "./ids.ts";
 
 export interface MessageBase {
   readonly kind: string;

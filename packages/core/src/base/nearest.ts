@@ -1,4 +1,4 @@
-import { range } from "./collections.js";
+import { range } from "./collections.ts";
 
 /** Counts the letters to insert, delete, replace or swap. `rows[i][j]` is the distance of the first i and j letters. */
 function editDistance(a: string, b: string): number {

@@ -1,7 +1,7 @@
-import { isNatural, type ReplicaId, replicaId, type View } from "./ids.js";
-import { invariant } from "./invariant.js";
-import { whyNotStakes } from "./stake-lists.js";
-import { faultyStake, type Staked, stakeOf, totalStake } from "./stakes.js";
+import { isNatural, type ReplicaId, replicaId, type View } from "./ids.ts";
+import { invariant } from "./invariant.ts";
+import { whyNotStakes } from "./stake-lists.ts";
+import { faultyStake, type Staked, stakeOf, totalStake } from "./stakes.ts";
 
 /** In §3 and §4, `replicas` is n, and `faults` is f. All numbers but `replicas` are amounts of stake (stakes.ts). */
 export interface QuorumSystem extends Staked {

@@ -1,4 +1,4 @@
-import { sum } from "./collections.js";
+import { sum } from "./collections.ts";
 
 // Which lists of stakes a cluster can have, and how people write them.
 

@@ -1,23 +1,23 @@
-import type { MessageBase } from "../base/messages.js";
-import { faultyStake } from "../base/stakes.js";
-import { isClassic } from "../runtime/classic/check.js";
-import type { Classic } from "../runtime/classic/interface.js";
-import { noLogText, protocolOfClassic } from "../runtime/classic/machine/protocol.js";
-import type { Protocol as CustomProtocol } from "../runtime/one-file/interface.js";
-import { type ProtocolModule, protocolOfModule } from "../runtime/one-file/protocol.js";
-import type { ProtocolWords } from "../runtime/replication/explanations.js";
-import { isCustomModule, type Protocol, type ProtocolName } from "../runtime/replication/protocol.js";
-import { reconfiguring } from "../runtime/replication/reconfiguring.js";
-import { CLASSIC_NAMES, CLASSICS } from "./classics/index.js";
-import { MULTIPAXOS } from "./multipaxos/protocol.js";
-import bullshark from "./one-file/bullshark.js";
-import hotstuff from "./one-file/hotstuff.js";
-import mysticeti from "./one-file/mysticeti.js";
-import tendermint from "./one-file/tendermint.js";
-import { PBFT } from "./pbft/protocol.js";
-import { RAFT } from "./raft/protocol.js";
+import type { MessageBase } from "../base/messages.ts";
+import { faultyStake } from "../base/stakes.ts";
+import { isClassic } from "../runtime/classic/check.ts";
+import type { Classic } from "../runtime/classic/interface.ts";
+import { noLogText, protocolOfClassic } from "../runtime/classic/machine/protocol.ts";
+import type { Protocol as CustomProtocol } from "../runtime/one-file/interface.ts";
+import { type ProtocolModule, protocolOfModule } from "../runtime/one-file/protocol.ts";
+import type { ProtocolWords } from "../runtime/replication/explanations.ts";
+import { isCustomModule, type Protocol, type ProtocolName } from "../runtime/replication/protocol.ts";
+import { reconfiguring } from "../runtime/replication/reconfiguring.ts";
+import { CLASSIC_NAMES, CLASSICS } from "./classics/index.ts";
+import { MULTIPAXOS } from "./multipaxos/protocol.ts";
+import bullshark from "./one-file/bullshark.ts";
+import hotstuff from "./one-file/hotstuff.ts";
+import mysticeti from "./one-file/mysticeti.ts";
+import tendermint from "./one-file/tendermint.ts";
+import { PBFT } from "./pbft/protocol.ts";
+import { RAFT } from "./raft/protocol.ts";
 
-export type { Protocol as CustomProtocol } from "../runtime/one-file/interface.js";
+export type { Protocol as CustomProtocol } from "../runtime/one-file/interface.ts";
 
 /** The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];

@@ -1,12 +1,12 @@
-import { bytesEqual } from "../base/bytes.js";
-import { getOrCreate } from "../base/collections.js";
-import { isNatural, replicaId, replicaPrincipal } from "../base/ids.js";
-import type { MessageBase, Ports } from "../base/messages.js";
-import { epochOf } from "./replication/epochs.js";
-import { messageKindOf } from "./replication/message-kinds.js";
-import type { Claimed, Reply } from "./replication/messages.js";
-import type { Protocol } from "./replication/protocol.js";
-import type { Statement } from "./trace/statements.js";
+import { bytesEqual } from "../base/bytes.ts";
+import { getOrCreate } from "../base/collections.ts";
+import { isNatural, replicaId, replicaPrincipal } from "../base/ids.ts";
+import type { MessageBase, Ports } from "../base/messages.ts";
+import { epochOf } from "./replication/epochs.ts";
+import { messageKindOf } from "./replication/message-kinds.ts";
+import type { Claimed, Reply } from "./replication/messages.ts";
+import type { Protocol } from "./replication/protocol.ts";
+import type { Statement } from "./trace/statements.ts";
 
 /** A signed message. A `Finding` refers to the message by its `tag`. */
 export interface Deposition<Tag> {

@@ -1,12 +1,12 @@
-import type { ClientId, Digest, Principal, ReplicaId, SeqNum } from "../base/ids.js";
-import type { MessageBase, Signed, SignedOf } from "../base/messages.js";
-import type { Snapshot } from "../state/store/trie.js";
-import type { Value } from "./classic/interface.js";
-import type { ReplicaState } from "./one-file/interface.js";
-import type { HeldStates } from "./replication/held-states.js";
-import type { DagBlock, DagGrounds, ReportEffect, Retained } from "./trace/events.js";
+import type { ClientId, Digest, Principal, ReplicaId, SeqNum } from "../base/ids.ts";
+import type { MessageBase, Signed, SignedOf } from "../base/messages.ts";
+import type { Snapshot } from "../state/store/trie.ts";
+import type { Value } from "./classic/interface.ts";
+import type { ReplicaState } from "./one-file/interface.ts";
+import type { HeldStates } from "./replication/held-states.ts";
+import type { DagBlock, DagGrounds, ReportEffect, Retained } from "./trace/events.ts";
 
-export type { ExecutedRequest } from "./trace/events.js";
+export type { ExecutedRequest } from "./trace/events.ts";
 
 /** The first input is always `start`, which occurs only once. */
 export type Input<M extends MessageBase = MessageBase> = Readonly<

@@ -1,5 +1,5 @@
-import { InvariantError } from "../base/invariant.js";
-import { arrayIn, isWireText, quotedLength } from "../base/wire/text.js";
+import { InvariantError } from "../base/invariant.ts";
+import { arrayIn, isWireText, quotedLength } from "../base/wire/text.ts";
 import {
   CHARACTERS_PER_STEP,
   grouped,
@@ -12,9 +12,9 @@ import {
   STORE_CALL_STEPS,
   StepBudget,
   succeeded,
-} from "./service.js";
-import { changeCode, isCodeOperation, type ServiceHolder, serviceNow } from "./service-code.js";
-import { PrefixStore, type Store } from "./store/store.js";
+} from "./service.ts";
+import { changeCode, isCodeOperation, type ServiceHolder, serviceNow } from "./service-code.ts";
+import { PrefixStore, type Store } from "./store/store.ts";
 
 /**
  * Limits the results of one request.

@@ -1,5 +1,5 @@
-import { InvariantError } from "../base/invariant.js";
-import { jsonIn, splitOnce } from "../base/wire/text.js";
+import { InvariantError } from "../base/invariant.ts";
+import { jsonIn, splitOnce } from "../base/wire/text.ts";
 import {
   OperationError,
   type OperationResult,
@@ -10,8 +10,8 @@ import {
   STORE_CALL_STEPS,
   type StepBudget,
   succeeded,
-} from "./service.js";
-import { type MerkleStore, PrefixStore, type Store } from "./store/store.js";
+} from "./service.ts";
+import { type MerkleStore, PrefixStore, type Store } from "./store/store.ts";
 
 /**
  * The operator can change the service's code while the cluster runs.

@@ -1,7 +1,7 @@
-import { sum } from "../base/collections.js";
-import type { ClientId, SeqNum } from "../base/ids.js";
-import { isWireText } from "../base/wire/text.js";
-import type { Store } from "./store/store.js";
+import { sum } from "../base/collections.ts";
+import type { ClientId, SeqNum } from "../base/ids.ts";
+import { isWireText } from "../base/wire/text.ts";
+import type { Store } from "./store/store.ts";
 
 /** What one operation returns. If `ok` is false, `value` is the reason, which is the same on every replica. */
 export interface OperationResult {

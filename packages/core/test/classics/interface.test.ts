@@ -12,7 +12,7 @@ import {
   play,
   possibleMessages,
   readMessage,
-} from "../../src/protocols/classics/index.js";
+} from "../../src/protocols/classics/index.ts";
 
 const CALM: Attack = { replicas: 3, faults: 1, liars: [], inputs: [1, 1, 1], script: [], missed: [], coins: [], lastRound: null };
 const IDLE = { send: () => undefined, receive: () => undefined };

@@ -11,7 +11,7 @@ import {
   newlyTold,
   type Seat,
   type Value,
-} from "../../src/protocols/classics/index.js";
+} from "../../src/protocols/classics/index.ts";
 
 /** One replica, whose coin always shows 1. */
 class Replica {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { protocolNamed } from "../../src/protocols/index.js";
-import { ASKS_TOO, verdictOn } from "../../src/runtime/start-up/first-start.js";
+import { protocolNamed } from "../../src/protocols/index.ts";
+import { ASKS_TOO, verdictOn } from "../../src/runtime/start-up/first-start.ts";
 
 const ASKS = ASKS_TOO;
 

@@ -8,7 +8,7 @@ import {
   withLossInLog,
   withoutEarlierLogs,
   withoutPlace,
-} from "../../src/runtime/start-up/superblock.js";
+} from "../../src/runtime/start-up/superblock.ts";
 
 /** The key that has the place in each cluster, one after the other. A and B differ, and null is no member. */
 export const HISTORIES = [

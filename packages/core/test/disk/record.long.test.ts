@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { decide } from "../../src/runtime/start-up/superblock.js";
-import { type Deciding, explore, HISTORIES } from "./place.js";
+import { decide } from "../../src/runtime/start-up/superblock.ts";
+import { type Deciding, explore, HISTORIES } from "./place.ts";
 
 describe("what a replica is, whatever happens to its folder", () => {
   for (const isSpread of [false, true])

@@ -11,10 +11,10 @@ import {
 } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { encodeWire } from "../../src/base/wire/cbor.js";
-import { decide, type Found, type Superblock } from "../../src/runtime/start-up/superblock.js";
-import { portsOf } from "../support/keys.js";
-import { SETTINGS } from "../support/settings.js";
+import { encodeWire } from "../../src/base/wire/cbor.ts";
+import { decide, type Found, type Superblock } from "../../src/runtime/start-up/superblock.ts";
+import { portsOf } from "../support/keys.ts";
+import { SETTINGS } from "../support/settings.ts";
 
 describe("the release that a replica's files need", () => {
   const unmarked: Superblock = { key: "A", logs: [{ cluster: "c", name: "log-c-1", lost: false }], heard: [] };

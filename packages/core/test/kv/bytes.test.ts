@@ -1,7 +1,7 @@
 import { isWireText, keyBytes, keyText, valueBytes, valueText } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../../test/support/characters.js";
+import { anyCharacter } from "../../../../test/support/characters.ts";
 
 const utf8 = (text: string) => new Uint8Array(Buffer.from(text));
 /** Random bytes, random text, and bytes that look like our own encoding. */

@@ -12,9 +12,9 @@ import {
 } from "@bft/core";
 import type { PaxosDropReason, PaxosMessage, SnapshotPart } from "@bft/core/multipaxos";
 import { expect } from "chai";
-import { DROP_REASONS } from "../../src/protocols/multipaxos/drop-reasons.js";
-import { REPLY } from "../support/client-messages.js";
-import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.js";
+import { DROP_REASONS } from "../../src/protocols/multipaxos/drop-reasons.ts";
+import { REPLY } from "../support/client-messages.ts";
+import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.ts";
 import {
   acceptedOf,
   acceptOf,
@@ -35,7 +35,7 @@ import {
   valueNamed,
   valueOfBytes,
   valueOfRequest,
-} from "./lone.js";
+} from "./lone.ts";
 
 const [a, b] = [valueNamed("a"), valueNamed("b")];
 const ofTwo = { ...acceptOf(0, 1, a) };

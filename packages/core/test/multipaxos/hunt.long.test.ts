@@ -1,7 +1,7 @@
 import { MULTIPAXOS } from "@bft/core/multipaxos";
-import { seeds } from "../../../../test/support/profile.js";
-import { explore } from "../support/crash-asynchronous.js";
-import { runEach } from "../support/crash-hunt-seeds.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { explore } from "../support/crash-asynchronous.ts";
+import { runEach } from "../support/crash-hunt-seeds.ts";
 
 const SEEDS = seeds(30, 300);
 

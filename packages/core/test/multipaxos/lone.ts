@@ -22,10 +22,10 @@ import {
   type Promised,
   paxosCodec,
 } from "@bft/core/multipaxos";
-import { portsOf } from "../support/keys.js";
-import { effectsIn, LoneReplica, messagesIn } from "../support/lone-replica.js";
+import { portsOf } from "../support/keys.ts";
+import { effectsIn, LoneReplica, messagesIn } from "../support/lone-replica.ts";
 
-export { requestOf } from "../support/client-messages.js";
+export { requestOf } from "../support/client-messages.ts";
 export { messagesIn };
 
 /** A real Multi-Paxos replica. Replica 0 leads ballot 0. */

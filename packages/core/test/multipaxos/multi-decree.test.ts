@@ -1,7 +1,7 @@
 import { type Effect, encodeWire, type ReplicaConfig } from "@bft/core";
 import { MULTIPAXOS, type PaxosMessage } from "@bft/core/multipaxos";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
 import {
   acceptedOf,
   acceptOf,
@@ -20,7 +20,7 @@ import {
   valueNamed,
   valueOfBytes,
   valueOfRequest,
-} from "./lone.js";
+} from "./lone.ts";
 
 const [a, b, c] = [valueNamed("a", 1), valueNamed("b", 2), valueNamed("c", 3)];
 

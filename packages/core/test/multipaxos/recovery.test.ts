@@ -1,9 +1,9 @@
 import { NOTHING_SAVED } from "@bft/core";
 import { MULTIPAXOS } from "@bft/core/multipaxos";
 import { expect } from "chai";
-import { crossed, scaled } from "../../../../test/support/profile.js";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { acceptOf, chosenOf, heartbeatOf, LonePaxos, messagesIn, prepareOf, valueNamed } from "./lone.js";
+import { crossed, scaled } from "../../../../test/support/profile.ts";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { acceptOf, chosenOf, heartbeatOf, LonePaxos, messagesIn, prepareOf, valueNamed } from "./lone.ts";
 
 /**
  * Runs a cluster in which replica `id` crashes right after writing its `nth` record, and restarts later. The leader can crash,

@@ -14,7 +14,7 @@ import {
   requestOf,
   valueNamed,
   valueOfRequest,
-} from "./lone.js";
+} from "./lone.ts";
 
 const [a, b, c] = [valueNamed("a"), valueNamed("b"), valueNamed("c")];
 

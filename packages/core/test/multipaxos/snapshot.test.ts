@@ -1,7 +1,7 @@
 import { type Effect, encodeWire, MerkleStore, NOTHING_SAVED, type SeqNum, type Signed } from "@bft/core";
 import { MULTIPAXOS, type PaxosMessage, type SnapshotPart } from "@bft/core/multipaxos";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
 import {
   acceptOf,
   byReplica,
@@ -18,7 +18,7 @@ import {
   requestOf,
   valueNamed,
   valueOfBytes,
-} from "./lone.js";
+} from "./lone.ts";
 
 const value = (timestamp: number) => valueNamed(`k${timestamp}`, timestamp);
 

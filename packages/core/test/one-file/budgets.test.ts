@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { promisesProgress, votesNeeded } from "../../src/base/quorum.js";
-import tendermint from "../../src/protocols/one-file/tendermint.js";
-import { ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
-import type { CertificateRule, Protocol } from "../../src/runtime/one-file/interface.js";
-import { protocolOfModule } from "../../src/runtime/one-file/protocol.js";
+import { promisesProgress, votesNeeded } from "../../src/base/quorum.ts";
+import tendermint from "../../src/protocols/one-file/tendermint.ts";
+import { ignoredFieldOf } from "../../src/runtime/one-file/fields.ts";
+import type { CertificateRule, Protocol } from "../../src/runtime/one-file/interface.ts";
+import { protocolOfModule } from "../../src/runtime/one-file/protocol.ts";
 
 const BY_HEADS = { stakes: false, replicas: (f: number) => 5 * f + 1, crashes: (f: number) => f };
 const BY_STAKE = { stakes: { liars: 20, crashes: 20 } };

@@ -1,12 +1,12 @@
 import type { MessageBase, Request, Signed } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import type { Message, Replica } from "../../src/runtime/one-file/interface.js";
-import type { ProtocolMessage } from "../../src/runtime/one-file/replica/messages.js";
-import { Certified } from "../../src/runtime/one-file/replica/values.js";
-import { batchOf, requestOf } from "../support/forge.js";
-import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy } from "../support/hosted.js";
-import { joinBy } from "../support/joins.js";
+import type { Message, Replica } from "../../src/runtime/one-file/interface.ts";
+import type { ProtocolMessage } from "../../src/runtime/one-file/replica/messages.ts";
+import { Certified } from "../../src/runtime/one-file/replica/values.ts";
+import { batchOf, requestOf } from "../support/forge.ts";
+import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy } from "../support/hosted.ts";
+import { joinBy } from "../support/joins.ts";
 
 const DECLARED: Partial<CustomProtocol> = {
   phases: ["block", "vote"],

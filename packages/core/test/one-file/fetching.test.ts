@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Fetching } from "../../src/runtime/one-file/replica/fetching.js";
-import { batchNamed } from "../support/forge.js";
+import { Fetching } from "../../src/runtime/one-file/replica/fetching.ts";
+import { batchNamed } from "../support/forge.ts";
 
 describe("the batches that a protocol knows by their digests", () => {
   it("are searched for again only after a message with a batch, so that a long view change stays linear", () => {

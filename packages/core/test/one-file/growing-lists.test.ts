@@ -1,9 +1,9 @@
 import { RecoveryError } from "@bft/core";
 import { expect } from "chai";
-import type { Message } from "../../src/runtime/one-file/interface.js";
-import { recordCodec } from "../../src/runtime/one-file/replica/messages.js";
-import { batchNamed } from "../support/forge.js";
-import { certified, OneFileReplica, replicaWith, vote } from "../support/hosted.js";
+import type { Message } from "../../src/runtime/one-file/interface.ts";
+import { recordCodec } from "../../src/runtime/one-file/replica/messages.ts";
+import { batchNamed } from "../support/forge.ts";
+import { certified, OneFileReplica, replicaWith, vote } from "../support/hosted.ts";
 
 type List = readonly unknown[];
 

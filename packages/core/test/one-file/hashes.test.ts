@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { Hashes } from "../../src/runtime/one-file/replica/hashes.js";
-import { canonical } from "../../src/runtime/one-file/replica/values.js";
+import { Hashes } from "../../src/runtime/one-file/replica/hashes.ts";
+import { canonical } from "../../src/runtime/one-file/replica/values.ts";
 
 /** How often `Hashes` computes a digest for these values. Each digest must be the right one. */
 function computationsFor(values: readonly unknown[]): number {

@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import type { Replica } from "../../src/runtime/one-file/interface.js";
-import { replicaWith } from "../support/hosted.js";
+import type { Replica } from "../../src/runtime/one-file/interface.ts";
+import { replicaWith } from "../support/hosted.ts";
 
 describe("heard()", () => {
   it("gives each sender's latest fitting message, also when many views have failed at one height", () => {

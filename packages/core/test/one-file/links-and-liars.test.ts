@@ -1,11 +1,11 @@
 import { type AnyBlock, Dag, type Digest, faultyStake, NOTHING_SAVED, range, without } from "@bft/core";
 import { expect } from "chai";
-import type { LinkMessage } from "../../src/runtime/one-file/links/messages.js";
-import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "../support/dag.js";
-import { batchNamed, batchOf, requestOf } from "../support/forge.js";
-import { OneFileReplica, reasonsIn, signedBy } from "../support/hosted.js";
-import { joinBy } from "../support/joins.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
+import type { LinkMessage } from "../../src/runtime/one-file/links/messages.ts";
+import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "../support/dag.ts";
+import { batchNamed, batchOf, requestOf } from "../support/forge.ts";
+import { OneFileReplica, reasonsIn, signedBy } from "../support/hosted.ts";
+import { joinBy } from "../support/joins.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
 
 const drawn = (rounds = 0) => new Drawn("mysticeti", Array<string>(rounds).fill(FULL));
 const rival = (name: number) => drawn().block(0, 1, [], batchNamed(`${name}`));

@@ -1,10 +1,10 @@
 import { type AnyBlock, type Digest, FETCH_TIMER, range, type SeqNum } from "@bft/core";
 import { expect } from "chai";
-import type { RuntimeMessage } from "../../src/runtime/one-file/replica/messages.js";
-import { Drawn, executedBy, FULL, give, passedOn, verdictsOf } from "../support/dag.js";
-import { batchNamed } from "../support/forge.js";
-import { OneFileReplica, reasonsIn, replicaWith, saying, signedBy } from "../support/hosted.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
+import type { RuntimeMessage } from "../../src/runtime/one-file/replica/messages.ts";
+import { Drawn, executedBy, FULL, give, passedOn, verdictsOf } from "../support/dag.ts";
+import { batchNamed } from "../support/forge.ts";
+import { OneFileReplica, reasonsIn, replicaWith, saying, signedBy } from "../support/hosted.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
 
 type Lone = ReturnType<Drawn["observer"]>;
 type Effects = ReturnType<typeof give>;

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { Drawn, executedBy, FULL, give, madeBy } from "../support/dag.js";
-import { batchNamed } from "../support/forge.js";
-import { OneFileReplica } from "../support/hosted.js";
+import { Drawn, executedBy, FULL, give, madeBy } from "../support/dag.ts";
+import { batchNamed } from "../support/forge.ts";
+import { OneFileReplica } from "../support/hosted.ts";
 
 describe("a lone request in a DAG", () => {
   const dag = new Drawn("mysticeti", [FULL], ["1/0"]);

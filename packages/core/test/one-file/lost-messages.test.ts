@@ -1,6 +1,6 @@
 import { protocolNamed } from "@bft/core/protocols";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { PAGE } from "../support/page.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { PAGE } from "../support/page.ts";
 
 describe("messages that a replica has missed without knowing it", () => {
   for (const name of [PAGE, "hotstuff", "tendermint"])

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { OneFileReplica } from "../support/hosted.js";
+import { OneFileReplica } from "../support/hosted.ts";
 
 describe("the next turn in a replica's status", () => {
   for (const [protocol, unit] of [

@@ -1,15 +1,15 @@
 import { type MessageBase, type ReplicaId, replicaPrincipal, type SeqNum, type Signed } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
 import { expect } from "chai";
-import type { Message, Replica } from "../../src/runtime/one-file/interface.js";
-import type { ProtocolMessage, RuntimeMessage } from "../../src/runtime/one-file/replica/messages.js";
-import { Certified } from "../../src/runtime/one-file/replica/values.js";
-import { makeBatch } from "../../src/runtime/replication/batch.js";
-import { batchNamed, batchOf, ports, requestOf } from "../support/forge.js";
-import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy, vote } from "../support/hosted.js";
-import { joinBy } from "../support/joins.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
-import { PAGE } from "../support/page.js";
+import type { Message, Replica } from "../../src/runtime/one-file/interface.ts";
+import type { ProtocolMessage, RuntimeMessage } from "../../src/runtime/one-file/replica/messages.ts";
+import { Certified } from "../../src/runtime/one-file/replica/values.ts";
+import { makeBatch } from "../../src/runtime/replication/batch.ts";
+import { batchNamed, batchOf, ports, requestOf } from "../support/forge.ts";
+import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy, vote } from "../support/hosted.ts";
+import { joinBy } from "../support/joins.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
+import { PAGE } from "../support/page.ts";
 
 const idle = () => ({ advance() {} });
 const from = (id: number, message: object) => signedBy(id, message as RuntimeMessage) as Signed<MessageBase>;

@@ -1,9 +1,9 @@
 import type { Effect, MessageBase, Signed } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { unpacked } from "../../src/runtime/earlier-releases/first-runtime.js";
-import { batchOf, requestOf } from "../support/forge.js";
-import { LoneReplica } from "../support/lone-replica.js";
+import { unpacked } from "../../src/runtime/earlier-releases/first-runtime.ts";
+import { batchOf, requestOf } from "../support/forge.ts";
+import { LoneReplica } from "../support/lone-replica.ts";
 
 type Rules = Required<ReturnType<CustomProtocol["start"]>>;
 type Replica = Parameters<CustomProtocol["start"]>[0];

@@ -2,15 +2,15 @@ import { type MessageBase, type ReplicaId, replicaPrincipal, type SeqNum, type S
 import { claimOf, makeBatch } from "@bft/core/pbft";
 import { type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import type { Message, Replica, Rules } from "../../src/runtime/one-file/interface.js";
-import type { Status } from "../../src/runtime/one-file/replica/messages.js";
-import { Writer } from "../../src/runtime/one-file/replica/values.js";
-import { EMPTY_DIGEST } from "../../src/runtime/replication/batch.js";
-import { joinRequest } from "../../src/runtime/replication/joining.js";
-import { ReplicatedState } from "../../src/runtime/replication/replicated-state.js";
-import { batchNamed, ports, requestOf, signAs } from "../support/forge.js";
-import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy, vote } from "../support/hosted.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
+import type { Message, Replica, Rules } from "../../src/runtime/one-file/interface.ts";
+import type { Status } from "../../src/runtime/one-file/replica/messages.ts";
+import { Writer } from "../../src/runtime/one-file/replica/values.ts";
+import { EMPTY_DIGEST } from "../../src/runtime/replication/batch.ts";
+import { joinRequest } from "../../src/runtime/replication/joining.ts";
+import { ReplicatedState } from "../../src/runtime/replication/replicated-state.ts";
+import { batchNamed, ports, requestOf, signAs } from "../support/forge.ts";
+import { certified, OneFileReplica, reasonsIn, replicaWith, saying, signedBy, vote } from "../support/hosted.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
 
 describe("the host of a protocol with certificates", () => {
   const forged: Readonly<Record<string, Message>> = {

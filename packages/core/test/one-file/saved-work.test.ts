@@ -1,13 +1,13 @@
 import { NOTHING_SAVED, type ReplicaId, replicaPrincipal, SERVICES, type Service } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import type { Message, Replica } from "../../src/runtime/one-file/interface.js";
-import type { Status } from "../../src/runtime/one-file/replica/messages.js";
-import { Certified } from "../../src/runtime/one-file/replica/values.js";
-import { batchNamed } from "../support/forge.js";
-import { certified, reasonsIn, replicaWith, saying, vote } from "../support/hosted.js";
-import { portsOf } from "../support/keys.js";
-import { effectsIn } from "../support/lone-replica.js";
+import type { Message, Replica } from "../../src/runtime/one-file/interface.ts";
+import type { Status } from "../../src/runtime/one-file/replica/messages.ts";
+import { Certified } from "../../src/runtime/one-file/replica/values.ts";
+import { batchNamed } from "../support/forge.ts";
+import { certified, reasonsIn, replicaWith, saying, vote } from "../support/hosted.ts";
+import { portsOf } from "../support/keys.ts";
+import { effectsIn } from "../support/lone-replica.ts";
 
 describe("the host of a protocol with certificates saves work, and", () => {
   for (const skipsLateVotes of [true, false])

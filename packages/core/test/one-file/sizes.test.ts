@@ -1,7 +1,7 @@
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
-import { certified, OneFileReplica } from "../support/hosted.js";
+import { ignoredFieldOf } from "../../src/runtime/one-file/fields.ts";
+import { certified, OneFileReplica } from "../support/hosted.ts";
 
 type Votes = NonNullable<NonNullable<CustomProtocol["certificates"]>[string]["votes"]>;
 

@@ -1,15 +1,15 @@
 import { PAYLOAD_BYTES_MAX } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import minimmit from "../../src/protocols/one-file/minimmit.js";
-import { adviceAbout, ignoredFieldOf } from "../../src/runtime/one-file/fields.js";
-import type { Message } from "../../src/runtime/one-file/interface.js";
-import { extentOf } from "../../src/runtime/one-file/replica/state.js";
-import { largestMessages } from "../../src/runtime/one-file/table/sizes.js";
-import { type MessageTable, tableOf } from "../../src/runtime/one-file/table/table.js";
-import { batchNamed, digestOf } from "../support/forge.js";
-import { certified, reasonsIn, replicaWith, saying, vote } from "../support/hosted.js";
-import { PAGE } from "../support/page.js";
+import minimmit from "../../src/protocols/one-file/minimmit.ts";
+import { adviceAbout, ignoredFieldOf } from "../../src/runtime/one-file/fields.ts";
+import type { Message } from "../../src/runtime/one-file/interface.ts";
+import { extentOf } from "../../src/runtime/one-file/replica/state.ts";
+import { largestMessages } from "../../src/runtime/one-file/table/sizes.ts";
+import { type MessageTable, tableOf } from "../../src/runtime/one-file/table/table.ts";
+import { batchNamed, digestOf } from "../support/forge.ts";
+import { certified, reasonsIn, replicaWith, saying, vote } from "../support/hosted.ts";
+import { PAGE } from "../support/page.ts";
 
 const TABLE = {
   messages: {

@@ -1,7 +1,7 @@
 import { type ReplicaId, replicaPrincipal } from "@bft/core";
 import { expect } from "chai";
-import { batchOf, commitOf, prePrepareOf, prepareOf, requestOf } from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+import { batchOf, commitOf, prePrepareOf, prepareOf, requestOf } from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 const requests = (count: number) => Array.from({ length: count }, (_, i) => requestOf(`set x ${i}`, i % 2, i + 1));
 const FOUR = batchOf(...requests(4));

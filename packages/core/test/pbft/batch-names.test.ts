@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { batchesIn } from "../../src/protocols/pbft/describe.js";
-import { batchNamed, prePrepareOf } from "../support/forge.js";
+import { batchesIn } from "../../src/protocols/pbft/describe.ts";
+import { batchNamed, prePrepareOf } from "../support/forge.ts";
 
 const [genuine, other] = [batchNamed("a"), batchNamed("b")];
 const ports = { hash: (bytes) => [genuine, other].find((batch) => Buffer.compare(batch.bytes, bytes) === 0).digest };

@@ -21,8 +21,8 @@ import {
   signAs,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { Lone } from "../support/lone.js";
+} from "../support/forge.ts";
+import { Lone } from "../support/lone.ts";
 
 const OVER = "budget-exceeded";
 

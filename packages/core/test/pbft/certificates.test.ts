@@ -14,8 +14,8 @@ import {
   prepareOf,
   type ViewChangeParts,
   viewChangeOf,
-} from "../support/forge.js";
-import { droppedIn, Lone } from "../support/lone.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone } from "../support/lone.ts";
 
 const d = digestOf("d");
 const state = digestOf("state");

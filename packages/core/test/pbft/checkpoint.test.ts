@@ -1,6 +1,6 @@
 import type { Digest } from "@bft/core";
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
+import { TestCluster } from "../support/cluster.ts";
 import {
   batchNamed,
   batchOf,
@@ -11,8 +11,8 @@ import {
   prepareOf,
   requestOf,
   slotOf,
-} from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 /** Returns a replica that has executed `count` batches in view 0. */
 function executed(count: number, self = 1): { readonly lone: Lone; readonly digestAt: (seq: number) => Digest } {

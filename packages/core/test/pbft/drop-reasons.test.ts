@@ -19,8 +19,8 @@ import {
   type Status,
 } from "@bft/core/pbft";
 import { expect } from "chai";
-import { DROP_REASONS } from "../../src/protocols/pbft/drop-reasons.js";
-import { TestCluster } from "../support/cluster.js";
+import { DROP_REASONS } from "../../src/protocols/pbft/drop-reasons.ts";
+import { TestCluster } from "../support/cluster.ts";
 import {
   batchNamed,
   batchOf,
@@ -37,10 +37,10 @@ import {
   signAs,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { droppedIn, Lone } from "../support/lone.js";
-import { FIRST_SESSION } from "../support/session.js";
-import { savedAfterEnd } from "../support/states.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone } from "../support/lone.ts";
+import { FIRST_SESSION } from "../support/session.ts";
+import { savedAfterEnd } from "../support/states.ts";
 
 const batch = batchNamed("a");
 const d = digestOf("d");

@@ -12,8 +12,8 @@ import {
   requestOf,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { Lone } from "../support/lone.js";
+} from "../support/forge.ts";
+import { Lone } from "../support/lone.ts";
 
 const batch = batchNamed("a");
 

@@ -1,9 +1,9 @@
 import { range, replicaPrincipal } from "@bft/core";
 import { expect } from "chai";
-import { RequestPool, requestKey } from "../../src/runtime/replication/request-pool.js";
-import { clientWith, replyOf, submit, targets } from "../support/clients.js";
-import { batchOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.js";
-import { Lone, messagesIn } from "../support/lone.js";
+import { RequestPool, requestKey } from "../../src/runtime/replication/request-pool.ts";
+import { clientWith, replyOf, submit, targets } from "../support/clients.ts";
+import { batchOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.ts";
+import { Lone, messagesIn } from "../support/lone.ts";
 
 describe("a replica under load (docs/adr/0200)", () => {
   const beforeCheck = ({ replica }: Lone, { signer, message, payload }, via = signer) =>

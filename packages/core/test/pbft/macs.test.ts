@@ -2,10 +2,10 @@ import { joinerId, macRule, type Ports, type Principal, type ReplicaId, type Seq
 import { type Committed, type Decided, PBFT } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
-import { batchNamed, batchOf, byReplica, commitOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.js";
-import { portsOf } from "../support/keys.js";
-import { droppedIn, Lone } from "../support/lone.js";
+import { TestCluster } from "../support/cluster.ts";
+import { batchNamed, batchOf, byReplica, commitOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.ts";
+import { portsOf } from "../support/keys.ts";
+import { droppedIn, Lone } from "../support/lone.ts";
 
 const carriesMac = macRule(protocolNamed(PBFT.name));
 

@@ -1,8 +1,8 @@
 import { type Digest, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
-import { batchNamed, batchOf, byReplica, commitOf, prePrepareOf, prepareOf, requestOf, slotOf } from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+import { TestCluster } from "../support/cluster.ts";
+import { batchNamed, batchOf, byReplica, commitOf, prePrepareOf, prepareOf, requestOf, slotOf } from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 const batch = batchNamed("a");
 const other = batchNamed("b", 2);

@@ -1,11 +1,11 @@
 import { range } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import page from "../../src/protocols/one-file/pbft.js";
-import type { Batch, Message } from "../../src/runtime/one-file/interface.js";
-import { batchNamed } from "../support/forge.js";
-import { certified, OneFileReplica, saying } from "../support/hosted.js";
-import { PAGE } from "../support/page.js";
+import page from "../../src/protocols/one-file/pbft.ts";
+import type { Batch, Message } from "../../src/runtime/one-file/interface.ts";
+import { batchNamed } from "../support/forge.ts";
+import { certified, OneFileReplica, saying } from "../support/hosted.ts";
+import { PAGE } from "../support/page.ts";
 
 const [a, b] = [batchNamed("a"), batchNamed("b", 2)];
 const vote = (kind: string, view: number, seq: number, { digest }: Batch): Message => ({ kind, view, seq, digest });

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { crossed } from "../../../../test/support/profile.js";
-import { TestCluster } from "../support/cluster.js";
-import { emptyDisk } from "../support/cluster-types.js";
-import { provokeDoubleVote, votesOf } from "../support/double-votes.js";
-import { Safety } from "../support/safety.js";
+import { crossed } from "../../../../test/support/profile.ts";
+import { TestCluster } from "../support/cluster.ts";
+import { emptyDisk } from "../support/cluster-types.ts";
+import { provokeDoubleVote, votesOf } from "../support/double-votes.ts";
+import { Safety } from "../support/safety.ts";
 
 /** A scenario in which one replica is killed at each point in turn. */
 interface Scenario {

@@ -1,9 +1,9 @@
 import { NOTHING_SAVED, type ReplicaId, replicaPrincipal, type SeqNum } from "@bft/core";
 import type { FetchBatch, FetchState } from "@bft/core/pbft";
 import { expect } from "chai";
-import { recordCodec } from "../../src/protocols/pbft/messages.js";
-import { leafGroups } from "../../src/state/store/merkle.js";
-import { TestCluster } from "../support/cluster.js";
+import { recordCodec } from "../../src/protocols/pbft/messages.ts";
+import { leafGroups } from "../../src/state/store/merkle.ts";
+import { TestCluster } from "../support/cluster.ts";
 import {
   batchNamed,
   byReplica,
@@ -16,8 +16,8 @@ import {
   prepareOf,
   requestOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 /** Former bugs in the protocol. Each test failed before its bug was fixed. */
 describe("regressions: the protocol", () => {

@@ -1,9 +1,9 @@
 import { type ClientId, clientPrincipal, type ReplicaId, replicaPrincipal, type Signed } from "@bft/core";
 import type { PrePrepare, Request } from "@bft/core/pbft";
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
-import { batchOf, commitOf, prePrepareOf, prepareOf, requestOf, signAs, slotOf } from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+import { TestCluster } from "../support/cluster.ts";
+import { batchOf, commitOf, prePrepareOf, prepareOf, requestOf, signAs, slotOf } from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 const relaysIn = (effects: Parameters<typeof messagesIn>[0]) =>
   effects.flatMap((effect) => (effect.kind === "send" && effect.signed.kind === "request" ? [effect.to as number] : []));

@@ -1,8 +1,8 @@
 import { encodeWire, NewerError, NOTHING_SAVED, RecoveryError, type ReplicaConfig, type SeqNum } from "@bft/core";
 import { type Committed, claimOf } from "@bft/core/pbft";
 import { expect } from "chai";
-import { recordCodec } from "../../src/protocols/pbft/messages.js";
-import { TestCluster } from "../support/cluster.js";
+import { recordCodec } from "../../src/protocols/pbft/messages.ts";
+import { TestCluster } from "../support/cluster.ts";
 import {
   batchNamed,
   byReplica,
@@ -16,8 +16,8 @@ import {
   requestOf,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { Lone } from "../support/lone.js";
+} from "../support/forge.ts";
+import { Lone } from "../support/lone.ts";
 
 describe("the memory of a restarted replica", () => {
   it("a restarted replica doesn't vote for two proposals with the same view and sequence number", () => {

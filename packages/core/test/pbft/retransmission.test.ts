@@ -2,7 +2,7 @@ import { Random } from "@bft/basics/random";
 import type { SeqNum, View } from "@bft/core";
 import { claimOf, type Status } from "@bft/core/pbft";
 import { expect } from "chai";
-import { type Envelope, type PbftEffect, TestCluster } from "../support/cluster.js";
+import { type Envelope, type PbftEffect, TestCluster } from "../support/cluster.ts";
 import {
   batchNamed,
   batchOf,
@@ -16,8 +16,8 @@ import {
   requestOf,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 const statusOf = (from: number, fields: { view?: number; inView?: boolean; lastExecuted?: number; stableSeq?: number } = {}) =>
   byReplica<Status>(from, {

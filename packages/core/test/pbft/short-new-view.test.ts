@@ -1,11 +1,11 @@
 import type { Principal, Signed } from "@bft/core";
 import type { PbftMessage, ViewChange } from "@bft/core/pbft";
 import { expect } from "chai";
-import { KnownSignatures } from "../../src/runtime/replication/known-signatures.js";
-import { MEMORY_BOUNDS } from "../../src/runtime/replication/memory-bounds.js";
-import { type Envelope, TestCluster } from "../support/cluster.js";
-import { byReplica, viewChangeOf } from "../support/forge.js";
-import { Lone } from "../support/lone.js";
+import { KnownSignatures } from "../../src/runtime/replication/known-signatures.ts";
+import { MEMORY_BOUNDS } from "../../src/runtime/replication/memory-bounds.ts";
+import { type Envelope, TestCluster } from "../support/cluster.ts";
+import { byReplica, viewChangeOf } from "../support/forge.ts";
+import { Lone } from "../support/lone.ts";
 
 const SHORT = { wholeNewViewBytes: 0 };
 

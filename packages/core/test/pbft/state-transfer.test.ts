@@ -1,9 +1,9 @@
 import { type Digest, decodeNode, rootDigest, type SeqNum, type Snapshot } from "@bft/core";
 import { claimOf, type FetchState, type StateNodes } from "@bft/core/pbft";
 import { expect } from "chai";
-import { type Envelope, TestCluster } from "../support/cluster.js";
-import { batchNamed, byReplica, checkpointOf, digestOf, ports, slotOf } from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+import { type Envelope, TestCluster } from "../support/cluster.ts";
+import { batchNamed, byReplica, checkpointOf, digestOf, ports, slotOf } from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 /** Returns a cluster that has written `keys` keys, fifteen per request. Replica 3 was down from the key with index `seen` on. */
 function behind(keys: number, seen: number, config = {}): TestCluster {

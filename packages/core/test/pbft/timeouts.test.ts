@@ -1,9 +1,9 @@
 import { type ClientId, clientPrincipal, type SeqNum, type Timestamp } from "@bft/core";
 import { type Committed, claimOf, type Request } from "@bft/core/pbft";
 import { expect } from "chai";
-import { type PbftEffect, TestCluster } from "../support/cluster.js";
-import { batchOf, byReplica, commitOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.js";
-import { Lone } from "../support/lone.js";
+import { type PbftEffect, TestCluster } from "../support/cluster.ts";
+import { batchOf, byReplica, commitOf, prePrepareOf, requestOf, signAs, slotOf } from "../support/forge.ts";
+import { Lone } from "../support/lone.ts";
 
 const SELF = 1;
 

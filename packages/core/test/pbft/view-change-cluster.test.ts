@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
+import { TestCluster } from "../support/cluster.ts";
 
 describe("§4.4: a cluster changes views", () => {
   const deposed: readonly (readonly [title: string, meddle: TestCluster["meddle"]])[] = [

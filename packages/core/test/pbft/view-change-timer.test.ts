@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { TestCluster } from "../support/cluster.js";
-import { batchNamed, requestOf, slotOf, viewChangeOf } from "../support/forge.js";
-import { droppedIn, Lone } from "../support/lone.js";
+import { TestCluster } from "../support/cluster.ts";
+import { batchNamed, requestOf, slotOf, viewChangeOf } from "../support/forge.ts";
+import { droppedIn, Lone } from "../support/lone.ts";
 
 describe("§4.4: the view-change timer", () => {
   const started = (lone: Lone) => lone.said("view-change").map(({ newView }) => newView as number);

@@ -15,8 +15,8 @@ import {
   requestOf,
   slotOf,
   viewChangeOf,
-} from "../support/forge.js";
-import { droppedIn, Lone, messagesIn } from "../support/lone.js";
+} from "../support/forge.ts";
+import { droppedIn, Lone, messagesIn } from "../support/lone.ts";
 
 const batches = ["a", "b", "c", "d"].map((name) => batchNamed(name));
 const digests = batches.map(({ digest }) => digest) as [Digest, Digest, Digest, Digest];

@@ -13,7 +13,7 @@ import {
   ports,
   requestOf,
   requestVoteOf,
-} from "./lone.js";
+} from "./lone.ts";
 
 /** Returns the trace's statements about the messages that these effects send. */
 function statementsIn(replica: LoneRaft, effects: readonly Effect<RaftMessage>[]): readonly object[] {

@@ -11,10 +11,10 @@ import {
 } from "@bft/core";
 import { type AppendEntries, type Appended, RAFT, type RaftDropReason, type RaftMessage, raftCodec } from "@bft/core/raft";
 import { expect } from "chai";
-import { DROP_REASONS } from "../../src/protocols/raft/drop-reasons.js";
-import { REPLY } from "../support/client-messages.js";
-import { Random } from "../support/random.js";
-import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.js";
+import { DROP_REASONS } from "../../src/protocols/raft/drop-reasons.ts";
+import { REPLY } from "../support/client-messages.ts";
+import { Random } from "../support/random.ts";
+import { leavesWithLongKeys, savedAfterEnd, stateWith, UNUSABLE, USABLE } from "../support/states.ts";
 import {
   appendedOf,
   appendOf,
@@ -33,7 +33,7 @@ import {
   signAs,
   type TestEntry,
   voteOf,
-} from "./lone.js";
+} from "./lone.ts";
 
 const MAX = INTEGER_MAX;
 const after = (first: readonly Signed<RaftMessage>[], ...then: readonly Signed<RaftMessage>[]) => {

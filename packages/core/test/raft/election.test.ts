@@ -1,9 +1,9 @@
 import type { Effect, View } from "@bft/core";
 import { RAFT, type RaftMessage } from "@bft/core/raft";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
-import { appendedOf, appendOf, droppedIn, leading, lone, of, requestVoteOf, voteOf } from "./lone.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
+import { appendedOf, appendOf, droppedIn, leading, lone, of, requestVoteOf, voteOf } from "./lone.ts";
 
 const granted = (effects: readonly Effect<RaftMessage>[]) => messagesIn(effects, "vote").map((vote) => vote.granted);
 const MAX = Number.MAX_SAFE_INTEGER;

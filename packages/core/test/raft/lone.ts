@@ -23,10 +23,10 @@ import {
   type SnapshotReceived,
   type Vote,
 } from "@bft/core/raft";
-import { portsOf } from "../support/keys.js";
-import { effectsIn, LoneReplica } from "../support/lone-replica.js";
+import { portsOf } from "../support/keys.ts";
+import { effectsIn, LoneReplica } from "../support/lone-replica.ts";
 
-export { requestOf } from "../support/client-messages.js";
+export { requestOf } from "../support/client-messages.ts";
 
 export type LoneRaft = LoneReplica<RaftMessage>;
 

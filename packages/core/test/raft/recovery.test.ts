@@ -1,9 +1,9 @@
 import { RecoveryError, type SavedState } from "@bft/core";
 import { RAFT } from "@bft/core/raft";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
-import { appendedOf, appendOf, elect, executedIn, leading, logOf, lone, of, requestOf, requestVoteOf } from "./lone.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
+import { appendedOf, appendOf, elect, executedIn, leading, logOf, lone, of, requestOf, requestVoteOf } from "./lone.ts";
 
 const LOST: SavedState = { state: null, records: [], lost: true };
 

@@ -1,9 +1,9 @@
 import { type Effect, encodeWire, type SessionId, type SignedOf } from "@bft/core";
 import { RAFT, type RaftMessage } from "@bft/core/raft";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
-import { Random } from "../support/random.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
+import { Random } from "../support/random.ts";
 import {
   appendedOf,
   appendOf,
@@ -21,7 +21,7 @@ import {
   requestVoteOf,
   type TestEntry,
   voteOf,
-} from "./lone.js";
+} from "./lone.ts";
 
 const [ENTRY_A, ENTRY_B, ENTRY_C] = of(1, "abc") as readonly [TestEntry, TestEntry, TestEntry];
 

@@ -1,8 +1,8 @@
 import { type Effect, type Leaf, leavesOf, MerkleStore, type SeqNum, type Signed } from "@bft/core";
 import { type InstallSnapshot, RAFT, type RaftMessage } from "@bft/core/raft";
 import { expect } from "chai";
-import { CrashCluster } from "../support/crash-cluster.js";
-import { effectsIn, messagesIn } from "../support/lone-replica.js";
+import { CrashCluster } from "../support/crash-cluster.ts";
+import { effectsIn, messagesIn } from "../support/lone-replica.ts";
 import {
   appendedOf,
   appendOf,
@@ -16,7 +16,7 @@ import {
   receivedOf,
   requestOf,
   requestVoteOf,
-} from "./lone.js";
+} from "./lone.ts";
 
 const FOUR = of(1, "abcd");
 

@@ -13,8 +13,8 @@ import {
   type Timestamp,
   type View,
 } from "@bft/core";
-import { portsOf } from "./keys.js";
-import { ANY_ORDER, FIRST_SESSION } from "./session.js";
+import { portsOf } from "./keys.ts";
+import { ANY_ORDER, FIRST_SESSION } from "./session.ts";
 
 /** Every protocol encodes these messages in the same way. */
 function signAs<M extends ClientMessage>(signer: Principal, message: M): Signed<M> {

@@ -10,9 +10,9 @@ import {
   type View,
 } from "@bft/core";
 import type { Reply } from "@bft/core/pbft";
-import { byReplica } from "./forge.js";
-import { portsOf } from "./keys.js";
-import { FIRST_SESSION } from "./session.js";
+import { byReplica } from "./forge.ts";
+import { portsOf } from "./keys.ts";
+import { FIRST_SESSION } from "./session.ts";
 
 const SELF = 0 as ClientId;
 

@@ -22,13 +22,13 @@ import {
 } from "@bft/core";
 import { PBFT, type PbftMessage, type PbftSigned } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Behaviour, type ClusterOptions, type Disk, type Envelope, emptyDisk, type PbftEffect } from "./cluster-types.js";
-import { portsOf } from "./keys.js";
+import { type Behaviour, type ClusterOptions, type Disk, type Envelope, emptyDisk, type PbftEffect } from "./cluster-types.ts";
+import { portsOf } from "./keys.ts";
 
-export type { Envelope, PbftEffect } from "./cluster-types.js";
+export type { Envelope, PbftEffect } from "./cluster-types.ts";
 
-import { FIRST_SESSION } from "./session.js";
-import { SETTINGS } from "./settings.js";
+import { FIRST_SESSION } from "./session.ts";
+import { SETTINGS } from "./settings.ts";
 
 interface Timer {
   readonly owner: Principal;

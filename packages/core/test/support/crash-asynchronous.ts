@@ -11,11 +11,11 @@ import {
   type Service,
   type SignedOf,
 } from "@bft/core";
-import { requestOf } from "./client-messages.js";
-import { CrashDisk } from "./crash-disk.js";
-import { CrashSafety } from "./crash-safety.js";
-import { portsOf } from "./keys.js";
-import { Random } from "./random.js";
+import { requestOf } from "./client-messages.ts";
+import { CrashDisk } from "./crash-disk.ts";
+import { CrashSafety } from "./crash-safety.ts";
+import { portsOf } from "./keys.ts";
+import { Random } from "./random.ts";
 
 interface InFlight<M extends MessageBase> {
   readonly to: number;

@@ -25,11 +25,11 @@ import {
   type Signed,
   type SignedOf,
 } from "@bft/core";
-import { CrashDisk } from "./crash-disk.js";
-import { CrashSafety } from "./crash-safety.js";
-import { portsOf } from "./keys.js";
-import { FIRST_SESSION } from "./session.js";
-import { SETTINGS } from "./settings.js";
+import { CrashDisk } from "./crash-disk.ts";
+import { CrashSafety } from "./crash-safety.ts";
+import { portsOf } from "./keys.ts";
+import { FIRST_SESSION } from "./session.ts";
+import { SETTINGS } from "./settings.ts";
 
 /** A message in transit. A test can drop, delay, duplicate or replace it. */
 export interface CrashEnvelope<M extends MessageBase> {

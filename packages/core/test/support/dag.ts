@@ -11,12 +11,12 @@ import {
   replicaPrincipal,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Message } from "../../src/runtime/one-file/interface.js";
-import { type Route, routeClaim } from "../../src/runtime/one-file/links/route.js";
-import { batchNamed, batchOf } from "./forge.js";
-import { certified, OneFileReplica, saying, signedBy } from "./hosted.js";
-import { portsOf } from "./keys.js";
-import { effectsIn, type LoneReplica } from "./lone-replica.js";
+import type { Message } from "../../src/runtime/one-file/interface.ts";
+import { type Route, routeClaim } from "../../src/runtime/one-file/links/route.ts";
+import { batchNamed, batchOf } from "./forge.ts";
+import { certified, OneFileReplica, saying, signedBy } from "./hosted.ts";
+import { portsOf } from "./keys.ts";
+import { effectsIn, type LoneReplica } from "./lone-replica.ts";
 
 type Lone = LoneReplica<MessageBase>;
 

@@ -1,9 +1,9 @@
 import { type ReplicaConfig, replicaPrincipal, SERVICES, type Service, type Signed, type SignedOf } from "@bft/core";
 import { type PbftMessage, type PrePrepare, type Prepare, pbftReplica } from "@bft/core/pbft";
-import type { TestCluster } from "./cluster.js";
-import { batchOf, prePrepareOf, requestOf } from "./forge.js";
-import { portsOf } from "./keys.js";
-import { messagesIn } from "./lone.js";
+import type { TestCluster } from "./cluster.ts";
+import { batchOf, prePrepareOf, requestOf } from "./forge.ts";
+import { portsOf } from "./keys.ts";
+import { messagesIn } from "./lone.ts";
 
 type Vote = PrePrepare | Prepare;
 

@@ -1,7 +1,7 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import type { Assisted, Message, Replica, Rules } from "../../src/runtime/one-file/interface.js";
-import type { ProtocolMessage } from "../../src/runtime/one-file/replica/messages.js";
-import { OneFileReplica, signedBy } from "./hosted.js";
+import type { Assisted, Message, Replica, Rules } from "../../src/runtime/one-file/interface.ts";
+import type { ProtocolMessage } from "../../src/runtime/one-file/replica/messages.ts";
+import { OneFileReplica, signedBy } from "./hosted.ts";
 
 export type Own = Replica & Assisted;
 

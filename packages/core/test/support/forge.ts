@@ -24,8 +24,8 @@ import {
   type Request,
   type ViewChange,
 } from "@bft/core/pbft";
-import { portsOf } from "./keys.js";
-import { ANY_ORDER } from "./session.js";
+import { portsOf } from "./keys.ts";
+import { ANY_ORDER } from "./session.ts";
 
 export function signAs<M extends PbftMessage>(signer: Principal, message: M, attachment: Uint8Array | null = null): Signed<M> {
   const payload = pbftCodec.encode(message);

@@ -8,12 +8,12 @@ import {
   type Signed,
 } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
-import type { Message, Replica, Rules } from "../../src/runtime/one-file/interface.js";
-import { codec, type ProtocolMessage, type RuntimeMessage } from "../../src/runtime/one-file/replica/messages.js";
-import { Certified, pack } from "../../src/runtime/one-file/replica/values.js";
-import { requestOf } from "./forge.js";
-import { portsOf } from "./keys.js";
-import { effectsIn, LoneReplica, messagesIn } from "./lone-replica.js";
+import type { Message, Replica, Rules } from "../../src/runtime/one-file/interface.ts";
+import { codec, type ProtocolMessage, type RuntimeMessage } from "../../src/runtime/one-file/replica/messages.ts";
+import { Certified, pack } from "../../src/runtime/one-file/replica/values.ts";
+import { requestOf } from "./forge.ts";
+import { portsOf } from "./keys.ts";
+import { effectsIn, LoneReplica, messagesIn } from "./lone-replica.ts";
 
 /** A message as replica `from` sends it, or as it would send it if it lied. */
 export function saying(from: number, message: Message, epoch = 0): Signed<ProtocolMessage> {

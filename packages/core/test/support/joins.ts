@@ -1,5 +1,5 @@
 import { joinerId, type ReplicaId, type Request, replicaPrincipal, type Signed } from "@bft/core";
-import { requestOf, signAs } from "./forge.js";
+import { requestOf, signAs } from "./forge.ts";
 
 /** A replica's request to join, with this timestamp. */
 export function joinBy(replica: number, timestamp: number, session = 1, after = timestamp - 1): Signed<Request> {

@@ -15,8 +15,8 @@ import {
   type Signed,
   type SignedOf,
 } from "@bft/core";
-import { portsOf } from "./keys.js";
-import { SETTINGS } from "./settings.js";
+import { portsOf } from "./keys.ts";
+import { SETTINGS } from "./settings.ts";
 
 /** A real replica. The test plays the other members of its cluster. */
 export class LoneReplica<M extends MessageBase> {

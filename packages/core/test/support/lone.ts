@@ -1,8 +1,8 @@
 import type { Digest, ReplicaConfig, SavedState, Service, Signed, View } from "@bft/core";
 import { type DropReason, PBFT, type PbftMessage, type ViewChange } from "@bft/core/pbft";
-import type { PbftEffect } from "./cluster.js";
-import { batchNamed, newViewOf, slotOf, viewChangeOf } from "./forge.js";
-import { effectsIn, LoneReplica, messagesIn as messagesOf } from "./lone-replica.js";
+import type { PbftEffect } from "./cluster.ts";
+import { batchNamed, newViewOf, slotOf, viewChangeOf } from "./forge.ts";
+import { effectsIn, LoneReplica, messagesIn as messagesOf } from "./lone-replica.ts";
 
 /** A real PBFT replica. Replica 0 is the primary of view 0. */
 export class Lone extends LoneReplica<PbftMessage> {

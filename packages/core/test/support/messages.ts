@@ -1,8 +1,8 @@
 import type { ClientId, Digest, ReplicaId, SeqNum, SessionId, Timestamp, View } from "@bft/core";
 import { claimOf, type PbftMessage } from "@bft/core/pbft";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../../test/support/characters.js";
-import { certificateOf, checkpointOf, commitOf, newViewOf, viewChangeOf } from "./forge.js";
+import { anyCharacter } from "../../../../test/support/characters.ts";
+import { certificateOf, checkpointOf, commitOf, newViewOf, viewChangeOf } from "./forge.ts";
 
 const natural = fc.oneof(fc.nat(300), fc.maxSafeNat());
 const view = natural.map((n) => n as View);

@@ -1,6 +1,6 @@
 import type { Decoded, DecodeError, ScanLimits } from "@bft/core";
 import { Decoder } from "cbor-x";
-import { decodeUtf8 } from "../../src/base/wire/text.js";
+import { decodeUtf8 } from "../../src/base/wire/text.ts";
 
 const cbor = new Decoder({ useRecords: false, mapsAsObjects: true });
 

@@ -1,6 +1,6 @@
 import { type Digest, toHex } from "@bft/core";
 import type { PbftMessage } from "@bft/core/pbft";
-import type { PbftEffect, TestCluster } from "./cluster.js";
+import type { PbftEffect, TestCluster } from "./cluster.ts";
 
 /**
  * Checks the effects of the correct replicas in a cluster, not their internal state, and throws at the first violation of safety.

@@ -1,16 +1,16 @@
 import type { Protocol } from "@bft/core";
-import type { ReplicaId, SeqNum, View } from "../../src/base/ids.js";
-import type { Signed } from "../../src/base/messages.js";
-import { codecOf, digest, type Message, type UnionOf } from "../../src/base/wire/schema.js";
-import { CRASH_TOLERANT } from "../../src/runtime/crash-tolerant/protocol.js";
-import { crashReplica, type ProtocolStatus } from "../../src/runtime/crash-tolerant/replica.js";
-import { CrashState } from "../../src/runtime/crash-tolerant/state.js";
-import { readValue, slotOf, type Value } from "../../src/runtime/replication/batch.js";
-import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../src/runtime/replication/explanations.js";
-import { CLIENT_MESSAGES, type ClientMessage, seq } from "../../src/runtime/replication/messages.js";
-import { recordBytes, type SavedState } from "../../src/runtime/replication/replica-base.js";
-import { executeRequests, reply } from "../../src/runtime/replication/requests.js";
-import { tellingOf } from "../../src/runtime/trace/telling.js";
+import type { ReplicaId, SeqNum, View } from "../../src/base/ids.ts";
+import type { Signed } from "../../src/base/messages.ts";
+import { codecOf, digest, type Message, type UnionOf } from "../../src/base/wire/schema.ts";
+import { CRASH_TOLERANT } from "../../src/runtime/crash-tolerant/protocol.ts";
+import { crashReplica, type ProtocolStatus } from "../../src/runtime/crash-tolerant/replica.ts";
+import { CrashState } from "../../src/runtime/crash-tolerant/state.ts";
+import { readValue, slotOf, type Value } from "../../src/runtime/replication/batch.ts";
+import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../src/runtime/replication/explanations.ts";
+import { CLIENT_MESSAGES, type ClientMessage, seq } from "../../src/runtime/replication/messages.ts";
+import { recordBytes, type SavedState } from "../../src/runtime/replication/replica-base.ts";
+import { executeRequests, reply } from "../../src/runtime/replication/requests.ts";
+import { tellingOf } from "../../src/runtime/trace/telling.ts";
 
 /** The leader assigns a number to the attached value. */
 type Order = Message<"order", typeof order>;

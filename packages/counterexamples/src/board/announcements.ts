@@ -1,4 +1,4 @@
-import type { BoardRun } from "./run.js";
+import type { BoardRun } from "./run.ts";
 
 /**
  * The kinds of messages with which a leader must begin this view, such as PBFT's new-view. Such a message names its

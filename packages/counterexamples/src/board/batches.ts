@@ -3,8 +3,8 @@ import { claimOf, makeBatch } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
 import { operationsName } from "@bft/observe/account";
 import { clipped, hash, type Plan, valueText } from "@bft/sim";
-import { type MessageReader, NIL, operationsOf, type Saying } from "../recording/reading.js";
-import type { BoardBatch } from "./picture.js";
+import { type MessageReader, NIL, operationsOf, type Saying } from "../recording/reading.ts";
+import type { BoardBatch } from "./picture.ts";
 
 const NAME_MAX = 8;
 const EMPTY = "empty";

@@ -1,22 +1,22 @@
 import { distinct, getOrCreate, type Protocol, range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { keptTranscript, type Plan, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
-import type { Counterexample } from "../report/counterexample.js";
-import { reportOf } from "../report/explain.js";
-import { Chips } from "./chips.js";
-import { type Compiled, compile } from "./compile.js";
-import type { BoardJudgement } from "./cutoff.js";
-import { differenceOf } from "./difference.js";
-import { isDown } from "./incidents.js";
-import { PossibleLies } from "./lies.js";
-import { linesOf, listedMove } from "./listing.js";
-import type { BoardMove } from "./moves.js";
-import { type OriginalRun, originalOf } from "./original.js";
-import type { BoardPicture, CellInspection, Guide, LieForm, ReplicaEnding, RunDifference } from "./picture.js";
-import { viewsOf } from "./rows.js";
-import { BoardRun, type RunOptions } from "./run.js";
-import { standingOf } from "./standing.js";
-import { verdictOf } from "./verdict.js";
+import type { Counterexample } from "../report/counterexample.ts";
+import { reportOf } from "../report/explain.ts";
+import { Chips } from "./chips.ts";
+import { type Compiled, compile } from "./compile.ts";
+import type { BoardJudgement } from "./cutoff.ts";
+import { differenceOf } from "./difference.ts";
+import { isDown } from "./incidents.ts";
+import { PossibleLies } from "./lies.ts";
+import { linesOf, listedMove } from "./listing.ts";
+import type { BoardMove } from "./moves.ts";
+import { type OriginalRun, originalOf } from "./original.ts";
+import type { BoardPicture, CellInspection, Guide, LieForm, ReplicaEnding, RunDifference } from "./picture.ts";
+import { viewsOf } from "./rows.ts";
+import { BoardRun, type RunOptions } from "./run.ts";
+import { standingOf } from "./standing.ts";
+import { verdictOf } from "./verdict.ts";
 
 /** Null if the board can show this protocol. */
 export function whyNoBoard({ usesRuntime, hasLinks, plain, classic }: Protocol): string | null {

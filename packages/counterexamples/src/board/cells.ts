@@ -1,12 +1,12 @@
 import { distinct } from "@bft/core";
-import type { RecordedExecution } from "../recording/notes.js";
-import type { Chips } from "./chips.js";
-import { outcomeOf } from "./fates.js";
-import { isDown } from "./incidents.js";
-import type { CellTally, PictureCell } from "./picture.js";
-import { type BoardMessage, type BoardRun, heardAt } from "./run.js";
-import { type CellArrival, type CellCount, CellSlots } from "./tally.js";
-import { isAddressedTo } from "./thresholds.js";
+import type { RecordedExecution } from "../recording/notes.ts";
+import type { Chips } from "./chips.ts";
+import { outcomeOf } from "./fates.ts";
+import { isDown } from "./incidents.ts";
+import type { CellTally, PictureCell } from "./picture.ts";
+import { type BoardMessage, type BoardRun, heardAt } from "./run.ts";
+import { type CellArrival, type CellCount, CellSlots } from "./tally.ts";
+import { isAddressedTo } from "./thresholds.ts";
 
 /** The messages of one row, and those of all rows of the same kind and view. */
 export type RowContents = Readonly<{ message: string; inRow: readonly BoardMessage[]; ofKind: readonly BoardMessage[] }>;

@@ -1,13 +1,13 @@
 import { ascending, capital, groupBy, idList, messageIdOf, without } from "@bft/core";
 import type { Action } from "@bft/sim";
-import { type CertificateVotes, certificatesIn } from "../recording/certificates.js";
-import { type Compiled, isScripted } from "./compile.js";
-import { isLost, outcomeOf } from "./fates.js";
-import { type BoardMove, covers, type MessageSlot } from "./moves.js";
-import type { Chip, Click } from "./picture.js";
-import type { BoardMessage, BoardRun } from "./run.js";
-import type { CellArrival, CellCount } from "./tally.js";
-import { aliasOf } from "./thresholds.js";
+import { type CertificateVotes, certificatesIn } from "../recording/certificates.ts";
+import { type Compiled, isScripted } from "./compile.ts";
+import { isLost, outcomeOf } from "./fates.ts";
+import { type BoardMove, covers, type MessageSlot } from "./moves.ts";
+import type { Chip, Click } from "./picture.ts";
+import type { BoardMessage, BoardRun } from "./run.ts";
+import type { CellArrival, CellCount } from "./tally.ts";
+import { aliasOf } from "./thresholds.ts";
 
 /** Draws single messages, and knows which move has caused what. */
 export class Chips {

@@ -1,9 +1,9 @@
 import { getOrCreate, groupBy, messageIdOf, viewInEpoch, without } from "@bft/core";
 import { type Action, type Flight, type Plan, readWording, Unreadable, WORDING, World } from "@bft/sim";
-import { type BoardMove, keyOfSlot, type MessageSlot, replicasOf } from "./moves.js";
-import type { OriginalRun } from "./original.js";
-import { MoveRehearsal, type WaitingMove } from "./rehearsal.js";
-import { Slots } from "./slots.js";
+import { type BoardMove, keyOfSlot, type MessageSlot, replicasOf } from "./moves.ts";
+import type { OriginalRun } from "./original.ts";
+import { MoveRehearsal, type WaitingMove } from "./rehearsal.ts";
+import { Slots } from "./slots.ts";
 
 /** The plan that a board's moves stand for. It needs nothing but the lines of an ordinary transcript. */
 export interface Compiled {

@@ -1,8 +1,8 @@
 import { viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan, type Step, simulate, type World } from "@bft/sim";
-import { keyOf } from "../recording/recording.js";
-import { turnIn } from "../report/stalls/lasso.js";
+import { keyOf } from "../recording/recording.ts";
+import { turnIn } from "../report/stalls/lasso.ts";
 
 // The simulator watches a stall for a hundred views or timeouts, but the board draws only its beginning.
 

@@ -1,5 +1,5 @@
-import type { RunDifference } from "./picture.js";
-import type { BoardRun } from "./run.js";
+import type { RunDifference } from "./picture.ts";
+import type { BoardRun } from "./run.ts";
 
 /** Something that a correct replica sends or executes. */
 type Act = Pick<RunDifference, "view" | "message" | "replica"> & Readonly<{ tick: number; what: string; digest: string | null }>;

@@ -1,11 +1,11 @@
 import { distinct, isObject, listed, viewName } from "@bft/core";
-import { type CertificateVotes, certificatesIn } from "../recording/certificates.js";
-import { announcementsIn } from "./announcements.js";
-import { isScripted } from "./compile.js";
-import { isDown } from "./incidents.js";
-import type { Chip } from "./picture.js";
-import type { StateAfterStep } from "./record.js";
-import type { BoardMessage, BoardRun } from "./run.js";
+import { type CertificateVotes, certificatesIn } from "../recording/certificates.ts";
+import { announcementsIn } from "./announcements.ts";
+import { isScripted } from "./compile.ts";
+import { isDown } from "./incidents.ts";
+import type { Chip } from "./picture.ts";
+import type { StateAfterStep } from "./record.ts";
+import type { BoardMessage, BoardRun } from "./run.ts";
 
 /** What has become of a message at one replica. `how` ends a sentence about it, and `why` is shorter. */
 export type MessageOutcome = Pick<Chip, "fate" | "why" | "isInTime"> & Readonly<{ how: string }>;

@@ -1,7 +1,7 @@
 import { viewName } from "@bft/core";
-import type { Incident } from "./picture.js";
-import type { StateAfterStep } from "./record.js";
-import type { BoardRun } from "./run.js";
+import type { Incident } from "./picture.ts";
+import type { StateAfterStep } from "./record.ts";
+import type { BoardRun } from "./run.ts";
 
 /** An incident, with its view and its step. `sends` is the kind of message of that view which it causes. */
 export type Happened = Incident & Readonly<{ view: number; tick: number; sends: string | null }>;

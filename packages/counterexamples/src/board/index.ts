@@ -1,7 +1,7 @@
-export { Board, BoardPosition, whyNoBoard } from "./board.js";
-export { type BoardJudgement, isSlowToJudge } from "./cutoff.js";
-export type { BoardMove } from "./moves.js";
-export { type BoardOpening, openingText } from "./opening.js";
-export type * from "./picture.js";
-export { claimedVoterOf } from "./thresholds.js";
-export { violationName } from "./verdict.js";
+export { Board, BoardPosition, whyNoBoard } from "./board.ts";
+export { type BoardJudgement, isSlowToJudge } from "./cutoff.ts";
+export type { BoardMove } from "./moves.ts";
+export { type BoardOpening, openingText } from "./opening.ts";
+export type * from "./picture.ts";
+export { claimedVoterOf } from "./thresholds.ts";
+export { violationName } from "./verdict.ts";

@@ -12,8 +12,8 @@ import {
 } from "@bft/core";
 import { rulesOf } from "@bft/observe/account";
 import { type Content, contentOf, type Fields, NAME, Overheard, writeWording } from "@bft/sim";
-import type { LieForm } from "./picture.js";
-import type { BoardMessage, BoardRun } from "./run.js";
+import type { LieForm } from "./picture.ts";
+import type { BoardMessage, BoardRun } from "./run.ts";
 
 const OPTIONS_MAX = 24;
 const BATCHES_MAX = 4;

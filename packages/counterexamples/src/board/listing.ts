@@ -1,11 +1,11 @@
 import { capital, messageIdOf, viewName } from "@bft/core";
 import { type Action, type Plan, writeMoves, writeUntimedAction } from "@bft/sim";
-import { NAME } from "../recording/declaration.js";
-import type { Compiled } from "./compile.js";
-import { type BoardMove, covers, type MessageSlot, type MoveMoment } from "./moves.js";
-import type { BoardPicture, Listed } from "./picture.js";
-import type { BoardRun } from "./run.js";
-import { claimedVoterOf } from "./thresholds.js";
+import { NAME } from "../recording/declaration.ts";
+import type { Compiled } from "./compile.ts";
+import { type BoardMove, covers, type MessageSlot, type MoveMoment } from "./moves.ts";
+import type { BoardPicture, Listed } from "./picture.ts";
+import type { BoardRun } from "./run.ts";
+import { claimedVoterOf } from "./thresholds.ts";
 
 // The moves and the lines of a board in words, each with the reason why it no longer fits.
 

@@ -1,6 +1,6 @@
 import { idList, range, truthy, without } from "@bft/core";
 import { World } from "@bft/sim";
-import { planIn } from "./board.js";
+import { planIn } from "./board.ts";
 
 /** How a board without a finding begins. */
 export interface BoardOpening {

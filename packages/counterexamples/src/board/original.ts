@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import { type Action, type Flight, type Plan, World } from "@bft/sim";
-import { keyOfSlot } from "./moves.js";
-import { Slots } from "./slots.js";
+import { keyOfSlot } from "./moves.ts";
+import { Slots } from "./slots.ts";
 
 /** The run with which a board began, until its faults end. */
 export interface OriginalRun {

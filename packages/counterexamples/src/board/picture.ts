@@ -1,4 +1,4 @@
-import type { BoardMove, MoveMoment } from "./moves.js";
+import type { BoardMove, MoveMoment } from "./moves.ts";
 
 // What the board shows. It is plain data, for the page and the terminal.
 

@@ -1,8 +1,8 @@
 import { getOrCreate, isRuntimeTimer, messageIdOf, type Signed, type TraceEvent } from "@bft/core";
 import type { Flight, Step, Watcher, World } from "@bft/sim";
-import type { MessageFields } from "../recording/notes.js";
-import { RunRecording } from "../recording/recording.js";
-import type { Cutoff } from "./cutoff.js";
+import type { MessageFields } from "../recording/notes.ts";
+import { RunRecording } from "../recording/recording.ts";
+import type { Cutoff } from "./cutoff.ts";
 
 /** The states end after so many steps without a fault or an executed request. */
 const STATES_MAX = 20_000;

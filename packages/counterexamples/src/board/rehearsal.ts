@@ -11,8 +11,8 @@ import {
   type UntimedAction,
   World,
 } from "@bft/sim";
-import type { MessageSlot, MoveMoment } from "./moves.js";
-import { Slots } from "./slots.js";
+import type { MessageSlot, MoveMoment } from "./moves.ts";
+import { Slots } from "./slots.ts";
 
 /** A move comes this long after its occasion: after all else of that moment, and before the next message arrives. */
 const SOON_MS = 0.25;

@@ -1,12 +1,12 @@
 import { ascending, distinct, groupBy, plural, range, truthy, viewName } from "@bft/core";
-import type { RecordedExecution } from "../recording/notes.js";
-import { announcementsIn } from "./announcements.js";
-import { BoardColumn } from "./cells.js";
-import type { Chips } from "./chips.js";
-import { VIEWS_MAX } from "./cutoff.js";
-import { type Happened, incidentsOf } from "./incidents.js";
-import type { BoardPicture, BoardRow, Interlude, ViewRows } from "./picture.js";
-import { type BoardMessage, type BoardRun, heardAt } from "./run.js";
+import type { RecordedExecution } from "../recording/notes.ts";
+import { announcementsIn } from "./announcements.ts";
+import { BoardColumn } from "./cells.ts";
+import type { Chips } from "./chips.ts";
+import { VIEWS_MAX } from "./cutoff.ts";
+import { type Happened, incidentsOf } from "./incidents.ts";
+import type { BoardPicture, BoardRow, Interlude, ViewRows } from "./picture.ts";
+import { type BoardMessage, type BoardRun, heardAt } from "./run.ts";
 
 export function viewsOf(run: BoardRun, chips: Chips): Pick<BoardPicture, "views" | "notes"> {
   const { protocol, lasso, seq, beginnings } = run;

@@ -1,19 +1,19 @@
 import { groupBy, messageIdOf, type Protocol, without } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { type Plan, simulate } from "@bft/sim";
-import { NAME, type Threshold } from "../recording/declaration.js";
-import type { Letter, RecordedExecution } from "../recording/notes.js";
-import { operationsOf, type Saying } from "../recording/reading.js";
-import { RunIndex } from "../recording/run-index.js";
-import { TraceSlice } from "../recording/trace-slice.js";
-import { ReportNames } from "../report/names.js";
-import { type Lasso, lassoOf } from "../report/stalls/lasso.js";
-import { Batches } from "./batches.js";
-import { type BoardJudgement, Cutoff, reachFor } from "./cutoff.js";
-import type { Guide } from "./picture.js";
-import { BoardRecording } from "./record.js";
-import { Slots } from "./slots.js";
-import { claimedVoterOf, thresholdsOf } from "./thresholds.js";
+import { NAME, type Threshold } from "../recording/declaration.ts";
+import type { Letter, RecordedExecution } from "../recording/notes.ts";
+import { operationsOf, type Saying } from "../recording/reading.ts";
+import { RunIndex } from "../recording/run-index.ts";
+import { TraceSlice } from "../recording/trace-slice.ts";
+import { ReportNames } from "../report/names.ts";
+import { type Lasso, lassoOf } from "../report/stalls/lasso.ts";
+import { Batches } from "./batches.ts";
+import { type BoardJudgement, Cutoff, reachFor } from "./cutoff.ts";
+import type { Guide } from "./picture.ts";
+import { BoardRecording } from "./record.ts";
+import { Slots } from "./slots.ts";
+import { claimedVoterOf, thresholdsOf } from "./thresholds.ts";
 
 /** A message on the board. `row` is its view, else that of its certificate, else its sender's or first receiver's. */
 export type BoardMessage = Readonly<{ letter: Letter; saying: Saying; row: number }>;

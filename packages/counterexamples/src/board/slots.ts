@@ -1,9 +1,9 @@
 import { ADDED, evidenceKind, getOrCreate, type ProtocolMessage, type Signed, VIEWS_PER_EPOCH } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { kindOf, type Plan } from "@bft/sim";
-import { certificatesIn, votesIn } from "../recording/certificates.js";
-import { MessageReader, NIL, type Saying } from "../recording/reading.js";
-import type { MessageSlot } from "./moves.js";
+import { certificatesIn, votesIn } from "../recording/certificates.ts";
+import { MessageReader, NIL, type Saying } from "../recording/reading.ts";
+import type { MessageSlot } from "./moves.ts";
 
 /** Reads each message of a run once. */
 export class Slots {

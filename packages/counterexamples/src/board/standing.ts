@@ -1,10 +1,10 @@
 import { ascending, groupBy, isObject, keptField, listed, truthy, viewName } from "@bft/core";
-import { NIL } from "../recording/reading.js";
-import { announcementsIn } from "./announcements.js";
-import { isDown } from "./incidents.js";
-import type { CellInspection } from "./picture.js";
-import type { StateAfterStep } from "./record.js";
-import type { BoardMessage, BoardRun } from "./run.js";
+import { NIL } from "../recording/reading.ts";
+import { announcementsIn } from "./announcements.ts";
+import { isDown } from "./incidents.ts";
+import type { CellInspection } from "./picture.ts";
+import type { StateAfterStep } from "./record.ts";
+import type { BoardMessage, BoardRun } from "./run.ts";
 
 /** What a replica remembers after the step `tick`, and what it waits for. */
 export function standingOf(run: BoardRun, replica: number, tick: number): Omit<CellInspection, "title" | "lies"> {

@@ -1,12 +1,12 @@
 import { groupBy } from "@bft/core";
-import type { Threshold } from "../recording/declaration.js";
-import type { Letter } from "../recording/notes.js";
-import { NIL } from "../recording/reading.js";
-import type { VoteCount } from "../recording/run-index.js";
-import type { MessageOutcome } from "./fates.js";
-import type { CellTally } from "./picture.js";
-import type { BoardMessage, BoardRun } from "./run.js";
-import { isAddressedTo } from "./thresholds.js";
+import type { Threshold } from "../recording/declaration.ts";
+import type { Letter } from "../recording/notes.ts";
+import { NIL } from "../recording/reading.ts";
+import type { VoteCount } from "../recording/run-index.ts";
+import type { MessageOutcome } from "./fates.ts";
+import type { CellTally } from "./picture.ts";
+import type { BoardMessage, BoardRun } from "./run.ts";
+import { isAddressedTo } from "./thresholds.ts";
 
 // A cell has one set of slots, although its votes can be for several things. The slots belong to the ballot that has
 // enough votes, else to the one that the replica has voted for, else to that of its proposal, else to the largest.

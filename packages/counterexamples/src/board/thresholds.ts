@@ -1,8 +1,8 @@
 import type { UntimedAction } from "@bft/sim";
-import { NAME, type Threshold } from "../recording/declaration.js";
-import type { Letter } from "../recording/notes.js";
-import type { Saying } from "../recording/reading.js";
-import type { Guide } from "./picture.js";
+import { NAME, type Threshold } from "../recording/declaration.ts";
+import type { Letter } from "../recording/notes.ts";
+import type { Saying } from "../recording/reading.ts";
+import type { Guide } from "./picture.ts";
 
 type Vote = Readonly<{ letter: Letter; saying: Saying }>;
 

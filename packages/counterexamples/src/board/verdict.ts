@@ -1,10 +1,10 @@
 import { ascending, capital, distinct, groupBy, listed, replicasDo } from "@bft/core";
 import { harmOf } from "@bft/observe";
-import type { RecordedExecution } from "../recording/notes.js";
-import { headlineOf } from "../report/headline.js";
-import { ReportNames } from "../report/names.js";
-import type { BoardVerdict } from "./picture.js";
-import type { BoardRun } from "./run.js";
+import type { RecordedExecution } from "../recording/notes.ts";
+import { headlineOf } from "../report/headline.ts";
+import { ReportNames } from "../report/names.ts";
+import type { BoardVerdict } from "./picture.ts";
+import type { BoardRun } from "./run.ts";
 
 /** The sentence above the board. */
 export function verdictOf(run: BoardRun): BoardVerdict {

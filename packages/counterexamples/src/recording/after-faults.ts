@@ -1,6 +1,6 @@
 import { type Effect, isRuntimeTimer } from "@bft/core";
 import type { Telling, World } from "@bft/sim";
-import type { Letter, RecordedMoment, Restart, ToldMove } from "./notes.js";
+import type { Letter, RecordedMoment, Restart, ToldMove } from "./notes.ts";
 
 /** What a `Recording` notes for a loop: the adversary's lies, and the timers that messages restart. */
 export class AfterFaults {

@@ -1,7 +1,7 @@
 import { Certified, distinct, groupBy, isObject, listed, truthy, viewInEpoch } from "@bft/core";
-import type { MessageFields } from "./notes.js";
-import type { Saying } from "./reading.js";
-import type { SliceMessage, TraceSlice } from "./trace-slice.js";
+import type { MessageFields } from "./notes.ts";
+import type { Saying } from "./reading.ts";
+import type { SliceMessage, TraceSlice } from "./trace-slice.ts";
 
 // How many votes count is what the protocol declares. A report applies no threshold to other messages.
 

@@ -1,5 +1,5 @@
 import { EMPTY_DIGEST, evidenceKind, groupBy } from "@bft/core";
-import { NIL, type Saying } from "./reading.js";
+import { NIL, type Saying } from "./reading.ts";
 
 // A message with attached fields travels as two. The rules see one message, and so does a story.
 

@@ -2,8 +2,8 @@
 // `parent` and `certifies` of its messages. If those lead to no common ancestor, the fork gets the ordinary report.
 import { distinct, groupBy, truthy } from "@bft/core";
 import { harmOf } from "@bft/observe";
-import type { Letter, RecordedExecution } from "./notes.js";
-import type { TraceSlice } from "./trace-slice.js";
+import type { Letter, RecordedExecution } from "./notes.ts";
+import type { TraceSlice } from "./trace-slice.ts";
 
 /** `letter` is its proposal. */
 export type ProposedBlock = Readonly<{ hash: string; parent: string; round: number; letter: Letter }>;

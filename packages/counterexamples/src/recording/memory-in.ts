@@ -1,5 +1,5 @@
 import { countWork } from "@bft/sim/work";
-import type { RecordedReaction } from "./notes.js";
+import type { RecordedReaction } from "./notes.ts";
 
 /**
  * What a replica remembers at a tick of the recording.

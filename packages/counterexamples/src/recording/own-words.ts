@@ -1,5 +1,5 @@
 import { isObject, jsonIn, type Protocol, type ProtocolMessage, viewInEpoch } from "@bft/core";
-import type { Letter } from "./notes.js";
+import type { Letter } from "./notes.ts";
 
 // `words` and `phases` are optional. Without them, screens show usual names that the file might not have. A report uses
 // only the file's own names, and looks for its numbers and views under the names that papers give them. That guess only

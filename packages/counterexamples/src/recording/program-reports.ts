@@ -1,8 +1,8 @@
 import { distinct, type Effect, groupBy, type Signed } from "@bft/core";
 import { blocksIn, type Said, type SimProtocol } from "@bft/sim";
 import type { ProgramRun } from "@bft/sim/program";
-import type { Letter, MessageFields, RecordedExecution, RecordedReaction, ReportedMessage } from "./notes.js";
-import { NIL, type Saying, UNKNOWN } from "./reading.js";
+import type { Letter, MessageFields, RecordedExecution, RecordedReaction, ReportedMessage } from "./notes.ts";
+import { NIL, type Saying, UNKNOWN } from "./reading.ts";
 
 // Programs in other languages send bytes that a report can't read. It uses what they report about themselves.
 

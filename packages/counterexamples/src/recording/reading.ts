@@ -17,7 +17,7 @@ import {
 } from "@bft/core";
 import { simPorts } from "@bft/lies";
 import { gistOf, hasGist, placeInRound } from "@bft/observe/account";
-import type { MessageFields } from "./notes.js";
+import type { MessageFields } from "./notes.ts";
 
 /** What a message says, in the same form for all protocols. */
 export interface Saying {

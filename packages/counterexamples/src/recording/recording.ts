@@ -1,7 +1,7 @@
 import { getOrCreate, messageIdOf, range, type Signed, type TraceEvent } from "@bft/core";
 import type { Action, Flight, RunningTimer, Step, Watcher, World } from "@bft/sim";
 import type { ExchangeListener } from "@bft/sim/program";
-import { AfterFaults } from "./after-faults.js";
+import { AfterFaults } from "./after-faults.ts";
 import type {
   BatchMiss,
   Letter,
@@ -12,8 +12,8 @@ import type {
   RecordedReaction,
   Restart,
   ToldMove,
-} from "./notes.js";
-import { ProgramReports } from "./program-reports.js";
+} from "./notes.ts";
+import { ProgramReports } from "./program-reports.ts";
 
 /** These messages only help replicas that are behind, and they make up most of a long run. */
 const HOUSEKEEPING: ReadonlySet<string> = new Set(["status", "checkpoint"]);

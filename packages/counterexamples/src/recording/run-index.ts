@@ -11,10 +11,10 @@
 import { ascending, distinct, getOrCreate, groupBy, isFailureOfCode, type Protocol, range, stakeOf, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { contentOf, lyingReplicas, type Plan } from "@bft/sim";
-import { declaredThresholds, NAME, type Threshold } from "./declaration.js";
-import { memoryIn } from "./memory-in.js";
-import type { Letter, MessageFields, Noted } from "./notes.js";
-import type { RunRecording } from "./recording.js";
+import { declaredThresholds, NAME, type Threshold } from "./declaration.ts";
+import { memoryIn } from "./memory-in.ts";
+import type { Letter, MessageFields, Noted } from "./notes.ts";
+import type { RunRecording } from "./recording.ts";
 
 /** The votes that a replica holds at one moment, in the order in which they were given to the index. */
 export interface VoteCount<Vote extends Letter> {

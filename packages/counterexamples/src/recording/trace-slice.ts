@@ -17,14 +17,14 @@ import {
 import type { Violation } from "@bft/observe";
 import { rulesOf } from "@bft/observe/account";
 import { type Plan, simProtocolNamed } from "@bft/sim";
-import { declaredThresholds, type Threshold } from "./declaration.js";
-import { ownersOf } from "./evidence.js";
-import type { BatchMiss, Letter, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
-import { withOwnWords } from "./own-words.js";
-import { isChainedProgram, sayingsOf } from "./program-reports.js";
-import { MessageReader, operationsOf, type Saying } from "./reading.js";
-import type { RunRecording } from "./recording.js";
-import { RunIndex } from "./run-index.js";
+import { declaredThresholds, type Threshold } from "./declaration.ts";
+import { ownersOf } from "./evidence.ts";
+import type { BatchMiss, Letter, Noted, RecordedExecution, RecordedReaction } from "./notes.ts";
+import { withOwnWords } from "./own-words.ts";
+import { isChainedProgram, sayingsOf } from "./program-reports.ts";
+import { MessageReader, operationsOf, type Saying } from "./reading.ts";
+import type { RunRecording } from "./recording.ts";
+import { RunIndex } from "./run-index.ts";
 
 /** A message that belongs to the report. If it names no view, `view` is the latest one of its sender. */
 export type SliceMessage = Letter & Omit<Saying, "view"> & Readonly<{ view: number; namesView: boolean }>;

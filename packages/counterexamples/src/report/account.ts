@@ -2,7 +2,7 @@ import type { TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Account, Ledger, rulesOf } from "@bft/observe/account";
 import { type Plan, simulate, viewIn, type World } from "@bft/sim";
-import type { Counterexample } from "./counterexample.js";
+import type { Counterexample } from "./counterexample.ts";
 
 /**
  * The account of the report's sequence number, which the dashboard replays. A stall can have a hundred views, so its

@@ -1,8 +1,8 @@
 import { bytesEqual, distinct, getOrCreate, groupBy, viewInEpoch } from "@bft/core";
-import { chainKindOf } from "../recording/declaration.js";
-import type { MessageFields } from "../recording/notes.js";
-import type { Saying } from "../recording/reading.js";
-import { hasBatch, type SliceMessage, type TraceSlice } from "../recording/trace-slice.js";
+import { chainKindOf } from "../recording/declaration.ts";
+import type { MessageFields } from "../recording/notes.ts";
+import type { Saying } from "../recording/reading.ts";
+import { hasBatch, type SliceMessage, type TraceSlice } from "../recording/trace-slice.ts";
 
 /** A message, a certificate or a part of a memory that names a batch. Its `details` can have the id of a block. */
 export type BlockMention = Pick<Saying, "digest" | "view" | "seq"> & Readonly<{ details?: MessageFields }>;

@@ -2,13 +2,13 @@
 // round explain nothing. The picture has a column for each branch, and a row for each round. The sentences state only
 // what was sent and decided, because a program doesn't declare its rules.
 import { ascending, distinct, groupBy, plural, truthy } from "@bft/core";
-import type { ChainBranch, ForkedChain, ProposedBlock } from "../recording/forked-chain.js";
-import type { ProgramReports } from "../recording/program-reports.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { Grid, Row, Words } from "./counterexample.js";
-import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
-import { idsText } from "./marks.js";
-import { countText, ReportNames, sendersOf } from "./names.js";
+import type { ChainBranch, ForkedChain, ProposedBlock } from "../recording/forked-chain.ts";
+import type { ProgramReports } from "../recording/program-reports.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { Grid, Row, Words } from "./counterexample.ts";
+import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.ts";
+import { idsText } from "./marks.ts";
+import { countText, ReportNames, sendersOf } from "./names.ts";
 
 /** Of a long branch, the picture has so many blocks at each end, and the decided one. */
 const END_BLOCKS = 4;

@@ -1,9 +1,9 @@
 import { bytesEqual, distinct, type Input } from "@bft/core";
 import { Checks, harmOf, isLead } from "@bft/observe";
 import { factsOf, hasRandomNetwork, invariantsOf, type Plan, simulate, type Watcher, type World } from "@bft/sim";
-import type { Letter, RecordedReaction } from "../recording/notes.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { Pointer } from "./drafts.js";
+import type { Letter, RecordedReaction } from "../recording/notes.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { Pointer } from "./drafts.ts";
 
 // A report calls a step a cause only if the run without that step ends without the violation.
 

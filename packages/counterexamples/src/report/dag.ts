@@ -1,14 +1,14 @@
 import { type DagBlock, type DagLeader, groupBy, listed, replicaList, stakeOf, truthy, viewName } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { DagPicture, type HeldDag } from "@bft/observe/account";
-import { sizesText } from "../recording/certificates.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { Grid } from "./counterexample.js";
-import { disputeIn, namesOf, supportText } from "./dispute.js";
-import { type BeatDraft, draft, type LastSection, type ViolationCause, WEIGHTS } from "./drafts.js";
-import { ids, type ReportNames } from "./names.js";
-import { whySent } from "./questions.js";
-import { isRepeatOf, restartBehind } from "./restarts.js";
+import { sizesText } from "../recording/certificates.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import type { Grid } from "./counterexample.ts";
+import { disputeIn, namesOf, supportText } from "./dispute.ts";
+import { type BeatDraft, draft, type LastSection, type ViolationCause, WEIGHTS } from "./drafts.ts";
+import { ids, type ReportNames } from "./names.ts";
+import { whySent } from "./questions.ts";
+import { isRepeatOf, restartBehind } from "./restarts.ts";
 
 // A DAG has no view that fails, and no lock. So its report is the picture of a few rounds, and the leader about which
 // the replicas disagree, or which they never decide. The sentences state links, and the rules that replicas report.

@@ -7,14 +7,14 @@ import {
   sayingIn,
   thresholdOf,
   votesIn,
-} from "../recording/certificates.js";
-import type { RecordedExecution } from "../recording/notes.js";
-import { NIL } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
-import { ids, type ReportNames, sendersOf } from "./names.js";
-import { whyAccepted, whyExecuted } from "./questions.js";
-import { executionFact, groundsOf, hasOtherProof, timerText } from "./views.js";
+} from "../recording/certificates.ts";
+import type { RecordedExecution } from "../recording/notes.ts";
+import { NIL } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "./drafts.ts";
+import { ids, type ReportNames, sendersOf } from "./names.ts";
+import { whyAccepted, whyExecuted } from "./questions.ts";
+import { executionFact, groundsOf, hasOtherProof, timerText } from "./views.ts";
 
 // The two decisions of a fork, and the votes behind them.
 

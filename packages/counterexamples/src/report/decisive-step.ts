@@ -6,11 +6,11 @@
 // numbers, so only the latest of each kind counts there.
 import { harmOf } from "@bft/observe";
 import { simProtocolNamed } from "@bft/sim";
-import type { RecordedExchange } from "../recording/notes.js";
-import type { RunRecording } from "../recording/recording.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { DecisiveStep, LoggedLine } from "./counterexample.js";
-import type { LastSection } from "./drafts.js";
+import type { RecordedExchange } from "../recording/notes.ts";
+import type { RunRecording } from "../recording/recording.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { DecisiveStep, LoggedLine } from "./counterexample.ts";
+import type { LastSection } from "./drafts.ts";
 
 const QUOTED = { lines: 6, earlierLines: 4, characters: 200 };
 

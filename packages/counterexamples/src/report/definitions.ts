@@ -1,6 +1,6 @@
 // Long batches and the blocks of programs are called A, B, …, A1. A screen can leave out parts of a report, so the
 // sentence that defines these names is made from the texts that are really shown.
-import type { Beat, Counterexample, Definitions } from "./counterexample.js";
+import type { Beat, Counterexample, Definitions } from "./counterexample.ts";
 
 const QUOTED = /"[^"]*"/g;
 const ARTICLE = /(^|\. )A (?!(is|was|has|gets|and|of|on) )(?=[a-z])/g;

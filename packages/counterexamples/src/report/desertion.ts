@@ -1,11 +1,11 @@
 import { stakeOf, without } from "@bft/core";
-import { thresholdOf } from "../recording/certificates.js";
-import { NIL } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { needsSteps } from "./counterfactual.js";
-import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.js";
-import { ids, type ReportNames, sendersOf } from "./names.js";
-import { whySent } from "./questions.js";
+import { thresholdOf } from "../recording/certificates.ts";
+import { NIL } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { needsSteps } from "./counterfactual.ts";
+import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.ts";
+import { ids, type ReportNames, sendersOf } from "./names.ts";
+import { whySent } from "./questions.ts";
 
 /**
  * A correct replica has voted for a batch in the view that decides it, and then casts the same kind of vote for nil.

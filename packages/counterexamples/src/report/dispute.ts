@@ -1,9 +1,9 @@
 import { capital, type DagBlock, distinct, listed, type Signed, stakeOf, truthy, viewInEpoch, viewName } from "@bft/core";
 import type { DagPicture, LeaderVerdict } from "@bft/observe/account";
 import { contentOf } from "@bft/sim";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { draft, type SourceQuestion, WEIGHTS } from "./drafts.js";
-import { whyAccepted } from "./questions.js";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { draft, type SourceQuestion, WEIGHTS } from "./drafts.ts";
+import { whyAccepted } from "./questions.ts";
 
 // A leader of a DAG that replicas have decided differently, and the blocks on which each decision rests.
 

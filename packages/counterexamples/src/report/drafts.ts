@@ -1,9 +1,9 @@
-import type { Saying } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { BlockMention } from "./blocks.js";
-import type { Arrow, Definitions, Quote, Tone, Words } from "./counterexample.js";
-import type { RuleAction, RuleCall } from "./evaluations.js";
-import type { Claim, ReportNames } from "./names.js";
+import type { Saying } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import type { BlockMention } from "./blocks.ts";
+import type { Arrow, Definitions, Quote, Tone, Words } from "./counterexample.ts";
+import type { RuleAction, RuleCall } from "./evaluations.ts";
+import type { Claim, ReportNames } from "./names.ts";
 
 /** If a report is too long, it first loses the beats and views with the least weight. */
 export const WEIGHTS = { routine: 0, usual: 1, telling: 2, vital: 3 } as const;

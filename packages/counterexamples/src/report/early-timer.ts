@@ -1,11 +1,11 @@
 import { groupBy, isRuntimeTimer, listed, truthy } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { timeText } from "@bft/sim";
-import type { Letter, RecordedReaction } from "../recording/notes.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { dependsOnChance, isHarmlessIfFirst } from "./counterfactual.js";
-import { type BeatDraft, draft, WEIGHTS } from "./drafts.js";
-import { ids, type ReportNames, sendersOf } from "./names.js";
+import type { Letter, RecordedReaction } from "../recording/notes.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { dependsOnChance, isHarmlessIfFirst } from "./counterfactual.ts";
+import { type BeatDraft, draft, WEIGHTS } from "./drafts.ts";
+import { ids, type ReportNames, sendersOf } from "./names.ts";
 
 // While the faults last, a message can take longer than any timer. A protocol that relies on a bound on delays forks
 // then, although no rule of it is wrong. So the report of a fork names a timer that has overtaken messages of correct

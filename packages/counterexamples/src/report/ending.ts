@@ -1,15 +1,15 @@
 import { capital, truthy } from "@bft/core";
 import { harmOf, invariantIn } from "@bft/observe";
 import { invariantsOf, simulate } from "@bft/sim";
-import { certificatesIn, sayingIn } from "../recording/certificates.js";
-import { chainKindOf } from "../recording/declaration.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
-import { earlyTimerOf } from "./early-timer.js";
-import type { ReportNames } from "./names.js";
-import { inventedLiesOf } from "./odd/invented.js";
-import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
-import { whyAccepted } from "./questions.js";
+import { certificatesIn, sayingIn } from "../recording/certificates.ts";
+import { chainKindOf } from "../recording/declaration.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.ts";
+import { earlyTimerOf } from "./early-timer.ts";
+import type { ReportNames } from "./names.ts";
+import { inventedLiesOf } from "./odd/invented.ts";
+import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.ts";
+import { whyAccepted } from "./questions.ts";
 
 /**
  * Adds what any report can have: an odd lie, a broken invariant, and the input at which a replica has crashed.

@@ -1,5 +1,5 @@
-import type { MessageFields } from "../recording/notes.js";
-import type { Quote } from "./counterexample.js";
+import type { MessageFields } from "../recording/notes.ts";
+import type { Quote } from "./counterexample.ts";
 
 // What a tracer notes about the rules of a user's protocol.
 

@@ -1,13 +1,13 @@
 import { capital, distinct, groupBy, listed, sameResults, stakeOf, truthy } from "@bft/core";
 import { answerText, operationsName } from "@bft/observe/account";
-import { type CertificateVotes, hasUnknownPlace, isMadeOf, thresholdOf } from "../recording/certificates.js";
-import { countsEach } from "../recording/declaration.js";
-import type { RecordedReaction } from "../recording/notes.js";
-import { NIL, UNKNOWN } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { needsSteps } from "./counterfactual.js";
-import { canBeEnough, chainsOf, decidingVoteOf, executionDraft, overlapOf, viewsBehind, whyDecided } from "./decisions.js";
-import { desertionOf } from "./desertion.js";
+import { type CertificateVotes, hasUnknownPlace, isMadeOf, thresholdOf } from "../recording/certificates.ts";
+import { countsEach } from "../recording/declaration.ts";
+import type { RecordedReaction } from "../recording/notes.ts";
+import { NIL, UNKNOWN } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { needsSteps } from "./counterfactual.ts";
+import { canBeEnough, chainsOf, decidingVoteOf, executionDraft, overlapOf, viewsBehind, whyDecided } from "./decisions.ts";
+import { desertionOf } from "./desertion.ts";
 import {
   arrowsOf,
   type BeatDraft,
@@ -17,15 +17,15 @@ import {
   type SourceQuestion,
   type ViolationCause,
   WEIGHTS,
-} from "./drafts.js";
-import { keepsText } from "./kept.js";
-import type { Locks } from "./locks.js";
-import { ids, type ReportNames, sendersOf, votesBehind, votesWithin } from "./names.js";
-import { whyAccepted, whyExecuted, whySent } from "./questions.js";
-import { disjointQuorumsOf, shortQuorumOf } from "./quorums.js";
-import { isRepeatOf, restartBehind } from "./restarts.js";
-import { talkFact } from "./talk.js";
-import { groundsOf } from "./views.js";
+} from "./drafts.ts";
+import { keepsText } from "./kept.ts";
+import type { Locks } from "./locks.ts";
+import { ids, type ReportNames, sendersOf, votesBehind, votesWithin } from "./names.ts";
+import { whyAccepted, whyExecuted, whySent } from "./questions.ts";
+import { disjointQuorumsOf, shortQuorumOf } from "./quorums.ts";
+import { isRepeatOf, restartBehind } from "./restarts.ts";
+import { talkFact } from "./talk.ts";
+import { groundsOf } from "./views.ts";
 
 /** The last scene of a report about a broken rule of safety. */
 export function fatalOf(slice: TraceSlice, names: ReportNames, locks: Locks): LastSection {

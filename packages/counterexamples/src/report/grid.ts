@@ -1,16 +1,16 @@
 import { distinct, groupBy, plural, range, runsOf, sum, truthy, viewName } from "@bft/core";
-import { NIL } from "../recording/reading.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { Counterexample, Row, Tone, Words } from "./counterexample.js";
-import { harmName } from "./counterfactual.js";
-import { type BeatDraft, type DrawnTurn, type GridMark, type LastSection, type LeaderLoop, WEIGHTS } from "./drafts.js";
-import type { Locks } from "./locks.js";
-import { claimSigns, idsText, showsMemory, TERMS, VERBS } from "./marks.js";
-import type { ReportNames } from "./names.js";
-import { aroundEndOfFaults, inTrueOrder } from "./order.js";
-import { likenessText } from "./stalls/loop.js";
-import { absenceOf } from "./stalls/turn.js";
-import { summaryOf, type ViewChapter } from "./views.js";
+import { NIL } from "../recording/reading.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { Counterexample, Row, Tone, Words } from "./counterexample.ts";
+import { harmName } from "./counterfactual.ts";
+import { type BeatDraft, type DrawnTurn, type GridMark, type LastSection, type LeaderLoop, WEIGHTS } from "./drafts.ts";
+import type { Locks } from "./locks.ts";
+import { claimSigns, idsText, showsMemory, TERMS, VERBS } from "./marks.ts";
+import type { ReportNames } from "./names.ts";
+import { aroundEndOfFaults, inTrueOrder } from "./order.ts";
+import { likenessText } from "./stalls/loop.ts";
+import { absenceOf } from "./stalls/turn.ts";
+import { summaryOf, type ViewChapter } from "./views.ts";
 
 /** The grid summarizes views until it has at most so many lines, apart from the views that the cause refers to. */
 const LINES_MAX = 30;

@@ -2,10 +2,10 @@ import { distinct, groupBy } from "@bft/core";
 import { type Harm, harmOf, invariantIn, riskOf } from "@bft/observe";
 import { answerText, operationsName } from "@bft/observe/account";
 import { isSteered, timeText } from "@bft/sim";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { LastSection } from "./drafts.js";
-import { ids, type ReportNames } from "./names.js";
-import { witnessText } from "./stalls/ruling.js";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { LastSection } from "./drafts.ts";
+import { ids, type ReportNames } from "./names.ts";
+import { witnessText } from "./stalls/ruling.ts";
 
 const HEADLINES: Readonly<Record<Harm, (slice: TraceSlice, names: ReportNames, ending: Pick<LastSection, "loop">) => string>> = {
   fork: forkText,

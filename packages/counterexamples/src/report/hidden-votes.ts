@@ -1,15 +1,15 @@
 // A liar can sign a vote that it never sends, and show it only inside a certificate. No message of the run is that
 // vote, although it can be the very lie that the violation needs.
 import { getOrCreate, groupBy, truthy } from "@bft/core";
-import type { Letter } from "../recording/notes.js";
-import { NIL, type Saying } from "../recording/reading.js";
-import { keyOf } from "../recording/recording.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { draft, type GridMark, type PlacedDraft, WEIGHTS } from "./drafts.js";
-import { claimSigns, TERMS } from "./marks.js";
-import { ids, type ReportNames } from "./names.js";
-import { votesInside } from "./odd/traits.js";
-import { extrasOf } from "./talk.js";
+import type { Letter } from "../recording/notes.ts";
+import { NIL, type Saying } from "../recording/reading.ts";
+import { keyOf } from "../recording/recording.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { draft, type GridMark, type PlacedDraft, WEIGHTS } from "./drafts.ts";
+import { claimSigns, TERMS } from "./marks.ts";
+import { ids, type ReportNames } from "./names.ts";
+import { votesInside } from "./odd/traits.ts";
+import { extrasOf } from "./talk.ts";
 
 /** `carriers` are the messages of liars that have brought the vote to correct replicas. */
 export type HiddenVote = Readonly<{ signed: Letter["signed"]; said: Saying; carriers: readonly [Letter, ...Letter[]] }>;

@@ -1,8 +1,8 @@
 import { distinct, groupBy, listed, range, runsOf, truthy } from "@bft/core";
-import type { Noted } from "../recording/notes.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { type BeatDraft, draft, type PlacedDraft, WEIGHTS } from "./drafts.js";
-import { ids, idsDo } from "./names.js";
+import type { Noted } from "../recording/notes.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { type BeatDraft, draft, type PlacedDraft, WEIGHTS } from "./drafts.ts";
+import { ids, idsDo } from "./names.ts";
 
 // The sentences about faults. Those of the links need none, because the report says who hears what.
 

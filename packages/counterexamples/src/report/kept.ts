@@ -1,11 +1,11 @@
 import { distinct, getOrCreate, groupBy, keptField, listed, viewInEpoch, without } from "@bft/core";
-import { type NamedVotes, namedIn, sayingIn, votesIn } from "../recording/certificates.js";
-import type { MessageFields } from "../recording/notes.js";
-import { NIL } from "../recording/reading.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { type BeatDraft, draft, WEIGHTS } from "./drafts.js";
-import { idsText } from "./marks.js";
-import { countText, idsDo, type ReportNames } from "./names.js";
+import { type NamedVotes, namedIn, sayingIn, votesIn } from "../recording/certificates.ts";
+import type { MessageFields } from "../recording/notes.ts";
+import { NIL } from "../recording/reading.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { type BeatDraft, draft, WEIGHTS } from "./drafts.ts";
+import { idsText } from "./marks.ts";
+import { countText, idsDo, type ReportNames } from "./names.ts";
 
 // The certificates that `bft` keeps for a file. A report says who has them, and leaves out the forwards that
 // bring them.

@@ -1,5 +1,5 @@
-import type { Saying } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import type { Saying } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
 
 /** A proposal, a vote, or a message about a view, such as a timeout. Other messages pass on a batch. */
 export function isStep(slice: TraceSlice, saying: Saying): boolean {

@@ -1,9 +1,9 @@
 import { distinct, groupBy, listed } from "@bft/core";
-import type { MessageFields } from "../recording/notes.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { draft, type PlacedDraft, WEIGHTS } from "./drafts.js";
-import { claimSigns } from "./marks.js";
-import { BARE, ids, type ReportNames, votesWithin } from "./names.js";
+import type { MessageFields } from "../recording/notes.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { draft, type PlacedDraft, WEIGHTS } from "./drafts.ts";
+import { claimSigns } from "./marks.ts";
+import { BARE, ids, type ReportNames, votesWithin } from "./names.ts";
 
 /** The first views of a long run show which fields are locks. */
 const VIEWS_MAX = 20;

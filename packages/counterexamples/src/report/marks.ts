@@ -1,10 +1,10 @@
 import { ascending, distinct, groupBy, runsOf, truthy } from "@bft/core";
-import { certificatesIn, hasCertificate, thresholdOf } from "../recording/certificates.js";
-import type { MessageFields } from "../recording/notes.js";
-import { NIL } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { GridMark } from "./drafts.js";
-import { BARE, type Claim, isBlank, type ReportNames, sendersOf, votesBehind } from "./names.js";
+import { certificatesIn, hasCertificate, thresholdOf } from "../recording/certificates.ts";
+import type { MessageFields } from "../recording/notes.ts";
+import { NIL } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import type { GridMark } from "./drafts.ts";
+import { BARE, type Claim, isBlank, type ReportNames, sendersOf, votesBehind } from "./names.ts";
 
 // The cells of the grid for one kind of message in one view: who said what, and who heard it.
 

@@ -15,13 +15,13 @@ import {
 import { short } from "@bft/observe";
 import { operationsName } from "@bft/observe/account";
 import { valueText } from "@bft/sim";
-import { type CertificateVotes, certificatesIn, votesIn } from "../recording/certificates.js";
-import type { MessageFields } from "../recording/notes.js";
-import { NIL, operationsOf, type Saying, UNKNOWN } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { type BlockMention, ReportBlocks } from "./blocks.js";
-import type { Definitions } from "./counterexample.js";
-import { isLink } from "./odd/traits.js";
+import { type CertificateVotes, certificatesIn, votesIn } from "../recording/certificates.ts";
+import type { MessageFields } from "../recording/notes.ts";
+import { NIL, operationsOf, type Saying, UNKNOWN } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { type BlockMention, ReportBlocks } from "./blocks.ts";
+import type { Definitions } from "./counterexample.ts";
+import { isLink } from "./odd/traits.ts";
 
 /** If a batch's operations take more room than this, all batches get letters. */
 const NAME_MAX = 16;

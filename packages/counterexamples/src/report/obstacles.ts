@@ -1,5 +1,5 @@
-import type { RuleCall } from "./evaluations.js";
-import { placeOf } from "./evaluations.js";
+import type { RuleCall } from "./evaluations.ts";
+import { placeOf } from "./evaluations.ts";
 
 /**
  * What holds one replica back, as of its latest step. Each run of `advance` replaces the one before, which might have

@@ -2,11 +2,11 @@ import { capital, distinct, epochOf, listed, range, runsOf, truthy, VIEWS_PER_EP
 import { isOfUser } from "@bft/core/protocols";
 import { harmOf } from "@bft/observe";
 import { ON_CUE, oneWayTexts } from "@bft/sim";
-import { pathsText, sizesText } from "../recording/certificates.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { definitionsText } from "./definitions.js";
-import { type BeatDraft, draft, WEIGHTS } from "./drafts.js";
-import { ids, type ReportNames } from "./names.js";
+import { pathsText, sizesText } from "../recording/certificates.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { definitionsText } from "./definitions.ts";
+import { type BeatDraft, draft, WEIGHTS } from "./drafts.ts";
+import { ids, type ReportNames } from "./names.ts";
 
 // The sentences between the headline and the picture.
 

@@ -1,6 +1,6 @@
 import { groupBy } from "@bft/core";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { GridMark } from "./drafts.js";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import type { GridMark } from "./drafts.ts";
 
 /**
  * A row of the grid has all messages of one kind, but a replica can send its own much later than the others, such as

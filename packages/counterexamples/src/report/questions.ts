@@ -1,9 +1,9 @@
 import { evidenceKind, viewInEpoch } from "@bft/core";
-import type { RecordedExecution } from "../recording/notes.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import type { SourceQuestion } from "./drafts.js";
-import type { RuleCall } from "./evaluations.js";
-import type { ReportNames } from "./names.js";
+import type { RecordedExecution } from "../recording/notes.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import type { SourceQuestion } from "./drafts.ts";
+import type { RuleCall } from "./evaluations.ts";
+import type { ReportNames } from "./names.ts";
 
 export function whySent(names: ReportNames, message: SliceMessage): SourceQuestion {
   const { from, view, tick, kind } = message;

@@ -1,13 +1,13 @@
 import { capital, distinct, stakeOf, totalStake } from "@bft/core";
-import { hasCertificate } from "../recording/certificates.js";
-import type { RecordedExecution } from "../recording/notes.js";
-import { NIL } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { arrowsOf, draft, type Pointer, type SourceQuestion, type ViolationCause, WEIGHTS } from "./drafts.js";
-import { isReport } from "./marks.js";
-import { countText, ids, type ReportNames, sendersOf } from "./names.js";
-import { whyExecuted, whySent } from "./questions.js";
-import { groundsOf, hasOtherProof } from "./views.js";
+import { hasCertificate } from "../recording/certificates.ts";
+import type { RecordedExecution } from "../recording/notes.ts";
+import { NIL } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { arrowsOf, draft, type Pointer, type SourceQuestion, type ViolationCause, WEIGHTS } from "./drafts.ts";
+import { isReport } from "./marks.ts";
+import { countText, ids, type ReportNames, sendersOf } from "./names.ts";
+import { whyExecuted, whySent } from "./questions.ts";
+import { groundsOf, hasOtherProof } from "./views.ts";
 
 // Groups of voters that need not share a correct replica. A protocol can be safe with them, so a report only counts.
 

@@ -1,13 +1,13 @@
 import { distinct, groupBy, listed, messageIdOf, type Signed } from "@bft/core";
 import { hasRandomNetwork } from "@bft/sim";
-import type { Saying } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { harmName, isHarmless } from "./counterfactual.js";
-import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.js";
-import { BETWEEN_STEPS } from "./incidents.js";
-import { isReport } from "./marks.js";
-import { type Claim, ids, type ReportNames } from "./names.js";
-import { whySent } from "./questions.js";
+import type { Saying } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { harmName, isHarmless } from "./counterfactual.ts";
+import { arrowsOf, draft, type ViolationCause, WEIGHTS } from "./drafts.ts";
+import { BETWEEN_STEPS } from "./incidents.ts";
+import { isReport } from "./marks.ts";
+import { type Claim, ids, type ReportNames } from "./names.ts";
+import { whySent } from "./questions.ts";
 
 const RESTARTING: readonly string[] = ["crash", "power-cut", "restart", "wipe"];
 

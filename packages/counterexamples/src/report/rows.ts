@@ -1,5 +1,5 @@
 import { widthOf, wrappedRows } from "@bft/basics/format";
-import type { Beat } from "./counterexample.js";
+import type { Beat } from "./counterexample.ts";
 
 export type RowPiece = Pick<Beat, "text" | "tone">;
 

@@ -1,12 +1,12 @@
 import { capital, distinct, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, viewInEpoch, without } from "@bft/core";
 import { falsehoodOf } from "@bft/observe/account";
 import { familyOf } from "@bft/sim";
-import { hasCertificate, thresholdOf, votesIn } from "../recording/certificates.js";
-import { NIL, type Saying, UNKNOWN } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, WEIGHTS } from "./drafts.js";
-import { marksOfTalk } from "./marks.js";
-import { countText, ids, idsDo, type ReportNames, sendersOf, votesWithin } from "./names.js";
+import { hasCertificate, thresholdOf, votesIn } from "../recording/certificates.ts";
+import { NIL, type Saying, UNKNOWN } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, WEIGHTS } from "./drafts.ts";
+import { marksOfTalk } from "./marks.ts";
+import { countText, ids, idsDo, type ReportNames, sendersOf, votesWithin } from "./names.ts";
 
 // The sentences about the messages of one view: who said what, and who heard it.
 

@@ -1,6 +1,6 @@
 import { simulate, type World } from "@bft/sim";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import type { RuleCall } from "./evaluations.js";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import type { RuleCall } from "./evaluations.ts";
 
 /**
  * Watches the rules while `run` runs. `calls` returns those since the previous time.

@@ -1,13 +1,13 @@
 // A report can't test each lie and each restart, so any of them might be one that the violation needs. Whatever the
 // picture and the sentences leave out is therefore named here, with one sentence for each liar and kind of message.
 import { ascending, capital, distinct, groupBy, listed, plural, truthy } from "@bft/core";
-import type { Letter } from "../recording/notes.js";
-import type { TraceSlice } from "../recording/trace-slice.js";
-import { type BeatDraft, draft, type GridMark, WEIGHTS } from "./drafts.js";
-import { correctTakersOf, hiddenVotesOf } from "./hidden-votes.js";
-import { restartsOf } from "./incidents.js";
-import { ids, type ReportNames } from "./names.js";
-import { extrasOf } from "./talk.js";
+import type { Letter } from "../recording/notes.ts";
+import type { TraceSlice } from "../recording/trace-slice.ts";
+import { type BeatDraft, draft, type GridMark, WEIGHTS } from "./drafts.ts";
+import { correctTakersOf, hiddenVotesOf } from "./hidden-votes.ts";
+import { restartsOf } from "./incidents.ts";
+import { ids, type ReportNames } from "./names.ts";
+import { extrasOf } from "./talk.ts";
 
 /** A sentence spells out so many different messages, and otherwise gives only their kind and views. */
 const VERSIONS_MAX = 2;

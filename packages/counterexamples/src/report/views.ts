@@ -1,15 +1,15 @@
 import { ascending, capital, distinct, getOrCreate, groupBy, isRuntimeTimer, listed, plural, truthy } from "@bft/core";
-import { certificatesIn, isEnough, isMadeOf, namedIn, sayingIn } from "../recording/certificates.js";
-import type { RecordedExecution } from "../recording/notes.js";
-import { NIL, UNKNOWN } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, type GridMark, type PlacedDraft, WEIGHTS } from "./drafts.js";
-import { hiddenVoteDrafts } from "./hidden-votes.js";
-import { incidentsOf, merged } from "./incidents.js";
-import { holdersText } from "./kept.js";
-import { idsText, signersIn } from "./marks.js";
-import { BARE, type Claim, countText, ids, idsDo, type ReportNames, sendersOf } from "./names.js";
-import { talkOf } from "./talk.js";
+import { certificatesIn, isEnough, isMadeOf, namedIn, sayingIn } from "../recording/certificates.ts";
+import type { RecordedExecution } from "../recording/notes.ts";
+import { NIL, UNKNOWN } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, type GridMark, type PlacedDraft, WEIGHTS } from "./drafts.ts";
+import { hiddenVoteDrafts } from "./hidden-votes.ts";
+import { incidentsOf, merged } from "./incidents.ts";
+import { holdersText } from "./kept.ts";
+import { idsText, signersIn } from "./marks.ts";
+import { BARE, type Claim, countText, ids, idsDo, type ReportNames, sendersOf } from "./names.ts";
+import { talkOf } from "./talk.ts";
 
 /** Everything that a report could say about one view. */
 export interface ViewChapter {

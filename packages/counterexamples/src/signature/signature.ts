@@ -11,11 +11,11 @@ import {
   simulateVariation,
   withBriefLimit,
 } from "@bft/sim";
-import { NIL } from "../recording/reading.js";
-import { RunRecording } from "../recording/recording.js";
-import { isStillActive, type SliceMessage, type SlicePurpose, TraceSlice } from "../recording/trace-slice.js";
-import { type Crash, crashOfProgram, crashSymptom, crashTitle, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.js";
-import { forkTitle, turningTitle, waitingTitle } from "./title.js";
+import { NIL } from "../recording/reading.ts";
+import { RunRecording } from "../recording/recording.ts";
+import { isStillActive, type SliceMessage, type SlicePurpose, TraceSlice } from "../recording/trace-slice.ts";
+import { type Crash, crashOfProgram, crashSymptom, crashTitle, firstLineOf, formerSymptomsOf, withoutExcerpts } from "./crash.ts";
+import { forkTitle, turningTitle, waitingTitle } from "./title.ts";
 
 // Users keep hashes of these words in their lists of known findings. If you change a word, those findings become new.
 // For forks and stalls, the words only sort runs into groups, and need not be true. People read the `title`.

@@ -1,8 +1,8 @@
 import { distinct, listed, plural, truthy } from "@bft/core";
-import { type CertificateVotes, namedIn, sayingIn } from "../recording/certificates.js";
-import { NIL } from "../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
-import { isStep, lastStepOf } from "../report/last-step.js";
+import { type CertificateVotes, namedIn, sayingIn } from "../recording/certificates.ts";
+import { NIL } from "../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.ts";
+import { isStep, lastStepOf } from "../report/last-step.ts";
 
 // A finding in a few words. They use the protocol's own names for messages, and give them no meaning.
 

@@ -1,7 +1,7 @@
 import { Board, type BoardMove, openingText } from "@bft/counterexamples/board";
 import { movesIn } from "@bft/counterexamples/board-moves";
 import { expect } from "chai";
-import { addDbft, cellOf, clickOn } from "./support.js";
+import { addDbft, cellOf, clickOn } from "./support.ts";
 
 addDbft();
 

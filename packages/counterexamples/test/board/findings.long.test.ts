@@ -1,7 +1,7 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { Board, type BoardPicture } from "@bft/counterexamples/board";
 import { expect } from "chai";
-import { addDbft, cellOf, clickOn } from "./support.js";
+import { addDbft, cellOf, clickOn } from "./support.ts";
 
 const DBFT = addDbft();
 

@@ -1,9 +1,9 @@
 import { distinct, groupBy, range, type TraceEvent, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { lyingReplicas, type Plan } from "@bft/sim";
-import { operationsName } from "../../../observe/src/account/words.js";
-import type { Counterexample } from "../../src/index.js";
-import { type Decoded, orderClaimsIn, roundClaimsIn } from "./order-claims.js";
+import { operationsName } from "../../../observe/src/account/words.ts";
+import type { Counterexample } from "../../src/index.ts";
+import { type Decoded, orderClaimsIn, roundClaimsIn } from "./order-claims.ts";
 
 // Reads the sentences of a report back, and holds them against the plain list of events. It shares no code with the
 // report, which is made from the replicas' steps and the bytes of their messages.

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { crashOfProgram, crashSymptom, crashTitle, formerSymptomsOf } from "../../src/signature/crash.js";
+import { crashOfProgram, crashSymptom, crashTitle, formerSymptomsOf } from "../../src/signature/crash.ts";
 
 const after = (...stderr: readonly string[]) =>
   crashSymptom(crashOfProgram(["ended instead of answering", ...stderr].join("\n")));

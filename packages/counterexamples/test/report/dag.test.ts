@@ -1,21 +1,18 @@
-import { readFileSync } from "node:fs";
 import type { TraceEvent } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
 import { type Plan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { ask, at, cut } from "../../../sim/src/plan/actions.js";
-import { quietPlan } from "../../../sim/src/plan/plan.js";
-import { accountFor, type Counterexample, explainPlan } from "../../src/index.js";
+import { defaultExportOf, oneFileSource } from "../../../../test/support/one-file.ts";
+import { ask, at, cut } from "../../../sim/src/plan/actions.ts";
+import { quietPlan } from "../../../sim/src/plan/plan.ts";
+import { accountFor, type Counterexample, explainPlan } from "../../src/index.ts";
 
 /** One request for Mysticeti, in which `rule` decides the leaders. */
 async function planWith(name: string, rule: string, actions: Plan["actions"] = []): Promise<Plan> {
-  const source = readFileSync(inProject("packages/core/dist/protocols/one-file/mysticeti.js"), "utf8");
-  const changed = source.replace("function decideDirectly(round) {", `$& ${rule}`);
+  const source = oneFileSource("mysticeti");
+  const changed = source.replace(/function decideDirectly\(.*\{/, `$& ${rule}`);
   expect(changed).not.to.equal(source);
-  // Node can't resolve a source map from a data URL.
-  const code = changed.replace(/^\/\/# sourceMappingURL=.*$/m, "");
-  addProtocol(name, (await import(`data:text/javascript,${encodeURIComponent(code)}`)).default);
+  addProtocol(name, await defaultExportOf(changed));
   const plan = quietPlan({ protocol: name, faults: 1, service: "kv", seed: 1 });
   return {
     ...plan,

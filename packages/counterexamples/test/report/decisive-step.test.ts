@@ -1,7 +1,7 @@
 import { ask, at, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { protocolOf } from "../../../sim/test/program/support.js";
-import { explainPlan } from "../../src/index.js";
+import { protocolOf } from "../../../sim/test/program/support.ts";
+import { explainPlan } from "../../src/index.ts";
 
 type OnTimer = (replica: number, count: number, log: (text: string) => void) => readonly object[];
 

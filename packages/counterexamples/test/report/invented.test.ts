@@ -1,9 +1,9 @@
 import { type Plan, phrasesOfLie } from "@bft/sim";
 import { HangError, ProgramError, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { FIELD_CHANGES } from "../../../sim/src/program-lies/invented/changes.js";
-import { scripted, sending, timer } from "../../../sim/test/program/scripted.js";
-import { type Counterexample, explainPlan, symptomOf, withDefinitions } from "../../src/index.js";
+import { FIELD_CHANGES } from "../../../sim/src/program-lies/invented/changes.ts";
+import { scripted, sending, timer } from "../../../sim/test/program/scripted.ts";
+import { type Counterexample, explainPlan, symptomOf, withDefinitions } from "../../src/index.ts";
 
 const STEADY = { delayMsMin: 1, delayMsMax: 1 };
 const reportOf = (plan: Plan) => explainPlan(plan) ?? expect.fail("no violation");

@@ -1,8 +1,8 @@
 import { addProtocol } from "@bft/core/protocols";
 import { parseTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { primaryBackup } from "../../../../test/support/primary-backup.js";
-import { type Counterexample, explainPlan, signatureOf } from "../../src/index.js";
+import { primaryBackup } from "../../../../test/support/primary-backup.ts";
+import { type Counterexample, explainPlan, signatureOf } from "../../src/index.ts";
 
 const DEAF_LEADER = `protocol: ./stubborn-leader.js
 

@@ -1,14 +1,14 @@
 import type { Violation } from "@bft/observe";
 import { type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { added, planOf } from "../../../sim/test/flaws/play.js";
-import { FORKS, type Proof } from "../../../sim/test/flaws/proofs.js";
-import { RunRecording } from "../../src/index.js";
-import { TraceSlice } from "../../src/recording/trace-slice.js";
-import { isHarmless, needsMessages, needsSteps } from "../../src/report/counterfactual.js";
-import { differencesOf, isFirm } from "../../src/report/odd/differences.js";
-import { neededAmong } from "../../src/report/odd/lies.js";
-import type { Traits } from "../../src/report/odd/traits.js";
+import { added, planOf } from "../../../sim/test/flaws/play.ts";
+import { FORKS, type Proof } from "../../../sim/test/flaws/proofs.ts";
+import { RunRecording } from "../../src/index.ts";
+import { TraceSlice } from "../../src/recording/trace-slice.ts";
+import { isHarmless, needsMessages, needsSteps } from "../../src/report/counterfactual.ts";
+import { differencesOf, isFirm } from "../../src/report/odd/differences.ts";
+import { neededAmong } from "../../src/report/odd/lies.ts";
+import type { Traits } from "../../src/report/odd/traits.ts";
 
 function message(views: Readonly<Record<string, number>>, ...empty: readonly string[]): Traits {
   return {

@@ -1,7 +1,7 @@
 import { distinct, type TraceEvent, viewInEpoch } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Plan } from "@bft/sim";
-import type { Counterexample } from "../../src/index.js";
+import type { Counterexample } from "../../src/index.ts";
 
 // Claims about the order of a picture's rows, and about the rounds and parents that a sentence names. They rest on the
 // list of events and on the decoded messages, and share no code with the report.

@@ -1,13 +1,13 @@
 import { type Finding, programSearchFor } from "@bft/search";
 import { type Program, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { ask, at } from "../../../sim/src/plan/actions.js";
-import { ProgramError } from "../../../sim/src/program/program.js";
-import { liesIn } from "../../../sim/src/program-runs/judge.js";
-import { drawPlan } from "../../../sim/src/random-plans/draw.js";
-import { SmallTendermint } from "../../../sim/test/program/small-tendermint.js";
-import { protocolOf } from "../../../sim/test/program/support.js";
-import { explainPlan } from "../../src/index.js";
+import { ask, at } from "../../../sim/src/plan/actions.ts";
+import { ProgramError } from "../../../sim/src/program/program.ts";
+import { liesIn } from "../../../sim/src/program-runs/judge.ts";
+import { drawPlan } from "../../../sim/src/random-plans/draw.ts";
+import { SmallTendermint } from "../../../sim/test/program/small-tendermint.ts";
+import { protocolOf } from "../../../sim/test/program/support.ts";
+import { explainPlan } from "../../src/index.ts";
 
 describe("the lies in a world", () => {
   it("are named once each, also those that begin later", () => {

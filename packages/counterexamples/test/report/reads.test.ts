@@ -1,8 +1,8 @@
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
-import { planFor } from "../../../search/src/driver/plan.js";
-import { ask, at, cutClient, HEAL_LINKS } from "../../../sim/src/plan/actions.js";
-import { explainPlan } from "../../src/index.js";
+import { planFor } from "../../../search/src/driver/plan.ts";
+import { ask, at, cutClient, HEAL_LINKS } from "../../../sim/src/plan/actions.ts";
+import { explainPlan } from "../../src/index.ts";
 
 describe("the story of a stall", () => {
   it("doesn't name a read that got its answer after it fell back to ordering", () => {

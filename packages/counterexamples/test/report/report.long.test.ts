@@ -1,13 +1,13 @@
 import { sum, type TraceEvent } from "@bft/core";
 import { drawPlan, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { added, planOf } from "../../../sim/test/flaws/play.js";
-import { FORKS, type Proof, STALLS } from "../../../sim/test/flaws/proofs.js";
-import { SmallEngine } from "../../../sim/test/program/small-engine.js";
-import { protocolOf } from "../../../sim/test/program/support.js";
-import { type Counterexample, explainPlan, REPORT_SIZE, rowsOf } from "../../src/index.js";
-import { claimsIn } from "./claims.js";
-import { told } from "./told.js";
+import { added, planOf } from "../../../sim/test/flaws/play.ts";
+import { FORKS, type Proof, STALLS } from "../../../sim/test/flaws/proofs.ts";
+import { SmallEngine } from "../../../sim/test/program/small-engine.ts";
+import { protocolOf } from "../../../sim/test/program/support.ts";
+import { type Counterexample, explainPlan, REPORT_SIZE, rowsOf } from "../../src/index.ts";
+import { claimsIn } from "./claims.ts";
+import { told } from "./told.ts";
 
 const sentencesOf = ({ scenes }: Counterexample) =>
   scenes.flatMap(({ label, beats }) => beats.map(({ text }) => `${label}: ${text}`));

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { rowsOf } from "../../src/index.js";
+import { rowsOf } from "../../src/index.ts";
 
 describe("the rows of a report", () => {
   const textsOf = (columns: number, ...sentences: string[]) =>

@@ -1,9 +1,9 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { parseTranscript } from "@bft/sim";
 import { expect } from "chai";
-import type { Counterexample } from "../../src/index.js";
-import { BLIND, collected, DEAF, FORGETFUL, lonely, PARTLY_MUTE, RESTLESS, RIVALS, WISHFUL, waiting } from "./shapes.js";
-import { textsIn, trueStory } from "./told.js";
+import type { Counterexample } from "../../src/index.ts";
+import { BLIND, collected, DEAF, FORGETFUL, lonely, PARTLY_MUTE, RESTLESS, RIVALS, WISHFUL, waiting } from "./shapes.ts";
+import { textsIn, trueStory } from "./told.ts";
 
 const CALM = `
 script:

@@ -1,15 +1,15 @@
 import type { TraceEvent } from "@bft/core";
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
-import { expectSnapshot } from "../../../../test/support/snapshot.js";
-import { withoutDeadline } from "../../../sim/src/plan/plan.js";
-import { added, planOf } from "../../../sim/test/flaws/play.js";
-import { type Proof, STALLS } from "../../../sim/test/flaws/proofs.js";
-import { planWith } from "../../../sim/test/run/turning.js";
-import type { Counterexample } from "../../src/index.js";
-import { turnIn } from "../../src/report/stalls/lasso.js";
-import { claimsIn } from "./claims.js";
-import { textsIn, told, trueStory } from "./told.js";
+import { expectSnapshot } from "../../../../test/support/snapshot.ts";
+import { withoutDeadline } from "../../../sim/src/plan/plan.ts";
+import { added, planOf } from "../../../sim/test/flaws/play.ts";
+import { type Proof, STALLS } from "../../../sim/test/flaws/proofs.ts";
+import { planWith } from "../../../sim/test/run/turning.ts";
+import type { Counterexample } from "../../src/index.ts";
+import { turnIn } from "../../src/report/stalls/lasso.ts";
+import { claimsIn } from "./claims.ts";
+import { textsIn, told, trueStory } from "./told.ts";
 
 const flawed = (name: string) => withoutDeadline(planOf(added(name, false), STALLS[name] as Proof));
 

@@ -2,9 +2,9 @@ import { messageIdOf, type ProtocolMessage, readBatch, type TraceEvent } from "@
 import { protocolNamed } from "@bft/core/protocols";
 import { contentOf, type Plan, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { hash } from "../../../sim/src/world/script/content.js";
-import { type Counterexample, explainRecording, RunRecording, type Tracer } from "../../src/index.js";
-import { claimsIn } from "./claims.js";
+import { hash } from "../../../sim/src/world/script/content.ts";
+import { type Counterexample, explainRecording, RunRecording, type Tracer } from "../../src/index.ts";
+import { claimsIn } from "./claims.ts";
 
 /** The report of a run, and the result of checking each of its claims. */
 export function told(plan: Plan, tracer?: Tracer) {

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { parseTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { added } from "../../../sim/test/flaws/play.js";
-import { type Counterexample, explainPlan } from "../../src/index.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { added } from "../../../sim/test/flaws/play.ts";
+import { type Counterexample, explainPlan } from "../../src/index.ts";
 
 function storyIn(name: string, edit = (text: string) => text): Counterexample {
   const text = readFileSync(inProject("packages", "counterexamples", "test", "report", "runs", `${name}.txt`), "utf8");

@@ -1,7 +1,7 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { SurplusConnections } from "../surplus.js";
-import { Refusal } from "./body.js";
+import { SurplusConnections } from "../surplus.ts";
+import { Refusal } from "./body.ts";
 
 /** Unlike `maxConnections`, this answers the further connections. They get no HTTP parser, so they cost little. */
 export function limitConnections(server: Server, max: number): SurplusConnections {

@@ -14,10 +14,10 @@ import {
   isTooLongToRemember,
 } from "@bft/core";
 import { bearerOf, tokenCheck } from "@bft/replica";
-import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
-import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
-import { whyForeign } from "./foreign.js";
-import { limitConnections } from "./limit.js";
+import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.ts";
+import { bodyOf, Refusal, type Reply, SLOW } from "./body.ts";
+import { whyForeign } from "./foreign.ts";
+import { limitConnections } from "./limit.ts";
 
 const CONNECTIONS_MAX = 256;
 const REQUESTS_PER_CONNECTION_MAX = 100;

@@ -1,7 +1,7 @@
-import { acting, answering, type Command, command, group, replying } from "./command.js";
-import { OK, type Reply, ReplyError, syntaxError } from "./reply.js";
-import type { Peer, Session } from "./session.js";
-import { type Args, asciiOf, integerOf, lowerOf, optionsIn, type Word, wordOf } from "./words.js";
+import { acting, answering, type Command, command, group, replying } from "./command.ts";
+import { OK, type Reply, ReplyError, syntaxError } from "./reply.ts";
+import type { Peer, Session } from "./session.ts";
+import { type Args, asciiOf, integerOf, lowerOf, optionsIn, type Word, wordOf } from "./words.ts";
 
 export function clientCommands(session: Session): Command {
   const { connections, pause } = session.gateway;

@@ -1,6 +1,6 @@
 import { type MultiResults, multiText } from "@bft/core";
-import { errorReply, OK, type Reply, ReplyError, wrongNumber } from "./reply.js";
-import { type Args, asciiOf } from "./words.js";
+import { errorReply, OK, type Reply, ReplyError, wrongNumber } from "./reply.ts";
+import { type Args, asciiOf } from "./words.ts";
 
 export interface Command {
   /** Number of words, including the command's name. -2 means at least 2 words. */

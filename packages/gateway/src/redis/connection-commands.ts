@@ -1,12 +1,12 @@
 import { wallNow } from "@bft/net";
 import { tokenCheck } from "@bft/replica";
-import { clientCommands, clientNameOf } from "./client-commands.js";
-import { acting, answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.js";
-import { matcher } from "./glob.js";
-import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
-import type { Session } from "./session.js";
-import { Statistics } from "./statistics.js";
-import { type Args, asciiOf, integerOf, lowerOf, wordOf } from "./words.js";
+import { clientCommands, clientNameOf } from "./client-commands.ts";
+import { acting, answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.ts";
+import { matcher } from "./glob.ts";
+import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.ts";
+import type { Session } from "./session.ts";
+import { Statistics } from "./statistics.ts";
+import { type Args, asciiOf, integerOf, lowerOf, wordOf } from "./words.ts";
 
 const CONFIG = { save: "", appendonly: "yes", appendfsync: "always", databases: "1" };
 

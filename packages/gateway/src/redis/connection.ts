@@ -2,11 +2,11 @@ import type { Socket } from "node:net";
 import { reasonOf } from "@bft/basics/errors";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
 import { canWrite } from "@bft/replica";
-import { GAVE_UP_MS, NotAnsweredError } from "../requests.js";
-import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";
-import { CommandParser, ProtocolError } from "./parser.js";
-import { errorReply, type Reply, ReplyError, writeReply } from "./reply.js";
-import type { Peer, Session } from "./session.js";
+import { GAVE_UP_MS, NotAnsweredError } from "../requests.ts";
+import { type Ask, combined, repliesOf, replying, type Step } from "./command.ts";
+import { CommandParser, ProtocolError } from "./parser.ts";
+import { errorReply, type Reply, ReplyError, writeReply } from "./reply.ts";
+import type { Peer, Session } from "./session.ts";
 
 const WAITING_BYTES_MAX = 131_072;
 const TOGETHER_MAX = 500;

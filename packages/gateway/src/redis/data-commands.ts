@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 import { type KeysPage, keyBytes, valueBytes } from "@bft/core";
-import { type Command, type Commands, command, type OperationStep, operating, paging, type Step, together } from "./command.js";
-import { matcher } from "./glob.js";
-import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
+import { type Command, type Commands, command, type OperationStep, operating, paging, type Step, together } from "./command.ts";
+import { matcher } from "./glob.ts";
+import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.ts";
 import {
   type Args,
   asciiOf,
@@ -17,7 +17,7 @@ import {
   textOf,
   type Word,
   wordOf,
-} from "./words.js";
+} from "./words.ts";
 
 const PAGE_KEYS = 1000;
 const KEYS_BYTES_MAX = 16 << 20;

@@ -1,4 +1,4 @@
-import { asciiOf, type Word } from "./words.js";
+import { asciiOf, type Word } from "./words.ts";
 
 /** A pattern with more parts than this matches nothing, because no key is that long. */
 const PARTS_MAX = 1000;

@@ -1,4 +1,4 @@
-import { TIMER_MAX_MS } from "../expiry.js";
+import { TIMER_MAX_MS } from "../expiry.ts";
 
 export class Pause {
   #timer: NodeJS.Timeout | null = null;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { acting, answering, type Commands, command, group, type OperationStep, together } from "./command.js";
-import { ReplyError } from "./reply.js";
-import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, lowerOf, type Now, textOf } from "./words.js";
+import { acting, answering, type Commands, command, group, type OperationStep, together } from "./command.ts";
+import { ReplyError } from "./reply.ts";
+import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, lowerOf, type Now, textOf } from "./words.ts";
 
 /** A lock is a key whose value is its owner's token. */
 type Lock = Readonly<Record<"key" | "token", string>>;

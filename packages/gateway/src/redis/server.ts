@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { NO_TIME } from "../requests.js";
-import { SurplusConnections } from "../surplus.js";
-import { Connection } from "./connection.js";
-import { connectionCommands } from "./connection-commands.js";
-import { dataCommands } from "./data-commands.js";
-import { Pause } from "./pause.js";
-import { ReplyError } from "./reply.js";
-import { scriptCommands } from "./scripts.js";
-import { type Gateway, Session } from "./session.js";
-import { Statistics } from "./statistics.js";
+import { NO_TIME } from "../requests.ts";
+import { SurplusConnections } from "../surplus.ts";
+import { Connection } from "./connection.ts";
+import { connectionCommands } from "./connection-commands.ts";
+import { dataCommands } from "./data-commands.ts";
+import { Pause } from "./pause.ts";
+import { ReplyError } from "./reply.ts";
+import { scriptCommands } from "./scripts.ts";
+import { type Gateway, Session } from "./session.ts";
+import { Statistics } from "./statistics.ts";
 
 export interface RedisOptions extends Pick<Gateway, "token" | "requests" | "timeoutMs" | "readTimeoutMs"> {
   readonly connectionsMax?: number;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
 import { markOf, sum } from "@bft/core";
-import type { Call, Requests } from "../requests.js";
+import type { Call, Requests } from "../requests.ts";
 import {
   type Ask,
   acting,
@@ -16,12 +16,12 @@ import {
   replying,
   type Step,
   takes,
-} from "./command.js";
-import { COMMAND_LIMITS, type Words } from "./parser.js";
-import type { Pause } from "./pause.js";
-import { errorReply, OK, ReplyError, wrongNumber } from "./reply.js";
-import type { Statistics } from "./statistics.js";
-import { asciiOf, keyOf, lowerOf } from "./words.js";
+} from "./command.ts";
+import { COMMAND_LIMITS, type Words } from "./parser.ts";
+import type { Pause } from "./pause.ts";
+import { errorReply, OK, ReplyError, wrongNumber } from "./reply.ts";
+import type { Statistics } from "./statistics.ts";
+import { asciiOf, keyOf, lowerOf } from "./words.ts";
 
 /** Watched keys are limited, because the gateway sends their conditions to the cluster with the transaction. */
 const WATCHED_MAX = 1000;

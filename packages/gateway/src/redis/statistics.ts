@@ -1,5 +1,5 @@
 import { mapFields } from "@bft/core";
-import type { Reply } from "./reply.js";
+import type { Reply } from "./reply.ts";
 
 export class Statistics {
   readonly #commands: Record<string, Record<"calls" | "microseconds" | "rejected" | "failed", number>> = {};

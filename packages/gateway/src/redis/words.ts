@@ -1,5 +1,5 @@
 import { EXPIRING_KEY_LENGTH_MAX, fitsInt64, isInt64, keyText, valueText } from "@bft/core";
-import { ReplyError, syntaxError } from "./reply.js";
+import { ReplyError, syntaxError } from "./reply.ts";
 
 export type Args = readonly Buffer[];
 export type Word = Buffer | undefined;

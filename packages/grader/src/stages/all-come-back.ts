@@ -1,7 +1,7 @@
 import { range, without } from "@bft/core";
 import { ask, cutClient, HEAL_LINKS, kill, killAll, lag, part, restart } from "@bft/sim/program";
-import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, searched, test } from "./script.js";
-import { lastWords, secretDecision, unknownRequest } from "./situations.js";
+import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, searched, test } from "./script.ts";
+import { lastWords, secretDecision, unknownRequest } from "./situations.ts";
 
 export const ALL_COME_BACK = [
   test("all at the same time", { points: 4 }, [

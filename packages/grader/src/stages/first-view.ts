@@ -1,7 +1,7 @@
 import { range, without } from "@bft/core";
 import { ask, cutClient, delay, HEAL_LINKS, healLink, kill, killAll, lag, lie, lying, part, restart } from "@bft/sim/program";
-import { BACKUPS, COPY, FOUR, rule, rules, type Script, STEADY, test } from "./script.js";
-import { CROWD, twoStories } from "./situations.js";
+import { BACKUPS, COPY, FOUR, rule, rules, type Script, STEADY, test } from "./script.ts";
+import { CROWD, twoStories } from "./situations.ts";
 
 export const ONE_REPLICA = [
   test("it answers each request", { points: 4 }, [

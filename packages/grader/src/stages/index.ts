@@ -1,10 +1,10 @@
 import { range } from "@bft/core";
-import { ALL_COME_BACK } from "./all-come-back.js";
-import { FOUR_AGREE, ONE_LIES, ONE_MISSING, ONE_REPLICA } from "./first-view.js";
-import { LYING_PRIMARY } from "./lying-primary.js";
-import { PRIMARY_DIES } from "./primary-dies.js";
-import { rule, rules, type StageTest, test } from "./script.js";
-import { absence, falseHelp, neededAgain } from "./situations.js";
+import { ALL_COME_BACK } from "./all-come-back.ts";
+import { FOUR_AGREE, ONE_LIES, ONE_MISSING, ONE_REPLICA } from "./first-view.ts";
+import { LYING_PRIMARY } from "./lying-primary.ts";
+import { PRIMARY_DIES } from "./primary-dies.ts";
+import { rule, rules, type StageTest, test } from "./script.ts";
+import { absence, falseHelp, neededAgain } from "./situations.ts";
 
 const WITHOUT_POINTS = [
   test("who was away catches up", { points: 0 }, [

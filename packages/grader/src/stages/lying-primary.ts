@@ -14,7 +14,7 @@ import {
   STEP_MS,
   searched,
   test,
-} from "./script.js";
+} from "./script.ts";
 import {
   falseHelp,
   LATER_MS,
@@ -25,7 +25,7 @@ import {
   thirdView,
   twoStories,
   unknownRequest,
-} from "./situations.js";
+} from "./situations.ts";
 
 const FALSE_PROOFS = ["perjure", "rewrite", "repeat", "alone", "renumber", "reword"];
 const WEAK_PROOFS = ["echoing", "ventriloquist", "collector", "stutterer"];

@@ -1,7 +1,7 @@
 import { range, without } from "@bft/core";
 import { ask, at, cut, cutClient, HEAL_LINKS, kill, lag, part, pause, resume, type UntimedAction } from "@bft/sim/program";
-import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, searched, test } from "./script.js";
-import { CROWD, lastWords, lonelyPrimary, neededAgain, rivals, secretDecision, thirdView, unknownRequest } from "./situations.js";
+import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, searched, test } from "./script.ts";
+import { CROWD, lastWords, lonelyPrimary, neededAgain, rivals, secretDecision, thirdView, unknownRequest } from "./situations.ts";
 
 /** No client may wait longer (docs/course/protocol.md). */
 const WAIT_MS_MAX = 16_000;

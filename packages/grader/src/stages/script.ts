@@ -15,7 +15,7 @@ import {
   type UntimedActions,
   worldOf,
 } from "@bft/sim/program";
-import { type Freedoms, searchedPlan } from "./search.js";
+import { type Freedoms, searchedPlan } from "./search.ts";
 
 /** A program gets the points if it passes in all worlds. */
 export interface StageTest extends Conditions {

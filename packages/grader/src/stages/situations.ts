@@ -13,7 +13,7 @@ import {
   restart,
   type UntimedActions,
 } from "@bft/sim/program";
-import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
+import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.ts";
 
 /** A delay that makes one replica's messages arrive after those of the other replicas. */
 export const LATER_MS = 15;

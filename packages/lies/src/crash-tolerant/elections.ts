@@ -1,7 +1,7 @@
 import type { MessageBase } from "@bft/core";
-import { type Behaviour, withoutMessages } from "../lie.js";
-import { type SecondReplica, secondReplica } from "../twin.js";
-import { type CrashLiar, type CrashLies, replicaMessage } from "./messages.js";
+import { type Behaviour, withoutMessages } from "../lie.ts";
+import { type SecondReplica, secondReplica } from "../twin.ts";
+import { type CrashLiar, type CrashLies, replicaMessage } from "./messages.ts";
 
 export const FOLLOWER: CrashLies = {
   "forget-accepted": {

@@ -15,8 +15,8 @@ import {
   without,
 } from "@bft/core";
 import { modelOf } from "@bft/observe";
-import { type Behaviour, type Effects, firstTimeCheck, hasFired, startTimer, withOldRequests, withoutMessages } from "../lie.js";
-import { type Content, type CrashInput, type CrashLiar, type CrashLies, placeOf, replicaMessage } from "./messages.js";
+import { type Behaviour, type Effects, firstTimeCheck, hasFired, startTimer, withOldRequests, withoutMessages } from "../lie.ts";
+import { type Content, type CrashInput, type CrashLiar, type CrashLies, placeOf, replicaMessage } from "./messages.ts";
 
 const TIMER = "lie: lead on";
 

@@ -11,7 +11,7 @@ import {
 } from "@bft/core";
 import type { PaxosMessage } from "@bft/core/multipaxos";
 import type { AppendEntries, RaftMessage } from "@bft/core/raft";
-import { type Behaviour, Liar, type Lies } from "../lie.js";
+import { type Behaviour, Liar, type Lies } from "../lie.ts";
 
 export type Content<M extends MessageBase = MessageBase> = Pick<Signed<M>, "message" | "attachment">;
 

@@ -16,10 +16,10 @@ import {
   without,
 } from "@bft/core";
 import { Batch, makeBatch } from "@bft/core/pbft";
-import { type Behaviour, type Effects, inHalves, type Liar } from "../lie.js";
-import { rivalBatch } from "./rivals.js";
-import { batchOf, Certificate, isOwn, read, type Said, write } from "./said.js";
-import { Speaker } from "./speaker.js";
+import { type Behaviour, type Effects, inHalves, type Liar } from "../lie.ts";
+import { rivalBatch } from "./rivals.ts";
+import { batchOf, Certificate, isOwn, read, type Said, write } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 /**
  * The lie `collude` for a DAG. The liar answers a correct replica's block with a copy under its own name, which only

@@ -1,8 +1,8 @@
 import { getOrCreate, LatestMap, objectOf, type ReplicaId, range, without } from "@bft/core";
 import { makeBatch } from "@bft/core/pbft";
-import { type Behaviour, firstTimeCheck, inGroup, type Liar, type Lies } from "../lie.js";
-import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
-import { rivalBatch } from "./rivals.js";
+import { type Behaviour, firstTimeCheck, inGroup, type Liar, type Lies } from "../lie.ts";
+import { forgetting, otherProof, proofFor, withPadding } from "./proofs.ts";
+import { rivalBatch } from "./rivals.ts";
 import {
   batchOf,
   type Certificate,
@@ -16,8 +16,8 @@ import {
   say,
   sayTo,
   withFields,
-} from "./said.js";
-import { Speaker } from "./speaker.js";
+} from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 /** If all messages of a liar were false, the other replicas would soon ignore it. */
 const OFTEN = 0.5;

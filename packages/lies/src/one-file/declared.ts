@@ -1,9 +1,9 @@
 import { getOrCreate, type MessageTable } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { inGroup, type Liar, type Lie } from "../lie.js";
-import { Inventor } from "./inventor.js";
-import { type Deceit, say } from "./said.js";
-import { Speaker } from "./speaker.js";
+import { inGroup, type Liar, type Lie } from "../lie.ts";
+import { Inventor } from "./inventor.ts";
+import { type Deceit, say } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 /** The lies that follow from a protocol's table of messages. */
 export function declaredLies(table: MessageTable): readonly Lie[] {

@@ -1,8 +1,8 @@
 import { ADDED, evidenceKind, objectOf, type Protocol } from "@bft/core";
-import { inGroup, type Liar, type Lie } from "../lie.js";
-import { inventorOf } from "./declared.js";
-import { type Certificate, type Deceit, type Said, say } from "./said.js";
-import { Speaker } from "./speaker.js";
+import { inGroup, type Liar, type Lie } from "../lie.ts";
+import { inventorOf } from "./declared.ts";
+import { type Certificate, type Deceit, type Said, say } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 type Plain = NonNullable<Protocol["plain"]>;
 

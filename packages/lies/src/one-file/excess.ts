@@ -14,11 +14,11 @@ import {
   joinBatch,
   justEnough,
   PADDED_MAX,
-} from "../excess.js";
-import { type Behaviour, type Effects, hasFired, type Liar, startTimer, withoutMessages } from "../lie.js";
-import { inventorOf } from "./declared.js";
-import { Certificate, isOwn, read, type Said, say, write } from "./said.js";
-import { Speaker } from "./speaker.js";
+} from "../excess.ts";
+import { type Behaviour, type Effects, hasFired, type Liar, startTimer, withoutMessages } from "../lie.ts";
+import { inventorOf } from "./declared.ts";
+import { Certificate, isOwn, read, type Said, say, write } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 export const EXCESSES: Excesses<Liar> = { pad, nest, oversize, flood, join, boast };
 

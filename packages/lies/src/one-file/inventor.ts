@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import { type FieldType, getOrCreate, INTEGER_MAX, isObject, type MessageTable, range, withoutNull } from "@bft/core";
-import type { Fields, Said } from "./said.js";
+import type { Fields, Said } from "./said.ts";
 
 /** What a liar has at hand. It can't invent a certificate, or a batch that clients have signed. */
 export interface Stock {

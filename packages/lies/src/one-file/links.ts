@@ -1,8 +1,8 @@
 import { type DagBlock, encodeWire, isObject, type Link, range, stakeOf, stakeOfOne, without } from "@bft/core";
-import { type Behaviour, inGroup, type Liar, type Lie } from "../lie.js";
-import { colluding } from "./collude.js";
-import { batchOf, type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields } from "./said.js";
-import { Speaker } from "./speaker.js";
+import { type Behaviour, inGroup, type Liar, type Lie } from "../lie.ts";
+import { colluding } from "./collude.ts";
+import { batchOf, type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 /** How many false blocks come with each true one. */
 const COPIES = 3;

@@ -1,9 +1,9 @@
 import { type Claimed, type Effect, LatestMap, requestText } from "@bft/core";
 import { makeBatch, type Request } from "@bft/core/pbft";
-import { both, EXCESS } from "../excess.js";
-import { type Behaviour, hasFired, inGroup, type Liar, type Lie, startTimer } from "../lie.js";
-import { batchOf, isOwn } from "./said.js";
-import { Speaker } from "./speaker.js";
+import { both, EXCESS } from "../excess.ts";
+import { type Behaviour, hasFired, inGroup, type Liar, type Lie, startTimer } from "../lie.ts";
+import { batchOf, isOwn } from "./said.ts";
+import { Speaker } from "./speaker.ts";
 
 export const ONE_BY_ONE: readonly Lie[] = inGroup(
   EXCESS,

@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { ascending, groupBy, isObject, mapFields, mostFaulty, mostVoters, range, truthy } from "@bft/core";
-import type { Liar } from "../lie.js";
-import { Certificate, certificatesIn, type Fields, fieldsWith, isHash, listsIn, type Said } from "./said.js";
-import type { Speaker } from "./speaker.js";
+import type { Liar } from "../lie.ts";
+import { Certificate, certificatesIn, type Fields, fieldsWith, isHash, listsIn, type Said } from "./said.ts";
+import type { Speaker } from "./speaker.ts";
 
 /**
  * Hides what the liar knows from the next leader: empties the message's lists, and chooses other signers for its

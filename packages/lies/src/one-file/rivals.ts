@@ -1,6 +1,6 @@
 import { requestText } from "@bft/core";
 import { type Batch, claimOf, makeBatch } from "@bft/core/pbft";
-import type { Liar } from "../lie.js";
+import type { Liar } from "../lie.ts";
 
 /** If the batch has a request of a race, returns a batch in which a rival comes first. */
 export function rivalBatch({ context, ports }: Liar, batch: Batch | null): Batch | null {

@@ -17,7 +17,7 @@ import {
   votesNeeded,
 } from "@bft/core";
 import { Batch, type Claimed, claimOf, makeBatch, type Request } from "@bft/core/pbft";
-import { type Behaviour, type Effects, Liar } from "../lie.js";
+import { type Behaviour, type Effects, Liar } from "../lie.ts";
 import {
   BATCH,
   batchOf,
@@ -33,7 +33,7 @@ import {
   type Said,
   withFields,
   write,
-} from "./said.js";
+} from "./said.ts";
 
 const HEARD_MAX = 16;
 const CERTIFICATES_MAX = 64;

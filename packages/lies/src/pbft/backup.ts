@@ -1,9 +1,9 @@
 import { getOrCreate, LatestMap, type SeqNum, type Signed } from "@bft/core";
 import { type Claimed, type Commit, claimOf, makeBatch, type PbftMessage, type PbftSigned, type Vote } from "@bft/core/pbft";
-import { commonLies } from "../common.js";
-import { firstTimeCheck } from "../lie.js";
-import { SecondBatches } from "./equivocate.js";
-import { batchOf, later, otherDigest, type PbftLies, slotName } from "./tools.js";
+import { commonLies } from "../common.ts";
+import { firstTimeCheck } from "../lie.ts";
+import { SecondBatches } from "./equivocate.ts";
+import { batchOf, later, otherDigest, type PbftLies, slotName } from "./tools.ts";
 
 export const BACKUP: PbftLies = {
   "double-vote": {

@@ -1,6 +1,6 @@
 import { encodeNode, range, type SeqNum, treeOf, WIRE_LIMITS } from "@bft/core";
 import { claimOf, type StateNodes } from "@bft/core/pbft";
-import { otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
+import { otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.ts";
 
 type Nodes = StateNodes["nodes"];
 

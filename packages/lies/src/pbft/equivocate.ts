@@ -1,8 +1,8 @@
 import { type Digest, LatestMap, type ReplicaId, type Reply, type Signed, without } from "@bft/core";
 import { type Batch, type Claimed, claimOf, type PrePrepare, type Request, type Vote } from "@bft/core/pbft";
 import { modelOf } from "@bft/observe";
-import { hasFired, inHalves, startTimer } from "../lie.js";
-import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLiar, type PbftLie, slotName } from "./tools.js";
+import { hasFired, inHalves, startTimer } from "../lie.ts";
+import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLiar, type PbftLie, slotName } from "./tools.ts";
 
 const SLOTS_MAX = 1024;
 

@@ -1,7 +1,7 @@
 import { epochOf, type MessageBase, PAYLOAD_BYTES_MAX, range, type SeqNum, type Signed } from "@bft/core";
 import type { Batch, PrePrepare } from "@bft/core/pbft";
-import { askingToJoin, boasting, both, type Excesses, FAR_AHEAD, fillerBatch, joinBatch, justEnough } from "../excess.js";
-import { type Behaviour, type Effects, hasFired, type Liar, startTimer, withoutMessages } from "../lie.js";
+import { askingToJoin, boasting, both, type Excesses, FAR_AHEAD, fillerBatch, joinBatch, justEnough } from "../excess.ts";
+import { type Behaviour, type Effects, hasFired, type Liar, startTimer, withoutMessages } from "../lie.ts";
 
 const PROPOSE_TIMER = "lie: propose";
 

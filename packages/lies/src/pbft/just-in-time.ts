@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, LatestMap, type ReplicaId, range, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
-import { hasFired, startTimer } from "../lie.js";
-import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
+import { hasFired, startTimer } from "../lie.ts";
+import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.ts";
 
 /** How a primary delays requests for as long as it can without being replaced. */
 export interface Tactics {

@@ -13,8 +13,8 @@ import {
   type ViewChange,
   type Vote,
 } from "@bft/core/pbft";
-import { equivocate } from "./equivocate.js";
-import { batchOf, type PbftLie } from "./tools.js";
+import { equivocate } from "./equivocate.ts";
+import { batchOf, type PbftLie } from "./tools.ts";
 
 /** The limit for each kind of message: enough for four replicas and twelve slots. */
 const CLAIMS_MAX = 48;

@@ -1,8 +1,8 @@
 import { type ClientId, INTEGER_MAX, LatestMap, type ReplicaId, range, type Signed, type Timestamp, type View } from "@bft/core";
 import { type Claimed, makeBatch, type PrePrepare, pbftCodec, type Request, type Vote } from "@bft/core/pbft";
-import { startTimer, withOldRequests } from "../lie.js";
-import { SecondBatches } from "./equivocate.js";
-import { batchOf, later, otherDigest, type PbftEffects, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.js";
+import { startTimer, withOldRequests } from "../lie.ts";
+import { SecondBatches } from "./equivocate.ts";
+import { batchOf, later, otherDigest, type PbftEffects, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.ts";
 
 const DELAY_IN_TIMEOUTS = 0.8;
 

@@ -11,7 +11,7 @@ import {
   type Timestamp,
 } from "@bft/core";
 import { type Model, modelOf, type State } from "@bft/observe";
-import type { PbftEffects, PbftLiar, PbftLies } from "./tools.js";
+import type { PbftEffects, PbftLiar, PbftLies } from "./tools.ts";
 
 export const REPLIES: PbftLies = {
   "wrong-timestamp": {

@@ -13,7 +13,7 @@ import {
   type Vote,
 } from "@bft/core/pbft";
 import { orderFrom } from "@bft/observe";
-import { type Behaviour, type Effects, isFrom, Liar, type Lies } from "../lie.js";
+import { type Behaviour, type Effects, isFrom, Liar, type Lies } from "../lie.ts";
 
 export type PbftBehaviour = Behaviour<PbftMessage>;
 export type PbftLies = Lies<(liar: PbftLiar) => PbftBehaviour>;

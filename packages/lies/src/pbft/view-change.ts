@@ -1,7 +1,7 @@
 import { epochOf, LatestMap, range, type SeqNum, VIEWS_PER_EPOCH, type View } from "@bft/core";
 import { type Claimed, claimOf, type NewView, type PrePrepare, type ViewChange } from "@bft/core/pbft";
-import { misplacedVotes } from "./misplaced-votes.js";
-import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
+import { misplacedVotes } from "./misplaced-votes.ts";
+import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.ts";
 
 type Proposals = readonly Claimed<PrePrepare>[];
 

@@ -1,9 +1,9 @@
-import { COMMON_LIES, commonLies } from "../common.js";
-import { ELECTIONS, FOLLOWER } from "../crash-tolerant/elections.js";
-import { equivocate, leaderLies } from "../crash-tolerant/leader.js";
-import { CrashLiar, type CrashMessages, MULTIPAXOS, RAFT } from "../crash-tolerant/messages.js";
-import { excessLies } from "../excess.js";
-import { inGroup, type Lie } from "../lie.js";
+import { COMMON_LIES, commonLies } from "../common.ts";
+import { ELECTIONS, FOLLOWER } from "../crash-tolerant/elections.ts";
+import { equivocate, leaderLies } from "../crash-tolerant/leader.ts";
+import { CrashLiar, type CrashMessages, MULTIPAXOS, RAFT } from "../crash-tolerant/messages.ts";
+import { excessLies } from "../excess.ts";
+import { inGroup, type Lie } from "../lie.ts";
 
 export const MULTIPAXOS_LIES = [...liesIn(MULTIPAXOS), ...excesses()];
 export const RAFT_LIES = [...liesIn(RAFT), ...excesses()];

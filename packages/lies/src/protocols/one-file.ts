@@ -1,15 +1,15 @@
 import type { Protocol } from "@bft/core";
-import { LIES_OF_ANY } from "../common.js";
-import { ERRATIC } from "../erratic.js";
-import { excessLies } from "../excess.js";
-import type { Lie } from "../lie.js";
-import { CONTENT_LIES } from "../one-file/content.js";
-import { declaredLies } from "../one-file/declared.js";
-import { dutyLies } from "../one-file/duties.js";
-import { EXCESSES } from "../one-file/excess.js";
-import { withLinkLies } from "../one-file/links.js";
-import { ONE_BY_ONE } from "../one-file/one-by-one.js";
-import { TRICKLE } from "../trickle.js";
+import { LIES_OF_ANY } from "../common.ts";
+import { ERRATIC } from "../erratic.ts";
+import { excessLies } from "../excess.ts";
+import type { Lie } from "../lie.ts";
+import { CONTENT_LIES } from "../one-file/content.ts";
+import { declaredLies } from "../one-file/declared.ts";
+import { dutyLies } from "../one-file/duties.ts";
+import { EXCESSES } from "../one-file/excess.ts";
+import { withLinkLies } from "../one-file/links.ts";
+import { ONE_BY_ONE } from "../one-file/one-by-one.ts";
+import { TRICKLE } from "../trickle.ts";
 
 const LIES: readonly Lie[] = [...CONTENT_LIES, ...LIES_OF_ANY];
 const DELAYS: readonly Lie[] = [...TRICKLE, ...ONE_BY_ONE, ...ERRATIC];

@@ -1,20 +1,20 @@
 import type { Protocol } from "@bft/core";
 import type { PbftMessage } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
-import { commonLies } from "../common.js";
-import { ERRATIC } from "../erratic.js";
-import { excessLies } from "../excess.js";
-import { inGroup, type Lie } from "../lie.js";
-import { BACKUP, MACS } from "../pbft/backup.js";
-import { CHECKPOINT } from "../pbft/checkpoint.js";
-import { collude, equivocate } from "../pbft/equivocate.js";
-import { EXCESSES } from "../pbft/excess.js";
-import { justInTime } from "../pbft/just-in-time.js";
-import { PRIMARY, wrongDigest } from "../pbft/primary.js";
-import { REPLIES } from "../pbft/replies.js";
-import { PbftLiar } from "../pbft/tools.js";
-import { VIEW_CHANGE } from "../pbft/view-change.js";
-import { TRICKLE } from "../trickle.js";
+import { commonLies } from "../common.ts";
+import { ERRATIC } from "../erratic.ts";
+import { excessLies } from "../excess.ts";
+import { inGroup, type Lie } from "../lie.ts";
+import { BACKUP, MACS } from "../pbft/backup.ts";
+import { CHECKPOINT } from "../pbft/checkpoint.ts";
+import { collude, equivocate } from "../pbft/equivocate.ts";
+import { EXCESSES } from "../pbft/excess.ts";
+import { justInTime } from "../pbft/just-in-time.ts";
+import { PRIMARY, wrongDigest } from "../pbft/primary.ts";
+import { REPLIES } from "../pbft/replies.ts";
+import { PbftLiar } from "../pbft/tools.ts";
+import { VIEW_CHANGE } from "../pbft/view-change.ts";
+import { TRICKLE } from "../trickle.ts";
 
 const PBFT = protocolNamed("pbft") as unknown as Protocol<PbftMessage>;
 

@@ -1,14 +1,14 @@
 import { Random } from "@bft/basics/random";
 import { ascending, isCustomModule, type Machine, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { classicLies, customClassicLie } from "../classic.js";
-import { LIES_OF_ANY } from "../common.js";
-import { customLie } from "../custom-lie.js";
-import { excessLies } from "../excess.js";
-import { type BehaviourInfo, Liar, type LiarContext, type Lie } from "../lie.js";
-import { MULTIPAXOS_LIES, RAFT_LIES } from "./crash-tolerant.js";
-import { oneFileLies } from "./one-file.js";
-import { PBFT_LIES } from "./pbft.js";
+import { classicLies, customClassicLie } from "../classic.ts";
+import { LIES_OF_ANY } from "../common.ts";
+import { customLie } from "../custom-lie.ts";
+import { excessLies } from "../excess.ts";
+import { type BehaviourInfo, Liar, type LiarContext, type Lie } from "../lie.ts";
+import { MULTIPAXOS_LIES, RAFT_LIES } from "./crash-tolerant.ts";
+import { oneFileLies } from "./one-file.ts";
+import { PBFT_LIES } from "./pbft.ts";
 
 const known = new Map(Object.entries({ pbft: PBFT_LIES, multipaxos: MULTIPAXOS_LIES, raft: RAFT_LIES }));
 

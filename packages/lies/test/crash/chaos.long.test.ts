@@ -24,11 +24,11 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { behaviourOf, behavioursOf } from "@bft/lies";
 import { expect } from "chai";
-import { matrix, SEEDS } from "../../../../test/support/profile.js";
-import { portsOf } from "../../../core/test/support/keys.js";
-import { ANY_ORDER } from "../../../core/test/support/session.js";
-import { contextOf } from "../support.js";
-import { configOf } from "./config.js";
+import { matrix, SEEDS } from "../../../../test/support/profile.ts";
+import { portsOf } from "../../../core/test/support/keys.ts";
+import { ANY_ORDER } from "../../../core/test/support/session.ts";
+import { contextOf } from "../support.ts";
+import { configOf } from "./config.ts";
 
 type AnyEffect = Effect<MessageBase>;
 type Step = (input: Input<MessageBase>) => readonly AnyEffect[];

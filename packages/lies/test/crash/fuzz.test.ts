@@ -2,9 +2,9 @@ import { type Effect, type MessageBase, type ReplicaId, replicaPrincipal, type S
 import { type Appended, type RaftMessage, raftCodec } from "@bft/core/raft";
 import { behaviourOf } from "@bft/lies";
 import { expect } from "chai";
-import { portsOf } from "../../../core/test/support/keys.js";
-import { contextOf } from "../support.js";
-import { configOf } from "./config.js";
+import { portsOf } from "../../../core/test/support/keys.ts";
+import { contextOf } from "../support.ts";
+import { configOf } from "./config.ts";
 
 const SELF = 1;
 

@@ -2,7 +2,7 @@ import { getOrCreate, type TraceEvent } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
 import { type SimulationReport, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { crossed, scaled, seeds } from "../../../../test/support/profile.js";
+import { crossed, scaled, seeds } from "../../../../test/support/profile.ts";
 import {
   acceptorRestarts,
   atWork,
@@ -12,7 +12,7 @@ import {
   leaderStops,
   planOf,
   type Situation,
-} from "./situations.js";
+} from "./situations.ts";
 
 const PROTOCOLS = ["raft", "multipaxos"] as const;
 type Crash = (typeof PROTOCOLS)[number];

@@ -1,10 +1,10 @@
 import { type ClientId, makeValue, type Timestamp, type Value } from "@bft/core";
 import { expect } from "chai";
-import { ANY_ORDER } from "../../../core/test/support/session.js";
-import { otherValues } from "../../src/crash-tolerant/leader.js";
-import { placeOf } from "../../src/crash-tolerant/messages.js";
-import { contextOf } from "../support.js";
-import { configOf } from "./config.js";
+import { ANY_ORDER } from "../../../core/test/support/session.ts";
+import { otherValues } from "../../src/crash-tolerant/leader.ts";
+import { placeOf } from "../../src/crash-tolerant/messages.ts";
+import { contextOf } from "../support.ts";
+import { configOf } from "./config.ts";
 
 const { ports } = contextOf(configOf(0));
 

@@ -1,5 +1,5 @@
 import type { Action, Plan } from "@bft/sim";
-import { WHOLE } from "../../../sim/test/support/network.js";
+import { WHOLE } from "../../../sim/test/support/network.ts";
 
 /** Events that let a lie take effect. `others` returns all replicas except the given ones. Replica 0 is the first leader. */
 export type Situation = (others: (...ids: readonly number[]) => readonly number[]) => readonly Action[];

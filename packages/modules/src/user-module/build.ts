@@ -5,8 +5,8 @@ import { requireUtf8, TextError } from "@bft/basics/decode";
 import { orNull, reasonOf } from "@bft/basics/errors";
 import { objectOf } from "@bft/core";
 import type { BuildFailure, BuildOptions, BuildResult, Message, Metafile, OutputFile, Plugin } from "esbuild";
-import { isInLibrary, type Mappings, splitOrigin, withOrigin } from "./origin.js";
-import { noFileText, type PackageType, packageTypeOf } from "./package-type.js";
+import { isInLibrary, type Mappings, splitOrigin, withOrigin } from "./origin.ts";
+import { noFileText, type PackageType, packageTypeOf } from "./package-type.ts";
 
 /** A built module, with the user's own files of code. All paths are relative to the working directory. */
 export type Bundle = Readonly<{ built: string; main: string; files: readonly SourceFile[] }>;

@@ -1,7 +1,7 @@
 import type { AnyNode, Program } from "acorn";
 import { ancestor } from "acorn-walk";
 import type MagicString from "magic-string";
-import type { Places, SourceLine } from "./origin.js";
+import type { Places, SourceLine } from "./origin.ts";
 
 /** Statements that run one after the other, from `line` to `lastLine`. */
 export type Stretch = SourceLine & Readonly<{ lastLine: number }>;

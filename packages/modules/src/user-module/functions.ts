@@ -1,6 +1,6 @@
 import { type AnyNode, parse } from "acorn";
 import { ancestor } from "acorn-walk";
-import { type Position, splitOrigin } from "./origin.js";
+import { type Position, splitOrigin } from "./origin.ts";
 
 /** A function in a built module, with a name such as `advance` or `Lock.digest`. */
 export type NamedFunction = Readonly<{ name: string; start: Position; end: Position }>;

@@ -1,4 +1,4 @@
-import { LANGUAGE_GLOBALS, LANGUAGE_MEMBERS, namesIn } from "./language.js";
+import { LANGUAGE_GLOBALS, LANGUAGE_MEMBERS, namesIn } from "./language.ts";
 
 // What a protocol or a lie can use of Node.js without an import. As in language.ts, a list keeps out whatever a later
 // Node.js adds. Some listed names are refused for their own reasons: the simulator can't run promises and timers, and

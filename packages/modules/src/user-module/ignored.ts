@@ -1,6 +1,6 @@
 import { type IgnoredField, ignoredFieldOf, ignoredRuleOf } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { isInLibrary, Places, splitOrigin } from "./origin.js";
+import { isInLibrary, Places, splitOrigin } from "./origin.ts";
 
 /** For a file that a user names, and not for a cluster's copy. @throws RangeError if `bft` would ignore a field */
 export function refuseIgnoredFields(name: string, built: string, declared: unknown): void {

@@ -7,8 +7,8 @@ import { orNull } from "@bft/basics/errors";
 import { distinct, isObject, mapFields, RULE_NAMES } from "@bft/core";
 import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { Places, type Position, splitOrigin } from "./origin.js";
-import type { Roots } from "./state/roots.js";
+import { Places, type Position, splitOrigin } from "./origin.ts";
+import type { Roots } from "./state/roots.ts";
 
 /** What the simulator puts around a module, because all its replicas run in one process. */
 export interface Harness {

@@ -10,9 +10,9 @@ import {
 } from "acorn";
 import { full, fullAncestor } from "acorn-walk";
 import MagicString from "magic-string";
-import { probeOperands } from "./operands.js";
-import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.js";
-import { probeThreshold } from "./thresholds.js";
+import { probeOperands } from "./operands.ts";
+import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.ts";
+import { probeThreshold } from "./thresholds.ts";
 
 // What can be known about the statements of a user's protocol without running it. A story adds what they do in a run.
 

@@ -18,17 +18,17 @@ import {
 import { simple } from "acorn-walk";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
-import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
-import { mightUse, refusalOf } from "../user-module/ignored.js";
-import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";
-import { noFileText } from "../user-module/package-type.js";
-import { loopCounters, wrappersFor } from "./built-in-loops.js";
-import { type Finding, findForbidden } from "./find-forbidden.js";
-import { forbiddenSentence, HOST } from "./forbidden.js";
-import { CALL_DEPTH_MAX } from "./meter.js";
-import { LISTED_ONLY, ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.js";
+import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.ts";
+import { mightUse, refusalOf } from "../user-module/ignored.ts";
+import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.ts";
+import { noFileText } from "../user-module/package-type.ts";
+import { loopCounters, wrappersFor } from "./built-in-loops.ts";
+import { type Finding, findForbidden } from "./find-forbidden.ts";
+import { forbiddenSentence, HOST } from "./forbidden.ts";
+import { CALL_DEPTH_MAX } from "./meter.ts";
+import { LISTED_ONLY, ModuleError, UserService, WHOLE_SCANS, withPlace } from "./user-service.ts";
 
-export { type Migration, migrationOf } from "./migration.js";
+export { type Migration, migrationOf } from "./migration.ts";
 
 /** A user's service as one script, with the files that it was built from. */
 export interface BuiltService {

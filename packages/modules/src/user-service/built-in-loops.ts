@@ -1,7 +1,7 @@
 import type { AnyNode, CallExpression, NewExpression, YieldExpression } from "acorn";
-import { fieldOf } from "../user-module/differences/script.js";
-import { ITERATOR, namesIn, TYPED_ARRAY_NAMES } from "../user-module/language.js";
-import { ELEMENTS_PER_STEP } from "./meter.js";
+import { fieldOf } from "../user-module/differences/script.ts";
+import { ITERATOR, namesIn, TYPED_ARRAY_NAMES } from "../user-module/language.ts";
+import { ELEMENTS_PER_STEP } from "./meter.ts";
 
 // Some built-in functions loop, and `COSTS` in realm.ts doesn't charge for them: `Array(2e9).keys().drop(2e9)` blocks a
 // replica. The realm can't begin to charge, because stored logs rely on its prices, and because a replica of the last

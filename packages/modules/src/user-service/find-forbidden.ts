@@ -1,8 +1,8 @@
 import type { AnyNode, Position, Program } from "acorn";
 import { fullAncestor } from "acorn-walk";
-import { fieldOf, type Located, useOf } from "../user-module/differences/script.js";
-import { LANGUAGE_GLOBALS } from "../user-module/language.js";
-import { AT_ONCE, DISAGREE, forbiddenSentence, NOT_COUNTED, REASONS } from "./forbidden.js";
+import { fieldOf, type Located, useOf } from "../user-module/differences/script.ts";
+import { LANGUAGE_GLOBALS } from "../user-module/language.ts";
+import { AT_ONCE, DISAGREE, forbiddenSentence, NOT_COUNTED, REASONS } from "./forbidden.ts";
 
 const NOT_LISTED = "it is not declared, and is none of the globals that bft lists for services";
 

@@ -2,8 +2,8 @@ import { getOrCreate } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { type AnyNode, type BlockStatement, type Identifier, parse } from "acorn";
 import { findNodeAround, findNodeAt, full, fullAncestor, simple } from "acorn-walk";
-import { withoutLoopCounters } from "./built-in-loops.js";
-import { UserService } from "./user-service.js";
+import { withoutLoopCounters } from "./built-in-loops.ts";
+import { UserService } from "./user-service.ts";
 
 /** Identifies a module's `migrate`, by digests of its built code. So comments and layout make no difference. */
 export interface Migration {

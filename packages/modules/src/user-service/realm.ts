@@ -1,8 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { constants, createContext, runInContext } from "node:vm";
-import { BASIC_MEMBERS, GENERATOR, LANGUAGE_GLOBALS, LANGUAGE_MEMBERS } from "../user-module/language.js";
-import { FORBIDDEN_IN_REALM, forbiddenSentence } from "./forbidden.js";
-import type { Meter } from "./meter.js";
+import { BASIC_MEMBERS, GENERATOR, LANGUAGE_GLOBALS, LANGUAGE_MEMBERS } from "../user-module/language.ts";
+import { FORBIDDEN_IN_REALM, forbiddenSentence } from "./forbidden.ts";
+import type { Meter } from "./meter.ts";
 
 /** The name of a service's script in stack traces. */
 export const SCRIPT_NAME = "bft-service.js";

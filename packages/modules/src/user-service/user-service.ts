@@ -15,9 +15,9 @@ import {
   StoreError,
   succeeded,
 } from "@bft/core";
-import { Places, splitOrigin } from "../user-module/origin.js";
-import { Meter } from "./meter.js";
-import { Realm, SCRIPT_NAME } from "./realm.js";
+import { Places, splitOrigin } from "../user-module/origin.ts";
+import { Meter } from "./meter.ts";
+import { Realm, SCRIPT_NAME } from "./realm.ts";
 
 /** A line of the built code. Without it, a scan ends after `EARLIER_SCAN_LIMIT` entries, as the stored logs expect. */
 export const WHOLE_SCANS = "// store.scan() returns all entries of its range.";

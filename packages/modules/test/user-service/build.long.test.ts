@@ -3,11 +3,11 @@ import { truncateSync } from "node:fs";
 
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { builtModule } from "../../src/user-module/build.js";
-import { build } from "../../src/user-service/build.js";
-import { UserService } from "../../src/user-service/user-service.js";
-import { Folder } from "./support/folder.js";
-import { run } from "./support/service.js";
+import { builtModule } from "../../src/user-module/build.ts";
+import { build } from "../../src/user-service/build.ts";
+import { UserService } from "../../src/user-service/user-service.ts";
+import { Folder } from "./support/folder.ts";
+import { run } from "./support/service.ts";
 
 const GOOD = "export default (store, operation) => operation;";
 

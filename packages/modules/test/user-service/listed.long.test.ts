@@ -1,11 +1,11 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
-import { build, migrationOf } from "../../src/user-service/build.js";
-import { withoutLoopCounters } from "../../src/user-service/built-in-loops.js";
-import { LISTED_ONLY, UserService } from "../../src/user-service/user-service.js";
-import { Folder } from "./support/folder.js";
-import { run } from "./support/service.js";
+import { build, migrationOf } from "../../src/user-service/build.ts";
+import { withoutLoopCounters } from "../../src/user-service/built-in-loops.ts";
+import { LISTED_ONLY, UserService } from "../../src/user-service/user-service.ts";
+import { Folder } from "./support/folder.ts";
+import { run } from "./support/service.ts";
 
 const OUT_OF_STEPS = "the operation used more than 1,000,000 steps";
 

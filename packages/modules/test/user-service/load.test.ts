@@ -13,9 +13,9 @@ import {
   serviceOf,
 } from "@bft/replica";
 import { expect } from "chai";
-import type { BuiltService } from "../../src/user-service/build.js";
-import { Folder } from "./support/folder.js";
-import { run } from "./support/service.js";
+import type { BuiltService } from "../../src/user-service/build.ts";
+import { Folder } from "./support/folder.ts";
+import { run } from "./support/service.ts";
 
 describe("a cluster with a user's own service", () => {
   let folder: Folder;

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code.
 import { callService, clientId, MerkleStore, seqNum } from "@bft/core";
 import { expect } from "chai";
-import { run, serviceWith } from "./support/service.js";
+import { run, serviceWith } from "./support/service.ts";
 
 const TOO_LONG = { ok: false, value: "the operation used more than 1,000,000 steps" };
 const TOO_DEEP = { ok: false, value: "the operation nested more than 1,000 function calls" };

@@ -2,7 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { InvariantError, MerkleStore, type Store } from "@bft/core";
 import { expect } from "chai";
-import { run, serviceOf, serviceWith } from "./support/service.js";
+import { run, serviceOf, serviceWith } from "./support/service.ts";
 
 describe("a service's restricted environment", () => {
   const refusals: readonly (readonly [body: string, says: RegExp])[] = [

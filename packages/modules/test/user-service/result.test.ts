@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { run, serviceWith } from "./support/service.js";
+import { run, serviceWith } from "./support/service.ts";
 
 describe("the check of a service's return value", () => {
   const results: readonly (readonly [returned: string, ok: boolean, value: string | null])[] = [

@@ -1,9 +1,9 @@
 import { MerkleStore } from "@bft/core";
 import { expect } from "chai";
-import { build } from "../../src/user-service/build.js";
-import { UserService, WHOLE_SCANS } from "../../src/user-service/user-service.js";
-import { Folder } from "./support/folder.js";
-import { run } from "./support/service.js";
+import { build } from "../../src/user-service/build.ts";
+import { UserService, WHOLE_SCANS } from "../../src/user-service/user-service.ts";
+import { Folder } from "./support/folder.ts";
+import { run } from "./support/service.ts";
 
 describe("store.scan() in a service", () => {
   const folder = new Folder();

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { run, serviceOf, serviceWith } from "./support/service.js";
+import { run, serviceOf, serviceWith } from "./support/service.ts";
 
 describe("state outside the store", () => {
   it("is lost after each operation", () => {

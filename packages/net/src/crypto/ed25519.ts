@@ -4,7 +4,7 @@ import { createRequire, Module } from "node:module";
 import { dirname, join } from "node:path";
 import { newBytes } from "@bft/core";
 import * as ed25519 from "@noble/ed25519";
-import { cachedByKey, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureScheme, schemeOf } from "./scheme.js";
+import { cachedByKey, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureScheme, schemeOf } from "./scheme.ts";
 
 const { Point } = ed25519;
 

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { bytesEqual, copyBytes, type Digest, type Ports, type Principal, principalName, toHex } from "@bft/core";
-import { vetPublicKey } from "./ed25519.js";
-import { cachedByKey, nameFor, type SignatureScheme } from "./scheme.js";
+import { vetPublicKey } from "./ed25519.ts";
+import { cachedByKey, nameFor, type SignatureScheme } from "./scheme.ts";
 
 /** Controls replicas over the network, but takes no part in the protocol. */
 export const OPERATOR = { role: "operator", id: 0 } as const;

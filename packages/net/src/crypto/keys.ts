@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { fromHex, isNatural, isObject, jsonIn, toHex } from "@bft/core";
-import type { Member } from "./keyring.js";
-import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
+import type { Member } from "./keyring.ts";
+import { SEED_BYTES, type SignatureScheme } from "./scheme.ts";
 
 export type PrincipalKey = Readonly<{ principal: Member; seed: Uint8Array; publicKey: Uint8Array }>;
 

@@ -1,5 +1,5 @@
 import { createPublicKey, diffieHellman, generateKeyPairSync, hash, hkdfSync, timingSafeEqual } from "node:crypto";
-import { SIGNATURE_BYTES } from "./scheme.js";
+import { SIGNATURE_BYTES } from "./scheme.ts";
 
 /**
  * A message with a MAC (docs/adr/0078) has two parts in place of a signature.

@@ -1,6 +1,6 @@
 import { fromHex } from "@bft/core";
-import { nobleScheme, nodeScheme, sodiumScheme } from "./ed25519.js";
-import { nameFor, type SignatureScheme, schemeOf } from "./scheme.js";
+import { nobleScheme, nodeScheme, sodiumScheme } from "./ed25519.ts";
+import { nameFor, type SignatureScheme, schemeOf } from "./scheme.ts";
 
 /**
  * Every implementation except `none` must first pass a self-test.

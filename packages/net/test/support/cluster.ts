@@ -28,8 +28,8 @@ import {
   portsOf,
   selectScheme,
 } from "@bft/net";
-import { memberName } from "../../src/crypto/keyring.js";
-import { ToyMachine, type ToyMessage, toyCodec } from "./toy.js";
+import { memberName } from "../../src/crypto/keyring.ts";
+import { ToyMachine, type ToyMessage, toyCodec } from "./toy.ts";
 
 const scheme = selectScheme("auto");
 

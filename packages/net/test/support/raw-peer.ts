@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { Principal, SignedOf } from "@bft/core";
 import { decodeEnvelope, encodeEnvelopeFrame, encodeFrame, FrameParser, type Keyring, type PeerAddress, portsOf } from "@bft/net";
-import { HOST } from "./cluster.js";
-import { type ToyMessage, toyCodec, toySigned } from "./toy.js";
-import { until } from "./wait.js";
+import { HOST } from "./cluster.ts";
+import { type ToyMessage, toyCodec, toySigned } from "./toy.ts";
+import { until } from "./wait.ts";
 
 /**
  * One end of a TCP connection that can also break the rules. The handshake in this file is written from the specification

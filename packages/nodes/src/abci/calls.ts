@@ -1,4 +1,4 @@
-import type { AbciMethod, RELAYED } from "./messages.js";
+import type { AbciMethod, RELAYED } from "./messages.ts";
 
 // What the relay does with one call of the engine, and what a client gets for its own, over either transport.
 

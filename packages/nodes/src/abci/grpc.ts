@@ -3,9 +3,9 @@ import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.js";
-import { RELAYED } from "./messages.js";
-import { encodeMessage } from "./protobuf.js";
+import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.ts";
+import { RELAYED } from "./messages.ts";
+import { encodeMessage } from "./protobuf.ts";
 
 // ABCI over gRPC: each call is a stream of HTTP/2 with one message in each direction, and a status in its trailers.
 

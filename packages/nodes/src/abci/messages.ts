@@ -1,5 +1,5 @@
-import type { ExtendedCommit, ExtendedVote } from "../interface.js";
-import { bytesAt, encodeField, encodeUnlessEmpty, fieldsOf, integerAt, listAt, withValues } from "./protobuf.js";
+import type { ExtendedCommit, ExtendedVote } from "../interface.ts";
+import { bytesAt, encodeField, encodeUnlessEmpty, fieldsOf, integerAt, listAt, withValues } from "./protobuf.ts";
 
 // The methods of ABCI 2.0, and the parts of their messages that a liar reads or changes.
 // The numbers are those in CometBFT's abci/types.proto.

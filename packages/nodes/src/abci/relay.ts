@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { LOOPBACK } from "@bft/replica";
-import type { CallHandlers } from "./calls.js";
-import { relayGrpc } from "./grpc.js";
-import { relaySocket } from "./socket.js";
+import type { CallHandlers } from "./calls.ts";
+import { relayGrpc } from "./grpc.ts";
+import { relaySocket } from "./socket.ts";
 
 /** HTTP/2 begins with "PRI". No request of the socket protocol does, because it would have the reserved field 10. */
 const HTTP2 = "PR";

@@ -1,9 +1,9 @@
 import { connect, type Socket } from "node:net";
 import { orNull } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.js";
-import { METHODS, RELAYED } from "./messages.js";
-import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.js";
+import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.ts";
+import { METHODS, RELAYED } from "./messages.ts";
+import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.ts";
 
 // ABCI's socket protocol: each message follows its length, and the answers come in the order of the requests.
 // An application can keep its answers in a buffer until it gets the request Flush.

@@ -8,11 +8,11 @@ import {
   readPrepareProposal,
   readVerifyVoteExtension,
   sizeOfProposal,
-} from "../abci/messages.js";
-import { bytesAt, type Field, fieldsOf, integerAt, listAt } from "../abci/protobuf.js";
-import { excerptOf } from "../lies/difference.js";
-import type { SimulatedChain } from "./chain.js";
-import { hasSucceeded, type LoggedEffect } from "./node.js";
+} from "../abci/messages.ts";
+import { bytesAt, type Field, fieldsOf, integerAt, listAt } from "../abci/protobuf.ts";
+import { excerptOf } from "../lies/difference.ts";
+import type { SimulatedChain } from "./chain.ts";
+import { hasSucceeded, type LoggedEffect } from "./node.ts";
 
 // One line for a call and its answer, for the report of a finding.
 

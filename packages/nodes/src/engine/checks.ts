@@ -1,5 +1,5 @@
-import type { AbciMethod } from "../abci/messages.js";
-import type { AppFailure } from "./task.js";
+import type { AbciMethod } from "../abci/messages.ts";
+import type { AppFailure } from "./task.ts";
 
 /**
  * What the engine checks, by the name that a finding has. The numbers are those in "Requirements for the Application"

@@ -1,11 +1,11 @@
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import type { AbciMethod } from "../abci/messages.js";
-import { fieldsOf, integerAt, NO_BYTES } from "../abci/protobuf.js";
-import type { SimulatedChain } from "./chain.js";
-import { type BlockOutcome, differenceOf, type Ledger, outcomeOf } from "./ledger.js";
-import type { LoggedEffect } from "./node.js";
-import { type EngineTask, perform, together } from "./task.js";
+import type { AbciMethod } from "../abci/messages.ts";
+import { fieldsOf, integerAt, NO_BYTES } from "../abci/protobuf.ts";
+import type { SimulatedChain } from "./chain.ts";
+import { type BlockOutcome, differenceOf, type Ledger, outcomeOf } from "./ledger.ts";
+import type { LoggedEffect } from "./node.ts";
+import { type EngineTask, perform, together } from "./task.ts";
 
 // Finds out by experiment why two nodes have different results for a block.
 //

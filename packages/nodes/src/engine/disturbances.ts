@@ -1,10 +1,10 @@
 import { getOrCreate } from "@bft/core";
-import { encodeMessage, type Field, fieldsOf, withValues } from "../abci/protobuf.js";
-import { transactionOf } from "../systems/cometbft.js";
-import { INFO, type SimulatedNode } from "./node.js";
-import { restart } from "./recovery.js";
-import type { ConsensusCall, HeightStep } from "./steps.js";
-import type { EngineTask } from "./task.js";
+import { encodeMessage, type Field, fieldsOf, withValues } from "../abci/protobuf.ts";
+import { transactionOf } from "../systems/cometbft.ts";
+import { INFO, type SimulatedNode } from "./node.ts";
+import { restart } from "./recovery.ts";
+import type { ConsensusCall, HeightStep } from "./steps.ts";
+import type { EngineTask } from "./task.ts";
 
 export const bytesOfOperation = (operation: string) => Buffer.from(transactionOf(operation), "base64");
 

@@ -1,9 +1,9 @@
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import * as v from "valibot";
-import { rawMembersOf } from "../abci/json.js";
-import { encodeMessage, NO_BYTES } from "../abci/protobuf.js";
-import { type ConsensusParams, encodeNanos, encodeParams, requireValidParams } from "./params.js";
-import { addressOfKey, KEY_TYPES, NO_VALIDATORS, withUpdates } from "./validators.js";
+import { rawMembersOf } from "../abci/json.ts";
+import { encodeMessage, NO_BYTES } from "../abci/protobuf.ts";
+import { type ConsensusParams, encodeNanos, encodeParams, requireValidParams } from "./params.ts";
+import { addressOfKey, KEY_TYPES, NO_VALIDATORS, withUpdates } from "./validators.ts";
 
 export const NANOS_PER_MS = 1_000_000n;
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");

@@ -1,12 +1,12 @@
 import { counted } from "@bft/basics/format";
-import { FLAGS } from "../abci/messages.js";
-import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
-import type { ExtendedCommit } from "../interface.js";
-import { excerptOf } from "../lies/difference.js";
-import { ChainEnd, InvalidValue } from "./checks.js";
-import { encodeInitChain, type Genesis, NANOS_PER_MS } from "./genesis.js";
-import { type ConsensusParams, encodeNanos, requireValidChange, reservedBytes, roomInBlock, withParams } from "./params.js";
-import type { ChainConditions } from "./steps.js";
+import { FLAGS } from "../abci/messages.ts";
+import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import { excerptOf } from "../lies/difference.ts";
+import { ChainEnd, InvalidValue } from "./checks.ts";
+import { encodeInitChain, type Genesis, NANOS_PER_MS } from "./genesis.ts";
+import { type ConsensusParams, encodeNanos, requireValidChange, reservedBytes, roomInBlock, withParams } from "./params.ts";
+import type { ChainConditions } from "./steps.ts";
 import {
   encodeValidator,
   hashOfValidators,
@@ -17,7 +17,7 @@ import {
   sha256,
   type ValidatorSet,
   withUpdates,
-} from "./validators.js";
+} from "./validators.ts";
 
 /**
  * All of a response to FinalizeBlock on which nodes must agree, by its name in a report. Logs and events may differ.

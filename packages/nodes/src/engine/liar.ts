@@ -1,17 +1,17 @@
 import { reasonOf } from "@bft/basics/errors";
-import { listAt } from "../abci/protobuf.js";
-import type { ExtendedCommit } from "../interface.js";
-import { differenceOfBytes, differenceOfProposals } from "../lies/difference.js";
-import { type FalseCommit, falseProposal } from "../lies/false-proposal.js";
-import { type AppLie, falseExtension, partOf } from "../lies/lie.js";
-import { LiarMemory } from "../lies/memory.js";
-import { type ToldLie, toldLie } from "../lies/told.js";
-import { ChainEnd } from "./checks.js";
-import type { Disturbances } from "./disturbances.js";
-import type { SimulatedNode } from "./node.js";
-import type { LieWish } from "./steps.js";
-import type { EngineTask } from "./task.js";
-import { powerOf, type ValidatorSet } from "./validators.js";
+import { listAt } from "../abci/protobuf.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import { differenceOfBytes, differenceOfProposals } from "../lies/difference.ts";
+import { type FalseCommit, falseProposal } from "../lies/false-proposal.ts";
+import { type AppLie, falseExtension, partOf } from "../lies/lie.ts";
+import { LiarMemory } from "../lies/memory.ts";
+import { type ToldLie, toldLie } from "../lies/told.ts";
+import { ChainEnd } from "./checks.ts";
+import type { Disturbances } from "./disturbances.ts";
+import type { SimulatedNode } from "./node.ts";
+import type { LieWish } from "./steps.ts";
+import type { EngineTask } from "./task.ts";
+import { powerOf, type ValidatorSet } from "./validators.ts";
 
 type Txs = readonly Buffer[];
 

@@ -1,5 +1,5 @@
-import { sizeOfProposal } from "../abci/messages.js";
-import { type Field, integerAt } from "../abci/protobuf.js";
+import { sizeOfProposal } from "../abci/messages.ts";
+import { type Field, integerAt } from "../abci/protobuf.ts";
 
 // The list and the cache of CometBFT's mempool, with its default limits (mempool/clist_mempool.go).
 

@@ -1,10 +1,10 @@
 import { orNull } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
-import type { AbciMethod } from "../abci/messages.js";
-import { encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
-import type { ExtendedCommit } from "../interface.js";
-import { type AppCheck, Breach, ChainEnd } from "./checks.js";
-import type { ValidatorKey } from "./genesis.js";
+import type { AbciMethod } from "../abci/messages.ts";
+import { encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import { type AppCheck, Breach, ChainEnd } from "./checks.ts";
+import type { ValidatorKey } from "./genesis.ts";
 import {
   type BlockOutcome,
   type DecidedBlock,
@@ -13,10 +13,10 @@ import {
   type FirstAnswer,
   type Ledger,
   outcomeOf,
-} from "./ledger.js";
-import { Mempool } from "./mempool.js";
-import { roomInBlock } from "./params.js";
-import { type AppEffect, type AppFailure, type AppReply, type EngineTask, perform, type REFUSABLE_CALLS } from "./task.js";
+} from "./ledger.ts";
+import { Mempool } from "./mempool.ts";
+import { roomInBlock } from "./params.ts";
+import { type AppEffect, type AppFailure, type AppReply, type EngineTask, perform, type REFUSABLE_CALLS } from "./task.ts";
 
 /** The request to Info, with the versions that CometBFT 0.38.27 names. */
 export const INFO = encodeMessage({ 1: "0.38.26", 2: 11, 3: 8, 4: "2.0.0" });

@@ -1,6 +1,6 @@
-import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt } from "../abci/protobuf.js";
-import { InvalidValue } from "./checks.js";
-import { KEY_TYPES } from "./validators.js";
+import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt } from "../abci/protobuf.ts";
+import { InvalidValue } from "./checks.ts";
+import { KEY_TYPES } from "./validators.ts";
 
 // The consensus parameters, and CometBFT's rules for them (types/params.go).
 

@@ -1,16 +1,16 @@
 import { sign } from "node:crypto";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { asBuffer, bytesAt, encodeMessage, NO_BYTES, withLength } from "../abci/protobuf.js";
-import type { ExtendedCommit, ExtendedVote } from "../interface.js";
-import { excerptOf } from "../lies/difference.js";
-import type { ToldLie } from "../lies/told.js";
-import type { Disturbances } from "./disturbances.js";
-import type { Ledger, ProposedBlock } from "./ledger.js";
-import type { SimulatedLiar } from "./liar.js";
-import type { SimulatedNode } from "./node.js";
-import { hasExtensions } from "./params.js";
-import type { HeightStep } from "./steps.js";
-import { type EngineTask, together } from "./task.js";
+import { asBuffer, bytesAt, encodeMessage, NO_BYTES, withLength } from "../abci/protobuf.ts";
+import type { ExtendedCommit, ExtendedVote } from "../interface.ts";
+import { excerptOf } from "../lies/difference.ts";
+import type { ToldLie } from "../lies/told.ts";
+import type { Disturbances } from "./disturbances.ts";
+import type { Ledger, ProposedBlock } from "./ledger.ts";
+import type { SimulatedLiar } from "./liar.ts";
+import type { SimulatedNode } from "./node.ts";
+import { hasExtensions } from "./params.ts";
+import type { HeightStep } from "./steps.ts";
+import { type EngineTask, together } from "./task.ts";
 
 /** What the rounds of one height share. */
 export interface HeightContext {

@@ -1,12 +1,12 @@
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
-import { excerptOf } from "../lies/difference.js";
-import { type DecidedBlock, outcomeOfStart } from "./ledger.js";
-import { Mempool } from "./mempool.js";
-import { INFO, type SimulatedNode } from "./node.js";
-import type { HeightStep } from "./steps.js";
-import type { EngineTask } from "./task.js";
+import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.ts";
+import { excerptOf } from "../lies/difference.ts";
+import { type DecidedBlock, outcomeOfStart } from "./ledger.ts";
+import { Mempool } from "./mempool.ts";
+import { INFO, type SimulatedNode } from "./node.ts";
+import type { HeightStep } from "./steps.ts";
+import type { EngineTask } from "./task.ts";
 
 // How a node gets to the present height: by the handshake after a start, from its peers' blocks, or from a snapshot.
 

@@ -1,17 +1,17 @@
 import { counted } from "@bft/basics/format";
 import { without } from "@bft/core";
-import { encodeCommit, sizeOfProposal } from "../abci/messages.js";
-import { encodeMessage, listAt } from "../abci/protobuf.js";
-import type { ExtendedCommit } from "../interface.js";
-import type { ToldLie } from "../lies/told.js";
-import { ChainEnd } from "./checks.js";
-import type { BlockHead, ProposedBlock } from "./ledger.js";
-import type { SimulatedNode } from "./node.js";
-import { roomInBlock } from "./params.js";
-import { type HeightContext, noteVerdict, Precommits } from "./precommits.js";
-import type { LieWish } from "./steps.js";
-import { type EngineTask, together } from "./task.js";
-import { nextTurn } from "./validators.js";
+import { encodeCommit, sizeOfProposal } from "../abci/messages.ts";
+import { encodeMessage, listAt } from "../abci/protobuf.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import type { ToldLie } from "../lies/told.ts";
+import { ChainEnd } from "./checks.ts";
+import type { BlockHead, ProposedBlock } from "./ledger.ts";
+import type { SimulatedNode } from "./node.ts";
+import { roomInBlock } from "./params.ts";
+import { type HeightContext, noteVerdict, Precommits } from "./precommits.ts";
+import type { LieWish } from "./steps.ts";
+import { type EngineTask, together } from "./task.ts";
+import { nextTurn } from "./validators.ts";
 
 // The rounds of one height, as in consensus/state.go of CometBFT 0.38. No message is simulated. Instead, a round's wish
 // says who gets what before a timeout, and the rules of Tendermint decide which of those wishes an asynchronous network

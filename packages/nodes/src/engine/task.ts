@@ -1,4 +1,4 @@
-import type { AbciMethod } from "../abci/messages.js";
+import type { AbciMethod } from "../abci/messages.ts";
 
 // The engine does no I/O. It is written as generators that yield effects, and its driver resumes each with the replies.
 

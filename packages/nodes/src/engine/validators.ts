@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { hexOf } from "../abci/messages.js";
-import { bytesAt, encodeMessage, fieldsOf, integerAt } from "../abci/protobuf.js";
-import { InvalidValue } from "./checks.js";
+import { hexOf } from "../abci/messages.ts";
+import { bytesAt, encodeMessage, fieldsOf, integerAt } from "../abci/protobuf.ts";
+import { InvalidValue } from "./checks.ts";
 
 // CometBFT's rules for validator sets and for the choice of the proposer (types/validator_set.go).
 

@@ -1,6 +1,6 @@
-import { FORGERIES, MINORITIES, REPEATED_VOTES } from "./commits.js";
-import { FALSE_EXTENSIONS, PLAUSIBLE_EXTENSIONS } from "./extensions.js";
-import type { AppLie } from "./lie.js";
+import { FORGERIES, MINORITIES, REPEATED_VOTES } from "./commits.ts";
+import { FALSE_EXTENSIONS, PLAUSIBLE_EXTENSIONS } from "./extensions.ts";
+import type { AppLie } from "./lie.ts";
 import {
   EXCESSES,
   INJECTED_MUTATIONS,
@@ -10,7 +10,7 @@ import {
   PLAUSIBLE_TRANSACTIONS,
   REORDERINGS,
   REPETITIONS,
-} from "./transactions.js";
+} from "./transactions.ts";
 
 const NO_TRANSACTIONS = "it had too few transactions to work with; while it lies, submit some that your application accepts";
 const NO_EXTENSION = "no variant has changed its vote extension";

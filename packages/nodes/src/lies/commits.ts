@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
-import { asBuffer, NO_BYTES } from "../abci/protobuf.js";
-import type { ExtendedCommit, ExtendedVote } from "../interface.js";
-import type { LieVariant } from "./lie.js";
-import { flipBit, randomBytes } from "./mutations.js";
+import { asBuffer, NO_BYTES } from "../abci/protobuf.ts";
+import type { ExtendedCommit, ExtendedVote } from "../interface.ts";
+import type { LieVariant } from "./lie.ts";
+import { flipBit, randomBytes } from "./mutations.ts";
 
 // The variants of the lies about an injected commit. CometBFT checks nothing inside a transaction, so the application
 // must check each vote's validator, power and signature, that no vote counts twice, and that the votes are a quorum.

@@ -1,6 +1,6 @@
 import { counted } from "@bft/basics/format";
-import { isAmong } from "./lie.js";
-import { isText } from "./structure.js";
+import { isAmong } from "./lie.ts";
+import { isText } from "./structure.ts";
 
 // Shows in one line how a lie differs from the truth. The whole bytes are in the logs of a finding, or in the block.
 

@@ -1,6 +1,6 @@
 import { counted } from "@bft/basics/format";
-import { NO_BYTES } from "../abci/protobuf.js";
-import type { LieVariant } from "./lie.js";
+import { NO_BYTES } from "../abci/protobuf.ts";
+import type { LieVariant } from "./lie.ts";
 import {
   cut,
   hugeNumber,
@@ -11,7 +11,7 @@ import {
   padBy,
   randomBytes,
   zeroNumber,
-} from "./mutations.js";
+} from "./mutations.ts";
 
 // The variants of a false vote extension. CometBFT signs each of them, so only its content can give it away.
 

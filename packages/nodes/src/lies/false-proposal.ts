@@ -1,8 +1,8 @@
 import { counted } from "@bft/basics/format";
-import { encodeCommit, sizeOfProposal } from "../abci/messages.js";
-import type { ExtendedCommit } from "../interface.js";
-import { type AppLie, areSame, type Falsehood, falsify, isAmong, type Scene } from "./lie.js";
-import { hasCommit, spliced } from "./splice.js";
+import { encodeCommit, sizeOfProposal } from "../abci/messages.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import { type AppLie, areSame, type Falsehood, falsify, isAmong, type Scene } from "./lie.ts";
+import { hasCommit, spliced } from "./splice.ts";
 
 // A false commit must get into the proposal in the application's own format. There are two ways, and each finds bugs
 // that the other misses:

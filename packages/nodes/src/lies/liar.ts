@@ -1,14 +1,14 @@
 import { reasonOf } from "@bft/basics/errors";
 import { printable, shorten } from "@bft/basics/format";
-import type { AskApplication, CallHandlers } from "../abci/calls.js";
-import * as abci from "../abci/messages.js";
-import type { ExtendedCommit } from "../interface.js";
-import { asAbsent } from "./commits.js";
-import { differenceOfBytes, differenceOfProposals } from "./difference.js";
-import { askForFalseProposal, type ProposalTurn } from "./false-proposal.js";
-import { type AppLie, areSame, type ChainFeature, falseExtension, isAmong, partOf, type Scene } from "./lie.js";
-import { LiarMemory } from "./memory.js";
-import { type NewLie, type ToldLie, toldLie } from "./told.js";
+import type { AskApplication, CallHandlers } from "../abci/calls.ts";
+import * as abci from "../abci/messages.ts";
+import type { ExtendedCommit } from "../interface.ts";
+import { asAbsent } from "./commits.ts";
+import { differenceOfBytes, differenceOfProposals } from "./difference.ts";
+import { askForFalseProposal, type ProposalTurn } from "./false-proposal.ts";
+import { type AppLie, areSame, type ChainFeature, falseExtension, isAmong, partOf, type Scene } from "./lie.ts";
+import { LiarMemory } from "./memory.ts";
+import { type NewLie, type ToldLie, toldLie } from "./told.ts";
 
 // A liar stands between an unchanged engine and an unchanged application. It changes the application's answers, and the
 // engine signs them. It also hides its lies from its own application: a bug would otherwise end the liar before any

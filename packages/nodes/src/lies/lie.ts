@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import type { ExtendedCommit } from "../interface.js";
+import type { ExtendedCommit } from "../interface.ts";
 
 /** What a liar has seen when it lies. It knows nothing about the application's formats. */
 export interface Scene {

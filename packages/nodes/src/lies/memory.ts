@@ -1,5 +1,5 @@
-import type { ExtendedCommit } from "../interface.js";
-import type { Scene } from "./lie.js";
+import type { ExtendedCommit } from "../interface.ts";
+import type { Scene } from "./lie.ts";
 
 const BLOCKS_MAX = 4;
 const CHECKED_MAX = 2_000;

@@ -1,9 +1,9 @@
 import { counted, shorten } from "@bft/basics/format";
 import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
-import { encodeField } from "../abci/protobuf.js";
-import type { Falsehood } from "./lie.js";
-import { isText, type Piece, piecesOf, withField } from "./structure.js";
+import { encodeField } from "../abci/protobuf.ts";
+import type { Falsehood } from "./lie.ts";
+import { isText, type Piece, piecesOf, withField } from "./structure.ts";
 
 /**
  * A small change of real bytes. Its text lacks only its object, as in "flipped a bit in". Null if it doesn't apply.

@@ -1,7 +1,7 @@
 import { counted } from "@bft/basics/format";
-import { attemptsOf, type LieOrder } from "./liar.js";
-import { type ChainFeature, partOf } from "./lie.js";
-import { fateOf, type ToldLie } from "./told.js";
+import { attemptsOf, type LieOrder } from "./liar.ts";
+import { type ChainFeature, partOf } from "./lie.ts";
+import { fateOf, type ToldLie } from "./told.ts";
 
 // When `bft byzantine` has waited enough. All limits count turns and blocks, so a slow host only takes longer.
 

@@ -1,8 +1,8 @@
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { encodeCommit, FLAGS } from "../abci/messages.js";
-import { asBuffer, encodeField, fieldsOf } from "../abci/protobuf.js";
-import type { ExtendedCommit, ExtendedVote } from "../interface.js";
+import { encodeCommit, FLAGS } from "../abci/messages.ts";
+import { asBuffer, encodeField, fieldsOf } from "../abci/protobuf.ts";
+import type { ExtendedCommit, ExtendedVote } from "../interface.ts";
 
 // Finds a commit in a proposal, and replaces it by another one. That works if the application writes the commit in one
 // of the usual forms, and fails if it has a format of its own, or compresses its transaction.

@@ -1,8 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { membersAt } from "../abci/json.js";
-import { bytesAt, encodeField, fieldsOf, NO_BYTES, withValues } from "../abci/protobuf.js";
+import { membersAt } from "../abci/json.ts";
+import { bytesAt, encodeField, fieldsOf, NO_BYTES, withValues } from "../abci/protobuf.ts";
 
 // Random bytes seldom get past a parser, but a small change that keeps the format does. So these functions guess the
 // format of an application's bytes: JSON or Protocol Buffers, perhaps after a short marker, or else words. A wrong

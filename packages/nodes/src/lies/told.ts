@@ -1,6 +1,6 @@
 import { replicasNamed } from "@bft/basics/format";
 import { truthy } from "@bft/core";
-import type { AppLie } from "./lie.js";
+import type { AppLie } from "./lie.ts";
 
 /** One false proposal or vote extension, and what has been seen of it since. */
 export interface ToldLie {

@@ -1,7 +1,7 @@
 import { counted } from "@bft/basics/format";
 import { range } from "@bft/core";
-import { NO_BYTES } from "../abci/protobuf.js";
-import { isAmong, type LieVariant, type Scene } from "./lie.js";
+import { NO_BYTES } from "../abci/protobuf.ts";
+import { isAmong, type LieVariant, type Scene } from "./lie.ts";
 import {
   type Mutation,
   PLAUSIBLE_NUMBERS,
@@ -11,7 +11,7 @@ import {
   SMALL_MUTATIONS,
   siblingsOf,
   stretch,
-} from "./mutations.js";
+} from "./mutations.ts";
 
 // The variants of the lies about a proposal's transactions. Most mistakes that they find have the same cause: the
 // application expects of each block what only its own CheckTx and PrepareProposal ensure.

@@ -1,6 +1,6 @@
-import type { FollowedFile } from "./file.js";
-import type { Followed } from "./follow.js";
-import { type Loss, lossOf, sizeBound } from "./loss.js";
+import type { FollowedFile } from "./file.ts";
+import type { Followed } from "./follow.ts";
+import { type Loss, lossOf, sizeBound } from "./loss.ts";
 
 // Accounts for one file after a power failure. A file is intact, or loses its unsynced changes, or is spared and named.
 // The first two need a proof: the file's first content and the traced changes give its present content, byte for byte.

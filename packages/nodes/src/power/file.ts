@@ -1,5 +1,5 @@
-import type { Call } from "./calls.js";
-import type { Change, Changes } from "./loss.js";
+import type { Call } from "./calls.ts";
+import type { Change, Changes } from "./loss.ts";
 
 /** Whether something has synced a change. With `maybe`, a power failure spares the file, and names it. */
 export type Synced = "yes" | "maybe" | "no";

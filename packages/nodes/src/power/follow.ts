@@ -1,7 +1,7 @@
 import { basename, dirname, join, resolve } from "node:path";
-import { bytesIn, type Call, numberIn, pathIn } from "./calls.js";
-import { File, type FollowedFile, type Handle } from "./file.js";
-import { Mappings } from "./mappings.js";
+import { bytesIn, type Call, numberIn, pathIn } from "./calls.ts";
+import { File, type FollowedFile, type Handle } from "./file.ts";
+import { Mappings } from "./mappings.ts";
 
 // Turns the calls of one program into the changes of each file. In doubt, it marks the file, which then loses nothing.
 

@@ -1,6 +1,6 @@
-import { type Call, numberIn } from "./calls.js";
-import type { File } from "./file.js";
-import type { Change } from "./loss.js";
+import { type Call, numberIn } from "./calls.ts";
+import type { File } from "./file.ts";
+import type { Change } from "./loss.ts";
 
 const PAGE_BYTES = 4096;
 

@@ -5,15 +5,15 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { sizeOfFile } from "@bft/basics/files";
 import { timeSpan } from "@bft/basics/format";
 import { LOOPBACK } from "@bft/replica";
-import type { AbciConnection, NoAnswer } from "../abci/calls.js";
-import { callsOverGrpc } from "../abci/grpc.js";
-import { type AbciMethod, METHODS } from "../abci/messages.js";
-import { NO_BYTES } from "../abci/protobuf.js";
-import { callsOverSocket } from "../abci/socket.js";
-import { type AppEffect, type AppFailure, type AppReply, REFUSABLE_CALLS } from "../engine/task.js";
-import type { Command, Node } from "../interface.js";
-import { logOf } from "../layout.js";
-import { type ProcessGroup, startGroup } from "../process-groups.js";
+import type { AbciConnection, NoAnswer } from "../abci/calls.ts";
+import { callsOverGrpc } from "../abci/grpc.ts";
+import { type AbciMethod, METHODS } from "../abci/messages.ts";
+import { NO_BYTES } from "../abci/protobuf.ts";
+import { callsOverSocket } from "../abci/socket.ts";
+import { type AppEffect, type AppFailure, type AppReply, REFUSABLE_CALLS } from "../engine/task.ts";
+import type { Command, Node } from "../interface.ts";
+import { logOf } from "../layout.ts";
+import { type ProcessGroup, startGroup } from "../process-groups.ts";
 
 /** In the order in which CometBFT opens them (proxy/multi_app_conn.go). */
 const CONNECTIONS = ["query", "snapshot", "mempool", "consensus"] as const;

@@ -2,12 +2,12 @@ import { lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { makeFolder } from "@bft/basics/files";
-import { DEFAULT_PARAMS, keyFrom } from "../engine/genesis.js";
-import { sha256 } from "../engine/validators.js";
-import { genesisFileOf } from "../genesis-file.js";
-import type { Cluster, Node, NodeSystem } from "../interface.js";
-import { layoutWithoutPorts } from "../layout.js";
-import { loadSystem } from "../system.js";
+import { DEFAULT_PARAMS, keyFrom } from "../engine/genesis.ts";
+import { sha256 } from "../engine/validators.ts";
+import { genesisFileOf } from "../genesis-file.ts";
+import type { Cluster, Node, NodeSystem } from "../interface.ts";
+import { layoutWithoutPorts } from "../layout.ts";
+import { loadSystem } from "../system.ts";
 
 /** What a chain begins with: the text of its genesis file, and the seed of each validator's key, in base64. */
 export type ChainOrigin = Readonly<{ genesis: string; keys: readonly string[] }>;

@@ -3,10 +3,10 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { reasonOf } from "@bft/basics/errors";
 import { LOOPBACK } from "@bft/replica";
-import { hexOf } from "../abci/messages.js";
-import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.js";
-import { NANOS_PER_MS } from "../engine/genesis.js";
-import { INFO, type SimulatedNode } from "../engine/node.js";
+import { hexOf } from "../abci/messages.ts";
+import { bytesAt, encodeMessage, type Field, fieldsOf, integerAt, listAt, NO_BYTES } from "../abci/protobuf.ts";
+import { NANOS_PER_MS } from "../engine/genesis.ts";
+import { INFO, type SimulatedNode } from "../engine/node.ts";
 
 // As much of CometBFT's RPC as a load and an invariant need to read the application's state, by URL or by JSON-RPC.
 

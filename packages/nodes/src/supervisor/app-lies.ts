@@ -2,17 +2,17 @@ import { setTimeout } from "node:timers/promises";
 import { ClusterError, orNull } from "@bft/basics/errors";
 import { idsOf } from "@bft/basics/format";
 import { truthy } from "@bft/core";
-import { openAbciRelay } from "../abci/relay.js";
-import type { Fact } from "../history.js";
-import { attemptsOf, Liar, type LieOrder } from "../lies/liar.js";
-import { partOf } from "../lies/lie.js";
-import { fateOf, fateText, type ToldLie, toldText, wasAgreedTo } from "../lies/told.js";
-import { whyNoAppLies } from "../limits.js";
-import type { AppLiesView } from "../view.js";
-import { HeadStart } from "./head-start.js";
-import { LogWitness } from "./log-witness.js";
-import type { NodeProcess, Owner } from "./node-process.js";
-import type { Relays } from "./relays.js";
+import { openAbciRelay } from "../abci/relay.ts";
+import type { Fact } from "../history.ts";
+import { attemptsOf, Liar, type LieOrder } from "../lies/liar.ts";
+import { partOf } from "../lies/lie.ts";
+import { fateOf, fateText, type ToldLie, toldText, wasAgreedTo } from "../lies/told.ts";
+import { whyNoAppLies } from "../limits.ts";
+import type { AppLiesView } from "../view.ts";
+import { HeadStart } from "./head-start.ts";
+import { LogWitness } from "./log-witness.ts";
+import type { NodeProcess, Owner } from "./node-process.ts";
+import type { Relays } from "./relays.ts";
 
 /** A late vote must still arrive before the next height begins, which takes half a second. */
 const POLL_MS = 20;

@@ -1,7 +1,7 @@
 import { reasonOf } from "@bft/basics/errors";
 import { isNatural } from "@bft/core";
-import { oneLine } from "../answers.js";
-import type { ErrorDetails } from "../interface.js";
+import { oneLine } from "../answers.ts";
+import type { ErrorDetails } from "../interface.ts";
 
 /** An error that comes later than this is the node's own timeout. */
 const REFUSES_WITHIN_MS = 30_000;

@@ -1,6 +1,6 @@
 import { orNull } from "@bft/basics/errors";
 import { sizeOfFile } from "@bft/basics/files";
-import { HIDING_CALLS, linesOf, type TrackedDisk, tracesOf } from "../tracked-disk.js";
+import { HIDING_CALLS, linesOf, type TrackedDisk, tracesOf } from "../tracked-disk.ts";
 
 const DENIED = new RegExp(`^\\d+ +(?:<\\.\\.\\. )?(${HIDING_CALLS.replaceAll(",", "|")})\\b`);
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { getOrCreate } from "@bft/core";
-import { filesOf, filesOfProcesses, tcpSockets } from "./sockets.js";
+import { filesOf, filesOfProcesses, tcpSockets } from "./sockets.ts";
 
 /** After this time, another connection might have the same ports. */
 const FRESH_MS = 3_000;

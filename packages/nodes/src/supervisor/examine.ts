@@ -1,11 +1,12 @@
-import type { Answers } from "../answers.js";
-import { digestOf, type Fact } from "../history.js";
-import type { NodesReading, Presence } from "../view.js";
-import { CallError } from "./call-error.js";
-import type { NodeProcess } from "./node-process.js";
-import { Probe } from "./probe.js";
-import type { Supervisor } from "./supervisor.js";
-import { strandedIn } from "./wipe.js";
+import { performance } from "node:perf_hooks";
+import type { Answers } from "../answers.ts";
+import { digestOf, type Fact } from "../history.ts";
+import type { NodesReading, Presence } from "../view.ts";
+import { CallError } from "./call-error.ts";
+import type { NodeProcess } from "./node-process.ts";
+import { Probe } from "./probe.ts";
+import type { Supervisor } from "./supervisor.ts";
+import { strandedIn } from "./wipe.ts";
 
 /** One block proves little: it might have been decided before, and a wrong result shows only in the next. */
 const NEW_BLOCKS = 2;

@@ -1,4 +1,4 @@
-import type { Relays } from "./relays.js";
+import type { Relays } from "./relays.ts";
 
 /** If the liar doesn't vote, the others must not wait for it. */
 const HOLD_MS = 3_000;

@@ -1,8 +1,8 @@
 import { ClusterError } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
-import type { Turn } from "../interface.js";
-import type { NodeProcess } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
+import type { Turn } from "../interface.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 /** A node's file can run programs to sign a transaction. */
 const LOAD_MS = 60_000;

@@ -1,7 +1,7 @@
 import { ascending, distinct, getOrCreate, sum } from "@bft/core";
-import { type LoggedEvent, RefusalReader } from "../abci/refusals.js";
-import type { Fact, History } from "../history.js";
-import type { ToldLie } from "../lies/told.js";
+import { type LoggedEvent, RefusalReader } from "../abci/refusals.ts";
+import type { Fact, History } from "../history.ts";
+import type { ToldLie } from "../lies/told.ts";
 
 /** What a witness needs from its supervisor. */
 interface Court {

@@ -1,11 +1,11 @@
 import { reasonOf } from "@bft/basics/errors";
 import { getOrCreate } from "@bft/core";
 import * as v from "valibot";
-import { type Answers, answerSchemas, problemOf } from "../answers.js";
-import { HEIGHTS_MAX } from "../history.js";
-import { httpOf } from "../http.js";
-import type { Cluster, Node, NodeSystem } from "../interface.js";
-import { CallError } from "./call-error.js";
+import { type Answers, answerSchemas, problemOf } from "../answers.ts";
+import { HEIGHTS_MAX } from "../history.ts";
+import { httpOf } from "../http.ts";
+import type { Cluster, Node, NodeSystem } from "../interface.ts";
+import { CallError } from "./call-error.ts";
 
 const ANSWER_MS = 5_000;
 /** A block can be large. */

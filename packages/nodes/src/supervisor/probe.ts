@@ -1,7 +1,7 @@
-import type { ProbeResult } from "../view.js";
-import type { CallError } from "./call-error.js";
-import type { NodeProcess } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
+import type { ProbeResult } from "../view.ts";
+import type { CallError } from "./call-error.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 const AGAIN_MS = 500;
 

@@ -3,12 +3,12 @@ import { type FaultEffects, LinkEffects } from "@bft/basics/pass/fault-watch";
 import { SOUND_LINK, sameFault } from "@bft/net";
 import { type LinkChange, LOOPBACK, listening, portBusy } from "@bft/replica";
 import { changedFault } from "@bft/replica/process";
-import type { Cluster, Node, NodeSystem } from "../interface.js";
-import type { NodesView } from "../view.js";
-import { Diallers } from "./diallers.js";
-import type { NodeProcess } from "./node-process.js";
-import { pipe } from "./pipe.js";
-import { filesOf, tcpSockets } from "./sockets.js";
+import type { Cluster, Node, NodeSystem } from "../interface.ts";
+import type { NodesView } from "../view.ts";
+import { Diallers } from "./diallers.ts";
+import type { NodeProcess } from "./node-process.ts";
+import { pipe } from "./pipe.ts";
+import { filesOf, tcpSockets } from "./sockets.ts";
 
 const JOIN_EVERY_MS = 250;
 const CONNECTIONS_MAX = 256;

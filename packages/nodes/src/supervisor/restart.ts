@@ -2,13 +2,13 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import type { NodePart, RestartOptions } from "@bft/basics/faults";
 import { replaceFile } from "@bft/basics/files";
-import { whyNoRestart } from "../limits.js";
-import { requireOwnFolder } from "../own-folder.js";
-import { likelyPaths, type SlowDisk } from "../slow-disk.js";
-import { requireApp, requireOtherProgram } from "../system.js";
-import type { NodeProcess } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
-import { requireSafeWipe, requireSource, wipe } from "./wipe.js";
+import { whyNoRestart } from "../limits.ts";
+import { requireOwnFolder } from "../own-folder.ts";
+import { likelyPaths, type SlowDisk } from "../slow-disk.ts";
+import { requireApp, requireOtherProgram } from "../system.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
+import { requireSafeWipe, requireSource, wipe } from "./wipe.ts";
 
 const CATCH_UP_MS = 60_000;
 /** A replica that cannot catch up gets this long to answer, or to fail. */

@@ -9,11 +9,11 @@ import {
   serveSocket,
   takeLock,
 } from "@bft/replica";
-import { nodesIn, sourceOf } from "../config.js";
-import { killLeftovers } from "../process-groups.js";
-import { loadSystem } from "../system.js";
-import { serve } from "./serve.js";
-import { Supervisor } from "./supervisor.js";
+import { nodesIn, sourceOf } from "../config.ts";
+import { killLeftovers } from "../process-groups.ts";
+import { loadSystem } from "../system.ts";
+import { serve } from "./serve.ts";
+import { Supervisor } from "./supervisor.ts";
 
 /** Runs in the process that `startNodes` has started. */
 export async function runSupervisor(dir: string): Promise<void> {

@@ -3,17 +3,17 @@ import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/basics/error
 import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { truthy } from "@bft/core";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
-import type { Turn } from "../interface.js";
-import { killAt } from "../kill-at.js";
-import { examine } from "./examine.js";
-import { operationFor, query } from "./load.js";
-import { UNUSED_RELAYS } from "./relays.js";
-import { endCopies, requireParts, restart } from "./restart.js";
-import { filesOf, tcpSockets } from "./sockets.js";
-import { type SubmitRequest, submit } from "./submit.js";
-import type { Supervisor } from "./supervisor.js";
-import { endLie, type LieRequest, tellLie } from "./tell-lie.js";
-import { signTwice, type TwinsRequest } from "./twins.js";
+import type { Turn } from "../interface.ts";
+import { killAt } from "../kill-at.ts";
+import { examine } from "./examine.ts";
+import { operationFor, query } from "./load.ts";
+import { UNUSED_RELAYS } from "./relays.ts";
+import { endCopies, requireParts, restart } from "./restart.ts";
+import { filesOf, tcpSockets } from "./sockets.ts";
+import { type SubmitRequest, submit } from "./submit.ts";
+import type { Supervisor } from "./supervisor.ts";
+import { endLie, type LieRequest, tellLie } from "./tell-lie.ts";
+import { signTwice, type TwinsRequest } from "./twins.ts";
 
 const ALIVE_EVERY_MS = 1_000;
 

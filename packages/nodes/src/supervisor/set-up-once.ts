@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/errors";
 import { replaceFile } from "@bft/basics/files";
 import { ClusterPaths } from "@bft/replica";
-import type { NodeProcess, Owner } from "./node-process.js";
+import type { NodeProcess, Owner } from "./node-process.ts";
 
 const AGAIN_MS = 250;
 

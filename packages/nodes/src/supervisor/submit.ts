@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "@bft/basics/errors";
 import { manualPage } from "@bft/basics/manual";
-import { type Answers, oneLine } from "../answers.js";
-import { digestOf } from "../history.js";
-import { CallError } from "./call-error.js";
-import { servingNode } from "./load.js";
-import type { NodeProcess } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
+import { type Answers, oneLine } from "../answers.ts";
+import { digestOf } from "../history.ts";
+import { CallError } from "./call-error.ts";
+import { servingNode } from "./load.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 const RETRY_MS = 200;
 /** The next block might have been proposed before the request came. */

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { NodePart } from "@bft/basics/faults";
-import type { ProcessGroup } from "../process-groups.js";
-import type { SlowDisk } from "../slow-disk.js";
+import type { ProcessGroup } from "../process-groups.ts";
+import type { SlowDisk } from "../slow-disk.ts";
 
 /** An application that ends this soon after its engine has ended because of that. */
 const NOTICE_MS = 1_000;

@@ -1,15 +1,15 @@
 import { ClusterError } from "@bft/basics/errors";
 import { distinct, range, stakeOf } from "@bft/core";
-import { APP_LIES } from "../lies/catalogue.js";
-import type { Liar, LieOrder } from "../lies/liar.js";
-import type { AppLie } from "../lies/lie.js";
-import { type LieResult, resultAtEnd, resultAtObstacle, resultOf } from "../lies/outcome.js";
-import { fateText, toldText } from "../lies/told.js";
-import { whyNoAppLies } from "../limits.js";
-import { loadOwnLie } from "../own-lie.js";
-import type { NodeProcess } from "./node-process.js";
-import { restart } from "./restart.js";
-import type { Supervisor } from "./supervisor.js";
+import { APP_LIES } from "../lies/catalogue.ts";
+import type { Liar, LieOrder } from "../lies/liar.ts";
+import type { AppLie } from "../lies/lie.ts";
+import { type LieResult, resultAtEnd, resultAtObstacle, resultOf } from "../lies/outcome.ts";
+import { fateText, toldText } from "../lies/told.ts";
+import { whyNoAppLies } from "../limits.ts";
+import { loadOwnLie } from "../own-lie.ts";
+import type { NodeProcess } from "./node-process.ts";
+import { restart } from "./restart.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 // These limits only end a wait. The checks decide later whether the chain has stalled.
 const WAIT_MS = 120_000;

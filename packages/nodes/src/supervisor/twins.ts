@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError } from "@bft/basics/errors";
 import { distinct, type QuorumSystem, range, stakeOf, without } from "@bft/core";
-import type { Fact } from "../history.js";
-import type { Node } from "../interface.js";
-import { whyNoTwins } from "../limits.js";
-import { requireCopyable, requireOwnFolder } from "../own-folder.js";
-import { type NodeProcess, requireFreePorts } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
+import type { Fact } from "../history.ts";
+import type { Node } from "../interface.ts";
+import { whyNoTwins } from "../limits.ts";
+import { requireCopyable, requireOwnFolder } from "../own-folder.ts";
+import { type NodeProcess, requireFreePorts } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 // A twin is a second, unchanged process with the key of a replica (Bano et al., "Twins: BFT Systems Made Robust").
 // Each copy is honest about what it sees. They sign twice when the relays let them see different things.

@@ -1,11 +1,11 @@
 import { ClusterError } from "@bft/basics/errors";
 import type { RestartOptions } from "@bft/basics/faults";
 import { until } from "@bft/basics/until";
-import { requireOwnFolder, requireWipeable } from "../own-folder.js";
-import { wipeFolder } from "../wipe-folder.js";
-import { CallError } from "./call-error.js";
-import type { NodeProcess } from "./node-process.js";
-import type { Supervisor } from "./supervisor.js";
+import { requireOwnFolder, requireWipeable } from "../own-folder.ts";
+import { wipeFolder } from "../wipe-folder.ts";
+import { CallError } from "./call-error.ts";
+import type { NodeProcess } from "./node-process.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 /** A chain below this height gets some time for its first snapshot. */
 const YOUNG_HEIGHT = 12;

@@ -4,7 +4,7 @@ import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import { setTimeout } from "node:timers/promises";
-import type { Cluster, Command, ErrorDetails, Joining, Node, NodeSystem } from "../interface.js";
+import type { Cluster, Command, ErrorDetails, Joining, Node, NodeSystem } from "../interface.ts";
 
 /** These applications are part of the program `cometbft`. Any other value of --app is a command. */
 const BUILT_IN_APPS = /^(noop|(kvstore|persistent_kvstore|e2e)(_connsync)?)$/;

@@ -1,7 +1,7 @@
 // Runs unchanged members of etcd. docs/nodes/custom.md explains each field.
 import { createHash } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
-import type { Block, ErrorDetails, Node, NodeSystem } from "../interface.js";
+import type { Block, ErrorDetails, Node, NodeSystem } from "../interface.ts";
 
 /** Variables such as ETCD_CONFIG_FILE or ETCD_WAL_DIR can lead to a real member. These stay, as they name no place. */
 const KEPT = "UNSUPPORTED_ARCH|LOG_LEVEL|SNAPSHOT_COUNT|AUTO_COMPACTION_|QUOTA_|MAX_|HEARTBEAT_INTERVAL|ELECTION_TIMEOUT";

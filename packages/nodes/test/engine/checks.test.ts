@@ -1,13 +1,13 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { encodeMessage } from "../../src/abci/protobuf.js";
-import { APP_CHECKS, type AppCheck, Breach, ChainEnd } from "../../src/engine/checks.js";
-import { diagnose, HASH_CAUSES, type HashCause } from "../../src/engine/diagnosis.js";
-import { differenceTexts } from "../../src/engine/ledger.js";
-import type { HeightStep } from "../../src/engine/steps.js";
-import { APP_LIES } from "../../src/lies/catalogue.js";
-import { LIAR, lie, QUERY, ToyChain } from "./in-process.js";
-import type { Mistake } from "./toy-app.js";
+import { encodeMessage } from "../../src/abci/protobuf.ts";
+import { APP_CHECKS, type AppCheck, Breach, ChainEnd } from "../../src/engine/checks.ts";
+import { diagnose, HASH_CAUSES, type HashCause } from "../../src/engine/diagnosis.ts";
+import { differenceTexts } from "../../src/engine/ledger.ts";
+import type { HeightStep } from "../../src/engine/steps.ts";
+import { APP_LIES } from "../../src/lies/catalogue.ts";
+import { LIAR, lie, QUERY, ToyChain } from "./in-process.ts";
+import type { Mistake } from "./toy-app.ts";
 
 const quiet = (count: number): HeightStep[] => range(count).map(() => ({}));
 const garbage = [{}, { proposal: lie("tx-invalid") }];

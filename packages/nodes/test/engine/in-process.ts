@@ -1,10 +1,10 @@
-import { encodeMessage, NO_BYTES } from "../../src/abci/protobuf.js";
-import { type ChainOptions, SimulatedChain } from "../../src/engine/chain.js";
-import { keyFrom, readGenesis } from "../../src/engine/genesis.js";
-import type { HeightStep } from "../../src/engine/steps.js";
-import type { AppEffect, AppReply, EngineTask } from "../../src/engine/task.js";
-import { APP_LIES } from "../../src/lies/catalogue.js";
-import { type Mistake, type ToyApp, toyApp } from "./toy-app.js";
+import { encodeMessage, NO_BYTES } from "../../src/abci/protobuf.ts";
+import { type ChainOptions, SimulatedChain } from "../../src/engine/chain.ts";
+import { keyFrom, readGenesis } from "../../src/engine/genesis.ts";
+import type { HeightStep } from "../../src/engine/steps.ts";
+import type { AppEffect, AppReply, EngineTask } from "../../src/engine/task.ts";
+import { APP_LIES } from "../../src/lies/catalogue.ts";
+import { type Mistake, type ToyApp, toyApp } from "./toy-app.ts";
 
 export const LIAR = 3;
 

@@ -1,10 +1,10 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { readPrepareProposal } from "../../src/abci/messages.js";
-import { fieldsOf, listAt } from "../../src/abci/protobuf.js";
-import { readGenesis } from "../../src/engine/genesis.js";
-import type { HeightStep } from "../../src/engine/steps.js";
-import { LIAR, lie, ToyChain } from "./in-process.js";
+import { readPrepareProposal } from "../../src/abci/messages.ts";
+import { fieldsOf, listAt } from "../../src/abci/protobuf.ts";
+import { readGenesis } from "../../src/engine/genesis.ts";
+import type { HeightStep } from "../../src/engine/steps.ts";
+import { LIAR, lie, ToyChain } from "./in-process.ts";
 
 const VOTING = ["ExtendVote", "VerifyVoteExtension", "VerifyVoteExtension"];
 const EXECUTING = ["FinalizeBlock", "Commit"];

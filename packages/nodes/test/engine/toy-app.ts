@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import * as abci from "../../src/abci/messages.js";
-import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt, NO_BYTES } from "../../src/abci/protobuf.js";
+import * as abci from "../../src/abci/messages.ts";
+import { bytesAt, encodeMessage, fieldsOf, integerAt, listAt, NO_BYTES } from "../../src/abci/protobuf.ts";
 
 // An application with most features of ABCI: prices in vote extensions, which the proposer injects; transactions
 // `key=value` that count once; an update of a validator and of the parameters; and snapshots.

@@ -1,13 +1,13 @@
 import { expect } from "chai";
-import type { AskApplication } from "../../src/abci/calls.js";
-import * as abci from "../../src/abci/messages.js";
-import { encodeField, NO_BYTES, withValues } from "../../src/abci/protobuf.js";
-import type { ExtendedCommit } from "../../src/interface.js";
-import { Liar, type LieOrder } from "../../src/lies/liar.js";
-import type { ChainFeature } from "../../src/lies/lie.js";
-import { resultAtObstacle, resultOf } from "../../src/lies/outcome.js";
-import { fateOf, fateText, type ToldLie } from "../../src/lies/told.js";
-import { addressOf, bytesOf, commitAt, injected, lieNamed, OWN } from "./support.js";
+import type { AskApplication } from "../../src/abci/calls.ts";
+import * as abci from "../../src/abci/messages.ts";
+import { encodeField, NO_BYTES, withValues } from "../../src/abci/protobuf.ts";
+import type { ExtendedCommit } from "../../src/interface.ts";
+import { Liar, type LieOrder } from "../../src/lies/liar.ts";
+import type { ChainFeature } from "../../src/lies/lie.ts";
+import { resultAtObstacle, resultOf } from "../../src/lies/outcome.ts";
+import { fateOf, fateText, type ToldLie } from "../../src/lies/told.ts";
+import { addressOf, bytesOf, commitAt, injected, lieNamed, OWN } from "./support.ts";
 
 const HEIGHT = 9;
 const MEMPOOL = bytesOf("a=1", "b=2");

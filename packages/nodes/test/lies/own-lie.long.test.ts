@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "@bft/basics/random";
 import { expect } from "chai";
-import { loadOwnLie } from "../../src/own-lie.js";
-import { bytesOf, SCENE } from "./support.js";
+import { loadOwnLie } from "../../src/own-lie.ts";
+import { bytesOf, SCENE } from "./support.ts";
 
 describe("a user's own lie of a validator", () => {
   let dir: string;

@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
-import { encodeCommit } from "../../src/abci/messages.js";
-import type { ExtendedCommit } from "../../src/interface.js";
-import { APP_LIES } from "../../src/lies/catalogue.js";
-import type { AppLie, Scene } from "../../src/lies/lie.js";
+import { encodeCommit } from "../../src/abci/messages.ts";
+import type { ExtendedCommit } from "../../src/interface.ts";
+import { APP_LIES } from "../../src/lies/catalogue.ts";
+import type { AppLie, Scene } from "../../src/lies/lie.ts";
 
 export const bytesOf = (...texts: readonly string[]) => texts.map((text) => Buffer.from(text));
 export const addressOf = (replica: number) => `A${replica}`.repeat(20);

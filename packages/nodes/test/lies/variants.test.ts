@@ -1,15 +1,15 @@
 import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { encodeCommit, readCommit, sizeOfProposal } from "../../src/abci/messages.js";
-import { bytesAt, encodeField, fieldsOf, integerAt } from "../../src/abci/protobuf.js";
-import { APP_LIES } from "../../src/lies/catalogue.js";
-import { differenceOfBytes, differenceOfProposals } from "../../src/lies/difference.js";
-import { falsify, type LieVariant } from "../../src/lies/lie.js";
-import { hugeNumber, type Mutation, negativeNumber, omitField, padded, SMALL_MUTATIONS } from "../../src/lies/mutations.js";
-import { spliced } from "../../src/lies/splice.js";
-import { piecesOf } from "../../src/lies/structure.js";
-import { bytesOf, commitAt, injected, lieNamed, SCENE } from "./support.js";
+import { encodeCommit, readCommit, sizeOfProposal } from "../../src/abci/messages.ts";
+import { bytesAt, encodeField, fieldsOf, integerAt } from "../../src/abci/protobuf.ts";
+import { APP_LIES } from "../../src/lies/catalogue.ts";
+import { differenceOfBytes, differenceOfProposals } from "../../src/lies/difference.ts";
+import { falsify, type LieVariant } from "../../src/lies/lie.ts";
+import { hugeNumber, type Mutation, negativeNumber, omitField, padded, SMALL_MUTATIONS } from "../../src/lies/mutations.ts";
+import { spliced } from "../../src/lies/splice.ts";
+import { piecesOf } from "../../src/lies/structure.ts";
+import { bytesOf, commitAt, injected, lieNamed, SCENE } from "./support.ts";
 
 const COMMIT = commitAt(8);
 const PROPOSAL = [injected(COMMIT), ...SCENE.mempool.slice(0, 2)];

@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { type Fact, History } from "../../src/history.js";
-import { LogWitness } from "../../src/supervisor/log-witness.js";
-import { addressOf } from "./support.js";
+import { type Fact, History } from "../../src/history.ts";
+import { LogWitness } from "../../src/supervisor/log-witness.ts";
+import { addressOf } from "./support.ts";
 
 const REJECTED = "prevote step: state machine rejected a proposed block; this should not happen:the proposer may be misbehaving";
 const proposalText = (height: number, earlier: number) =>

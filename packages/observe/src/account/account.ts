@@ -12,8 +12,8 @@ import {
   stakeIn,
   stakeOf,
 } from "@bft/core";
-import type { Skip } from "./fate.js";
-import { neededIn, type Rules } from "./rules.js";
+import type { Skip } from "./fate.ts";
+import { neededIn, type Rules } from "./rules.ts";
 
 /**
  * What happened to one sequence number: who was told what, who voted for what, what each replica counted, and who

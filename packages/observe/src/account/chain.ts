@@ -1,5 +1,5 @@
 import { type CertifiedBlock, listed, plural, stakeOf, viewName } from "@bft/core";
-import { type Account, correctExecutions } from "./account.js";
+import { type Account, correctExecutions } from "./account.ts";
 
 /** The blocks with which a replica has proved its decision, in a protocol such as HotStuff. */
 export interface Chain {

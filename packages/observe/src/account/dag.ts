@@ -13,7 +13,7 @@ import {
   truthy,
   viewName,
 } from "@bft/core";
-import type { Grid, Row, Tone, Words } from "./grid.js";
+import type { Grid, Row, Tone, Words } from "./grid.ts";
 
 /** The part of a DAG that one correct replica has, and what it has decided. */
 export type HeldDag = DagStatus & { readonly replica: number };

@@ -1,6 +1,6 @@
 import { ascending, getOrCreate, stakeOf, without } from "@bft/core";
-import type { Act, Delivery, Execution, Fate, Phase, Reply } from "./account.js";
-import { neededIn, type Rules } from "./rules.js";
+import type { Act, Delivery, Execution, Fate, Phase, Reply } from "./account.ts";
+import { neededIn, type Rules } from "./rules.ts";
 
 /** A liar can invent any number of views and digests. */
 const ACTS_MAX = 12;

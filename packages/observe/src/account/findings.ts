@@ -14,9 +14,9 @@ import {
   viewName,
 } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
-import { type Account, answerOf, correctExecutions, resultsAt, toldIn, type Version } from "./account.js";
-import { type HiddenLie, hiddenLiesIn, timedOutIn } from "./hidden-lies.js";
-import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf, type Refusal } from "./lies.js";
+import { type Account, answerOf, correctExecutions, resultsAt, toldIn, type Version } from "./account.ts";
+import { type HiddenLie, hiddenLiesIn, timedOutIn } from "./hidden-lies.ts";
+import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf, type Refusal } from "./lies.ts";
 import {
   answerText,
   batchText,
@@ -26,7 +26,7 @@ import {
   versionsText,
   votesNameIn,
   winnersIn,
-} from "./words.js";
+} from "./words.ts";
 
 // The sentences about lies. They can contain what clients wrote, so a terminal must escape them.
 

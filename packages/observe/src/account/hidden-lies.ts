@@ -1,5 +1,5 @@
 import { ascending, range, without } from "@bft/core";
-import { type Account, type Act, sendersIn, toldIn, versionsOf } from "./account.js";
+import { type Account, type Act, sendersIn, toldIn, versionsOf } from "./account.ts";
 
 /** What a liar has done to a sequence number without saying anything false about it. */
 export type HiddenLie = Readonly<{ replica: number; behaviour: string }> &

@@ -1,20 +1,20 @@
-export { gistOf, hasGist, isTooLate, placeInRound, requestKey } from "../messages/reading.js";
-export * from "./account.js";
-export { type Chain, chainOf, chainText } from "./chain.js";
-export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
-export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
-export { type RequestFate, type Skip, skipOf, skipText, skipWords } from "./fate.js";
-export { type Finding, findingsOf, liesShownBy } from "./findings.js";
-export type * from "./grid.js";
-export { hiddenLiesIn } from "./hidden-lies.js";
-export { internalName, requestWords } from "./internal.js";
-export { Ledger } from "./ledger.js";
-export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
-export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
-export { type Race, raceText } from "./races.js";
-export { neededIn, type Rules, rulesOf } from "./rules.js";
-export { type AccountSentence, type AccountStep, awaitedChange, stepsOf } from "./steps.js";
-export { changeName, type SummarySentence, summaryOf } from "./summary.js";
+export { gistOf, hasGist, isTooLate, placeInRound, requestKey } from "../messages/reading.ts";
+export * from "./account.ts";
+export { type Chain, chainOf, chainText } from "./chain.ts";
+export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.ts";
+export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.ts";
+export { type RequestFate, type Skip, skipOf, skipText, skipWords } from "./fate.ts";
+export { type Finding, findingsOf, liesShownBy } from "./findings.ts";
+export type * from "./grid.ts";
+export { hiddenLiesIn } from "./hidden-lies.ts";
+export { internalName, requestWords } from "./internal.ts";
+export { Ledger } from "./ledger.ts";
+export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.ts";
+export { changeBefore, decidedByText, hasLearned, isNeedless, proofName, proofSize, shownRound } from "./proof.ts";
+export { type Race, raceText } from "./races.ts";
+export { neededIn, type Rules, rulesOf } from "./rules.ts";
+export { type AccountSentence, type AccountStep, awaitedChange, stepsOf } from "./steps.ts";
+export { changeName, type SummarySentence, summaryOf } from "./summary.ts";
 export {
   answerText,
   batchName,
@@ -28,4 +28,4 @@ export {
   skipName,
   subjectName,
   versionsText,
-} from "./words.js";
+} from "./words.ts";

@@ -14,14 +14,14 @@ import {
   sameResults,
   type TraceEvent,
 } from "@bft/core";
-import type { Account, Batch, Execution, Request } from "./account.js";
-import { Entry } from "./entry.js";
-import { type Skip, skipOf } from "./fate.js";
-import { internalName, JOIN_NAME } from "./internal.js";
-import { Post } from "./post.js";
-import { type Race, racesAfter } from "./races.js";
-import { Reigns } from "./reigns.js";
-import { protocolOr, type Rules } from "./rules.js";
+import type { Account, Batch, Execution, Request } from "./account.ts";
+import { Entry } from "./entry.ts";
+import { type Skip, skipOf } from "./fate.ts";
+import { internalName, JOIN_NAME } from "./internal.ts";
+import { Post } from "./post.ts";
+import { type Race, racesAfter } from "./races.ts";
+import { Reigns } from "./reigns.ts";
+import { protocolOr, type Rules } from "./rules.ts";
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
 

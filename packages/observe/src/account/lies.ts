@@ -13,8 +13,8 @@ import {
   toldIn,
   type Version,
   versionsOf,
-} from "./account.js";
-import { falsehoodOf, seenTruths } from "./falsehood.js";
+} from "./account.ts";
+import { falsehoodOf, seenTruths } from "./falsehood.ts";
 
 /** The correct replicas that have refused a message as invalid, and the reason of the first one. */
 export type Refusal = { readonly by: readonly number[]; readonly because: string };

@@ -1,10 +1,10 @@
 import { ascending, LatestMap, type Protocol, range, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
-import { FateReader, type MessageCopy } from "../messages/fates.js";
-import { gistOf, hasGist, isTooLate, placeInRound } from "../messages/reading.js";
-import { shortNewViewReader } from "../messages/short-new-views.js";
-import type { Delivery } from "./account.js";
-import type { Attempt, Entry, Exchange } from "./entry.js";
-import type { Rules } from "./rules.js";
+import { FateReader, type MessageCopy } from "../messages/fates.ts";
+import { gistOf, hasGist, isTooLate, placeInRound } from "../messages/reading.ts";
+import { shortNewViewReader } from "../messages/short-new-views.ts";
+import type { Delivery } from "./account.ts";
+import type { Attempt, Entry, Exchange } from "./entry.ts";
+import type { Rules } from "./rules.ts";
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
 

@@ -10,8 +10,8 @@ import {
   sendersIn,
   tallyOf,
   toldIn,
-} from "./account.js";
-import { votesName } from "./words.js";
+} from "./account.ts";
+import { votesName } from "./words.ts";
 
 // If a protocol has several ways to decide, a quorum in each phase says little. The executions name their certificates.
 

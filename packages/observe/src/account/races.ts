@@ -1,5 +1,5 @@
 import { listed, type OperationResult, type TraceEvent } from "@bft/core";
-import { answerText, operationsName } from "./words.js";
+import { answerText, operationsName } from "./words.ts";
 
 /** One client of `bft submit --race`. */
 export interface Rival {

@@ -1,6 +1,6 @@
 import { epochOf, type Protocol, range } from "@bft/core";
-import type { Deposition } from "./account.js";
-import type { Rules } from "./rules.js";
+import type { Deposition } from "./account.ts";
+import type { Rules } from "./rules.ts";
 
 const DEPOSITIONS_MAX = 64;
 

@@ -25,12 +25,12 @@ import {
   tallyOf,
   toldIn,
   versionsOf,
-} from "./account.js";
-import { chainOf, chainText } from "./chain.js";
-import { type Finding, findingsOf, lieFinding } from "./findings.js";
-import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import { decidedByText, decidingRound, isNeedless, learnedText, shownRound } from "./proof.js";
-import { neededIn } from "./rules.js";
+} from "./account.ts";
+import { chainOf, chainText } from "./chain.ts";
+import { type Finding, findingsOf, lieFinding } from "./findings.ts";
+import { type Lie, liesIn, outcomeOf } from "./lies.ts";
+import { decidedByText, decidingRound, isNeedless, learnedText, shownRound } from "./proof.ts";
+import { neededIn } from "./rules.ts";
 import {
   answerText,
   batchText,
@@ -43,7 +43,7 @@ import {
   proposerRole,
   votesNameIn,
   winnersIn,
-} from "./words.js";
+} from "./words.ts";
 
 export interface AccountSentence extends Partial<Pick<Finding, "lead">> {
   readonly kind: Finding["kind"] | "plain";

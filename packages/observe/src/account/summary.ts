@@ -10,14 +10,14 @@ import {
   truthy,
   without,
 } from "@bft/core";
-import { type Account, type Act, answerOf, correctExecutions, tallyOf, toldIn } from "./account.js";
-import { chainOf, chainText } from "./chain.js";
-import { type Finding, findingsOf, lieFinding } from "./findings.js";
-import { hiddenLiesIn } from "./hidden-lies.js";
-import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.js";
-import type { AccountSentence } from "./steps.js";
-import { answerText, batchText, carriedText, caughtUpText, executionWords, proposerRole, winnersIn } from "./words.js";
+import { type Account, type Act, answerOf, correctExecutions, tallyOf, toldIn } from "./account.ts";
+import { chainOf, chainText } from "./chain.ts";
+import { type Finding, findingsOf, lieFinding } from "./findings.ts";
+import { hiddenLiesIn } from "./hidden-lies.ts";
+import { type Lie, liesIn, outcomeOf } from "./lies.ts";
+import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.ts";
+import type { AccountSentence } from "./steps.ts";
+import { answerText, batchText, carriedText, caughtUpText, executionWords, proposerRole, winnersIn } from "./words.ts";
 
 /** One sentence of a summary. */
 export interface SummarySentence extends AccountSentence {

@@ -10,8 +10,8 @@ import {
   type Phase,
   tallyOf,
   toldIn,
-} from "./account.js";
-import { type Skip, skipText, skipWords } from "./fate.js";
+} from "./account.ts";
+import { type Skip, skipText, skipWords } from "./fate.ts";
 
 // The sentences about batches and votes. They can contain what clients wrote, so a terminal must escape them.
 

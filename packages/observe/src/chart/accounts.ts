@@ -1,16 +1,16 @@
 import { groupBy, type TraceEvent } from "@bft/core";
-import type { Account } from "../account/account.js";
-import { falsehoodOf } from "../account/falsehood.js";
-import { liesShownBy } from "../account/findings.js";
-import { Ledger } from "../account/ledger.js";
-import { liesIn } from "../account/lies.js";
-import { rulesOf } from "../account/rules.js";
-import { batchName, resultsText } from "../account/words.js";
-import { requestKey } from "../messages/reading.js";
-import type { Arranged } from "./arrange.js";
-import type { Chart, Lane } from "./chart.js";
-import type { Transmission } from "./pairing.js";
-import type { ChartFacts } from "./selection.js";
+import type { Account } from "../account/account.ts";
+import { falsehoodOf } from "../account/falsehood.ts";
+import { liesShownBy } from "../account/findings.ts";
+import { Ledger } from "../account/ledger.ts";
+import { liesIn } from "../account/lies.ts";
+import { rulesOf } from "../account/rules.ts";
+import { batchName, resultsText } from "../account/words.ts";
+import { requestKey } from "../messages/reading.ts";
+import type { Arranged } from "./arrange.ts";
+import type { Chart, Lane } from "./chart.ts";
+import type { Transmission } from "./pairing.ts";
+import type { ChartFacts } from "./selection.ts";
 
 /** The accounts of the charted numbers. */
 export type Accounts = ReadonlyMap<number, Account>;

@@ -1,8 +1,8 @@
 import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import { requestKey } from "../messages/reading.js";
-import { type Band, isOfView, PHASES, type Phase, type Row } from "./chart.js";
-import type { Collected } from "./collect.js";
-import { type EventOf, phaseName, type ReadEvent, requestIn, type Scope, topicOf } from "./selection.js";
+import { requestKey } from "../messages/reading.ts";
+import { type Band, isOfView, PHASES, type Phase, type Row } from "./chart.ts";
+import type { Collected } from "./collect.ts";
+import { type EventOf, phaseName, type ReadEvent, requestIn, type Scope, topicOf } from "./selection.ts";
 
 export type Placed = { readonly event: ReadEvent; readonly row: number };
 

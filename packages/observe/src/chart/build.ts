@@ -18,17 +18,17 @@ import {
   withViewNames,
 } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { proofName, proofSize } from "../account/proof.js";
-import { batchName, EMPTY_NAME, resultsText } from "../account/words.js";
-import { tracedFaultWords } from "../messages/fault-words.js";
-import { shortNewViewReader } from "../messages/short-new-views.js";
-import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
-import { type Arranged, arrange, processOf } from "./arrange.js";
-import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "./chart.js";
-import { type Collected, collect, EVENTS_MAX } from "./collect.js";
-import { pairMessages } from "./pairing.js";
-import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
-import { trackStates } from "./states.js";
+import { proofName, proofSize } from "../account/proof.ts";
+import { batchName, EMPTY_NAME, resultsText } from "../account/words.ts";
+import { tracedFaultWords } from "../messages/fault-words.ts";
+import { shortNewViewReader } from "../messages/short-new-views.ts";
+import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.ts";
+import { type Arranged, arrange, processOf } from "./arrange.ts";
+import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "./chart.ts";
+import { type Collected, collect, EVENTS_MAX } from "./collect.ts";
+import { pairMessages } from "./pairing.ts";
+import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.ts";
+import { trackStates } from "./states.ts";
 
 const CLIENT_MAX = 1_000_000;
 

@@ -1,5 +1,5 @@
 import type { OperationResult } from "@bft/core";
-import type { Finding } from "../account/findings.js";
+import type { Finding } from "../account/findings.ts";
 
 /**
  * A message sequence chart as plain data. `bft trace --json` prints it (docs/reference/trace-format.md).

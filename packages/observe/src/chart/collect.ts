@@ -8,13 +8,13 @@ import {
   replicaIn,
   type TraceEvent,
 } from "@bft/core";
-import { FateReader } from "../messages/fates.js";
-import { type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "../messages/links.js";
-import { SHORT_NEW_VIEW } from "../messages/short-new-views.js";
-import type { ReplicaState } from "./chart.js";
-import { isOfView } from "./chart.js";
-import { isNew, RepeatFilter } from "./repeats.js";
-import { type EventOf, type ReadEvent, type Replay, requestIn, type Scope, topicOf } from "./selection.js";
+import { FateReader } from "../messages/fates.ts";
+import { type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "../messages/links.ts";
+import { SHORT_NEW_VIEW } from "../messages/short-new-views.ts";
+import type { ReplicaState } from "./chart.ts";
+import { isOfView } from "./chart.ts";
+import { isNew, RepeatFilter } from "./repeats.ts";
+import { type EventOf, type ReadEvent, type Replay, requestIn, type Scope, topicOf } from "./selection.ts";
 
 /** A `between` event is held back until a later event belongs in the chart. */
 type Belongs = boolean | "between";

@@ -1,7 +1,7 @@
-export { type Placed, processOf } from "./arrange.js";
-export { buildChart, chartOfRows } from "./build.js";
-export { UNKNOWN, withFates } from "./collect.js";
-export { inOwnWords } from "./pairing.js";
+export { type Placed, processOf } from "./arrange.ts";
+export { buildChart, chartOfRows } from "./build.ts";
+export { UNKNOWN, withFates } from "./collect.ts";
+export { inOwnWords } from "./pairing.ts";
 export {
   type ChartFacts,
   type EventOf,
@@ -11,4 +11,4 @@ export {
   type Selection,
   SLOTS_MAX,
   type TraceContents,
-} from "./selection.js";
+} from "./selection.ts";

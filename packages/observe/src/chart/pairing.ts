@@ -1,11 +1,11 @@
 import { operationsText, type Statement, type TraceEvent } from "@bft/core";
-import { resultsText } from "../account/words.js";
-import type { MessageCopy } from "../messages/fates.js";
-import { requestKey } from "../messages/reading.js";
-import { SHORT_NEW_VIEW } from "../messages/short-new-views.js";
-import type { Arranged } from "./arrange.js";
-import { type ChartMessage, PHASES, type Phase } from "./chart.js";
-import { type EventOf, phaseName, type ReadEvent, requestIn, type Topic, topicOf } from "./selection.js";
+import { resultsText } from "../account/words.ts";
+import type { MessageCopy } from "../messages/fates.ts";
+import { requestKey } from "../messages/reading.ts";
+import { SHORT_NEW_VIEW } from "../messages/short-new-views.ts";
+import type { Arranged } from "./arrange.ts";
+import { type ChartMessage, PHASES, type Phase } from "./chart.ts";
+import { type EventOf, phaseName, type ReadEvent, requestIn, type Topic, topicOf } from "./selection.ts";
 
 /** A message whose fate can still change. `request` names the request that it submits or answers. */
 export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & { readonly request?: string };

@@ -1,5 +1,5 @@
-import type { MessageCopy } from "../messages/fates.js";
-import type { ReadEvent } from "./selection.js";
+import type { MessageCopy } from "../messages/fates.ts";
+import type { ReadEvent } from "./selection.ts";
 
 /**
  * A chart shows only the first copy of a message from each sender to each receiver.

@@ -1,9 +1,9 @@
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import type { MessageCopy } from "../messages/fates.js";
-import { gistOf, hasGist, placeInRound, requestKey } from "../messages/reading.js";
-import { SHORT_NEW_VIEW } from "../messages/short-new-views.js";
-import type { Chart, Phase } from "./chart.js";
+import type { MessageCopy } from "../messages/fates.ts";
+import { gistOf, hasGist, placeInRound, requestKey } from "../messages/reading.ts";
+import { SHORT_NEW_VIEW } from "../messages/short-new-views.ts";
+import type { Chart, Phase } from "./chart.ts";
 
 export type Selection =
   | { readonly kind: "seq"; readonly seq: number }

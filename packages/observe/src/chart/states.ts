@@ -1,9 +1,9 @@
 import { ascending } from "@bft/core";
-import { type Account, sendersIn, tallyOf, toldIn } from "../account/account.js";
-import type { Ledger } from "../account/ledger.js";
-import type { Arranged } from "./arrange.js";
-import type { ReplicaState, SlotState, StateChange } from "./chart.js";
-import { snapshotAfter, UNKNOWN } from "./collect.js";
+import { type Account, sendersIn, tallyOf, toldIn } from "../account/account.ts";
+import type { Ledger } from "../account/ledger.ts";
+import type { Arranged } from "./arrange.ts";
+import type { ReplicaState, SlotState, StateChange } from "./chart.ts";
+import { snapshotAfter, UNKNOWN } from "./collect.ts";
 
 const SLOTS_LISTED = 8;
 

@@ -1,7 +1,7 @@
 import { type ExecutedRequest, getOrCreate, listed, plural, sameItems, sameResults, stakeOf, truthy, viewName } from "@bft/core";
-import { type Checker, checkerOf, type Executed, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
-import { signersSeenBy } from "./votes.js";
+import { type Checker, checkerOf, type Executed, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
+import { signersSeenBy } from "./votes.ts";
 
 /** Correct replicas execute the same requests at each sequence number, with the same results (§4.2, §4.5.1). */
 export function agreement(knowledge: Knowledge): Checker {

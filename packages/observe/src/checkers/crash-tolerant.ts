@@ -1,6 +1,6 @@
 import { distinct, getOrCreate, LatestMap, viewName } from "@bft/core";
-import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
+import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
 
 /** Each term or ballot has at most one leader (Raft, §5.2, Election Safety). */
 export function oneLeader({ viewWord }: Knowledge): Checker {

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { type Checker, checkerOf, type EventOf } from "./checker.js";
+import { type Checker, checkerOf, type EventOf } from "./checker.ts";
 
 /** Shows the beginnings of two values, and enough of them to see where they differ. */
 function apart(one: string, other: string): readonly [string, string] {

@@ -1,8 +1,8 @@
 import { type Statement, truthy, viewName, WIRE_LIMITS } from "@bft/core";
 import { type Deposition, EvidenceBook, type Rule } from "@bft/core/evidence";
-import { type Checker, checkerOf, type Finding } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
-import { votesIn } from "./votes.js";
+import { type Checker, checkerOf, type Finding } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
+import { votesIn } from "./votes.ts";
 
 const text = new TextEncoder();
 const LOSSES_MAX = 1_000;

@@ -1,7 +1,7 @@
 import { epochOf, quorumsIn, range, stakeOf, type Thresholds, type TraceEvent, thresholdsOf } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Checker, type ClusterFacts, checkerOf, type EventOf, type Violation } from "./checker.js";
-import { acceptancesOf, Votes, votesIn } from "./votes.js";
+import { type Checker, type ClusterFacts, checkerOf, type EventOf, type Violation } from "./checker.ts";
+import { acceptancesOf, Votes, votesIn } from "./votes.ts";
 
 type Size = Pick<ClusterFacts, "replicas" | "faults" | "stakes">;
 

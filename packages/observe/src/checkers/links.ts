@@ -1,6 +1,6 @@
 import { getOrCreate, LatestMap, viewName } from "@bft/core";
-import { type Checker, checkerOf, type EventOf, finding, slotMap } from "./checker.js";
-import { deferred, type Knowledge } from "./knowledge.js";
+import { type Checker, checkerOf, type EventOf, finding, slotMap } from "./checker.ts";
+import { deferred, type Knowledge } from "./knowledge.ts";
 
 /**
  * Correct replicas commit the same block for a round's leader, or all skip it.

@@ -1,8 +1,8 @@
 import { ascending, getOrCreate, promisesProgress, viewName } from "@bft/core";
 import { tellsViews } from "@bft/core/protocols";
-import { type Checker, checkerOf, type EventOf, type Finding, list } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
-import { Stall } from "./stall.js";
+import { type Checker, checkerOf, type EventOf, type Finding, list } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
+import { Stall } from "./stall.ts";
 
 type Invoked = EventOf<"invoked">;
 

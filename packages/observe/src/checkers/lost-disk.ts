@@ -1,6 +1,6 @@
 import { epochOf, type Statement, viewName } from "@bft/core";
-import { type Checker, checkerOf, finding } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
+import { type Checker, checkerOf, finding } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
 
 /**
  * A replica that lost its disk could contradict its forgotten votes. So it votes only in epochs that began

@@ -1,7 +1,7 @@
 import { ascending, epochOf, getOrCreate, LatestMap, type Statement, stakeOf, viewName } from "@bft/core";
-import { type Checker, checkerOf, type Finding, finding, named, setOf, short, slotMap } from "./checker.js";
-import { deferred, type Knowledge } from "./knowledge.js";
-import { isEarlier, votesIn } from "./votes.js";
+import { type Checker, checkerOf, type Finding, finding, named, setOf, short, slotMap } from "./checker.ts";
+import { deferred, type Knowledge } from "./knowledge.ts";
+import { isEarlier, votesIn } from "./votes.ts";
 
 type Vote = Readonly<{ view: number; seq: number; digest: string }>;
 type Ballot = Vote & { readonly signers: Set<number> };

@@ -1,6 +1,6 @@
 import { getOrCreate, range, requestText, stakeOf } from "@bft/core";
-import { type Checker, checkerOf, type EventOf, finding, named } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
+import { type Checker, checkerOf, type EventOf, finding, named } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
 
 /** Sets of replicas, as bits. */
 type Who = number;

@@ -17,8 +17,8 @@ import {
   list,
   outcomes,
   RequestMap,
-} from "./checker.js";
-import { deferred, type Knowledge } from "./knowledge.js";
+} from "./checker.ts";
+import { deferred, type Knowledge } from "./knowledge.ts";
 
 /** Replicas execute exactly what a correct client asked for, under the client's own timestamp (§4.1). */
 export function validity(knowledge: Knowledge): Checker {

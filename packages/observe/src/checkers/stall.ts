@@ -1,5 +1,5 @@
 import { distinct, groupBy, listed, truthy } from "@bft/core";
-import { type EventOf, named, short } from "./checker.js";
+import { type EventOf, named, short } from "./checker.ts";
 
 /** Where a replica stands. */
 interface Position {

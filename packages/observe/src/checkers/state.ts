@@ -1,6 +1,6 @@
 import { distinct, getOrCreate, isFailureOfCode, type Retained, replicaIn, viewName } from "@bft/core";
-import { type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
+import { type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
 
 /** A replica executes each sequence number once and in order (§4.2). It can skip numbers only by installing a state. */
 export function order(): Checker {

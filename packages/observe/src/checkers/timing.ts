@@ -1,6 +1,6 @@
 import { getOrCreate, range, viewName, withViewNames } from "@bft/core";
-import { type Checker, checkerOf, type EventOf, type Finding, finding, list, type Timing } from "./checker.js";
-import type { Knowledge } from "./knowledge.js";
+import { type Checker, checkerOf, type EventOf, type Finding, finding, list, type Timing } from "./checker.ts";
+import type { Knowledge } from "./knowledge.ts";
 
 /**
  * The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout.

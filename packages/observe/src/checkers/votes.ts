@@ -1,5 +1,5 @@
 import { ascending, epochOf, getOrCreate, LatestMap, type Statement } from "@bft/core";
-import { slotMap } from "./checker.js";
+import { slotMap } from "./checker.ts";
 
 type VoteKind = "pre-prepare" | "prepare" | "commit";
 export type VoteStatement = Extract<Statement, { readonly kind: VoteKind }>;

@@ -1,8 +1,8 @@
 import { ascending, getOrCreate, range, type TraceEvent } from "@bft/core";
 import type { Classic, ClassicSize } from "@bft/core/classics";
-import { InstanceRecord, type Participant } from "./record.js";
-import { correctIn, isAtRest, type ObservedRun, passagesOf, runOf } from "./run.js";
-import { type InstanceVerdict, verdictOn } from "./verdict.js";
+import { InstanceRecord, type Participant } from "./record.ts";
+import { correctIn, isAtRest, type ObservedRun, passagesOf, runOf } from "./run.ts";
+import { type InstanceVerdict, verdictOn } from "./verdict.ts";
 
 /** An instance of a classic, and the verdict on it. */
 export interface InstanceRun extends ObservedRun {

@@ -16,7 +16,7 @@ import {
   type Told,
   withStart,
 } from "@bft/core/classics";
-import type { ObservedRun } from "./run.js";
+import type { ObservedRun } from "./run.ts";
 
 /** How many other lies `wrongKind` tries in the place of one, and for how many lies. */
 const TRIES_MAX = 16;

@@ -10,7 +10,7 @@ import {
   type Told,
   timingOf,
 } from "@bft/core/classics";
-import type { InstanceRecord } from "./record.js";
+import type { InstanceRecord } from "./record.ts";
 
 /** An instance as its traces show it. `liars` are the replicas that were set to lie. */
 export interface ObservedRun extends ClassicRun {

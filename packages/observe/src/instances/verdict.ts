@@ -1,7 +1,7 @@
 import { listed, replicasDo, truthy } from "@bft/core";
 import { type Breach, type ClassicPromise, judge, type Passage, promisesOf } from "@bft/core/classics";
-import type { InstanceRecord } from "./record.js";
-import { correctIn, type ObservedRun } from "./run.js";
+import type { InstanceRecord } from "./record.ts";
+import { correctIn, type ObservedRun } from "./run.ts";
 
 /** A broken promise, or with `broke`, an error in the rules of a correct replica. */
 export interface InstanceBreach extends Omit<Breach, "promise"> {

@@ -1,11 +1,11 @@
 import { capital, type OperationResult, type Service, sum } from "@bft/core";
-import { Budget, type Watch } from "./budget.js";
-import { factsOf, type ServiceFacts } from "./facts.js";
-import { callsIn, clipped, flawOf, type History, type HistoryOperation } from "./history.js";
-import { type Model, modelOf, type State } from "./model.js";
-import { smallestOffending, until } from "./offending.js";
-import { type Part, partsOf } from "./partition.js";
-import { type Found, type Furthest, search } from "./search.js";
+import { Budget, type Watch } from "./budget.ts";
+import { factsOf, type ServiceFacts } from "./facts.ts";
+import { callsIn, clipped, flawOf, type History, type HistoryOperation } from "./history.ts";
+import { type Model, modelOf, type State } from "./model.ts";
+import { smallestOffending, until } from "./offending.ts";
+import { type Part, partsOf } from "./partition.ts";
+import { type Found, type Furthest, search } from "./search.ts";
 
 type Linearizable = Readonly<{ verdict: "linearizable"; steps: number }>;
 /** `limit` is what the watch has said. It is null if the steps were used up. */

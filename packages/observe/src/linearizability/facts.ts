@@ -11,8 +11,8 @@ import {
   SERVICES,
   type Service,
 } from "@bft/core";
-import type { History, HistoryOperation } from "./history.js";
-import type { State } from "./model.js";
+import type { History, HistoryOperation } from "./history.ts";
+import type { State } from "./model.ts";
 
 /** Facts about a service's operations. They make the search smaller, but never change its verdict. */
 export interface ServiceFacts {

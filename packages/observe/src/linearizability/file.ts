@@ -1,8 +1,8 @@
 import { distinct, isObject, jsonIn, type OperationResult } from "@bft/core";
-import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
-import { compareDecimals, type Decimal, decimalIn } from "./notation/decimal.js";
-import { Reader } from "./notation/reader.js";
-import { type EdnMap, HistoryError, itemsIn, mapIn } from "./notation/values.js";
+import { clipped, flawOf, type History, type HistoryOperation } from "./history.ts";
+import { compareDecimals, type Decimal, decimalIn } from "./notation/decimal.ts";
+import { Reader } from "./notation/reader.ts";
+import { type EdnMap, HistoryError, itemsIn, mapIn } from "./notation/values.ts";
 
 /** A history file (docs/reference/history-format.md). */
 export interface HistoryFile {

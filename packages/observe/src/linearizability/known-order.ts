@@ -1,8 +1,8 @@
 import { type ExecutedRequest, isReconfiguration, type Service } from "@bft/core";
-import type { Executed } from "../checkers/checker.js";
-import { Budget, COSTS, type Watch } from "./budget.js";
-import { type Answered, answered, type History, type HistoryOperation } from "./history.js";
-import { type Model, modelOf, type State } from "./model.js";
+import type { Executed } from "../checkers/checker.ts";
+import { Budget, COSTS, type Watch } from "./budget.ts";
+import { type Answered, answered, type History, type HistoryOperation } from "./history.ts";
+import { type Model, modelOf, type State } from "./model.ts";
 
 type OrderedRequest = Pick<ExecutedRequest, "client" | "timestamp" | "operations"> & { readonly seq: number };
 

@@ -13,8 +13,8 @@ import {
   StepBudget,
   sameResults,
 } from "@bft/core";
-import { type Budget, COSTS } from "./budget.js";
-import type { HistoryOperation } from "./history.js";
+import { type Budget, COSTS } from "./budget.ts";
+import type { HistoryOperation } from "./history.ts";
 
 /** Null is the empty state. Keeping old states is cheap, because states share their identical parts. */
 export type State = Snapshot;

@@ -1,7 +1,7 @@
 import { ascending } from "@bft/core";
-import { type Budget, COSTS } from "./budget.js";
-import { type Fact, factName, isEffectless, type ServiceFacts, usesIn } from "./facts.js";
-import { answered, type History, type HistoryOperation } from "./history.js";
+import { type Budget, COSTS } from "./budget.ts";
+import { type Fact, factName, isEffectless, type ServiceFacts, usesIn } from "./facts.ts";
+import { answered, type History, type HistoryOperation } from "./history.ts";
 
 /**
  * Cuts off everything after the first violation, and then removes

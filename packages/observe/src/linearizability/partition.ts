@@ -1,6 +1,6 @@
 import { distinct, groupBy } from "@bft/core";
-import { type ServiceFacts, together } from "./facts.js";
-import { clipped, type History, type HistoryOperation } from "./history.js";
+import { type ServiceFacts, together } from "./facts.ts";
+import { clipped, type History, type HistoryOperation } from "./history.ts";
 
 /**
  * Requests that have to be ordered together.

@@ -1,6 +1,6 @@
 import type { OperationResult } from "@bft/core";
-import type { Answered, HistoryOperation } from "./history.js";
-import type { Model, State } from "./model.js";
+import type { Answered, HistoryOperation } from "./history.ts";
+import type { Model, State } from "./model.ts";
 
 export interface RunOfMoves {
   readonly moves: readonly number[];

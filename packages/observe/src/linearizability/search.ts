@@ -1,11 +1,11 @@
 import { distinct, getOrCreate, sameEntries } from "@bft/core";
-import { type Budget, COSTS } from "./budget.js";
-import type { ServiceFacts } from "./facts.js";
-import type { Answered, History, HistoryOperation } from "./history.js";
-import type { Model, State } from "./model.js";
-import { groupsBy } from "./partition.js";
-import { type RunOfMoves, runsTo } from "./runs.js";
-import { prunerOf, timelineOf } from "./timeline.js";
+import { type Budget, COSTS } from "./budget.ts";
+import type { ServiceFacts } from "./facts.ts";
+import type { Answered, History, HistoryOperation } from "./history.ts";
+import type { Model, State } from "./model.ts";
+import { groupsBy } from "./partition.ts";
+import { type RunOfMoves, runsTo } from "./runs.ts";
+import { prunerOf, timelineOf } from "./timeline.ts";
 
 export type Found =
   | { readonly kind: "order"; readonly state: State }

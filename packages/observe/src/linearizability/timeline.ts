@@ -1,7 +1,7 @@
 import { getOrCreate, groupBy } from "@bft/core";
-import { type Fact, factName, isEffectless, type ServiceFacts } from "./facts.js";
-import { answered, type History, type HistoryOperation } from "./history.js";
-import type { Model, State } from "./model.js";
+import { type Fact, factName, isEffectless, type ServiceFacts } from "./facts.ts";
+import { answered, type History, type HistoryOperation } from "./history.ts";
+import type { Model, State } from "./model.ts";
 
 /** The requests of a history by their moves. `invoked`, `returned` and `effectless` cover only the answered ones. */
 export interface Timeline {

@@ -1,7 +1,7 @@
 import { EVERY_KIND } from "@bft/basics/faults";
 import { getOrCreate, LatestMap, type ProtocolWords, replicaIn, type Statement, type TraceEvent } from "@bft/core";
-import { isDroppedBy, type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "./links.js";
-import { isTooLate } from "./reading.js";
+import { isDroppedBy, type LinksOfReplica, linksAfter, NO_LINK_FAULTS } from "./links.ts";
+import { isTooLate } from "./reading.ts";
 
 // A trace tells of a message twice: its sender writes `sent`, and its receiver writes `took` or `dropped`. A real
 // network writes nothing about what it loses. This file pairs those events, and decides what has become of a message.

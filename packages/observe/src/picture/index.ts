@@ -1,4 +1,4 @@
-export { passageKey } from "./lies.js";
-export * from "./model.js";
-export { pictureOfPair, type SecondRun } from "./pair.js";
-export { layoutsFor, pictureOfRun } from "./picture.js";
+export { passageKey } from "./lies.ts";
+export * from "./model.ts";
+export { pictureOfPair, type SecondRun } from "./pair.ts";
+export { layoutsFor, pictureOfRun } from "./picture.ts";

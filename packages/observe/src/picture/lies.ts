@@ -11,7 +11,7 @@ import {
   type Told,
   type Value,
 } from "@bft/core/classics";
-import type { DrawnRun } from "./model.js";
+import type { DrawnRun } from "./model.ts";
 
 /** Where liars differ from correct replicas in their place. */
 export interface Lies {

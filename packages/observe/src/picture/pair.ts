@@ -1,8 +1,8 @@
 import { capital, listed, sameItems } from "@bft/core";
 import { type Breach, type Classic, type ClassicRun, judge, messageKey, SENDER, type Value } from "@bft/core/classics";
-import { passageKey } from "./lies.js";
-import { GENERALS, type Names, type PicturePair, REPLICAS } from "./model.js";
-import { pictureOfRun } from "./picture.js";
+import { passageKey } from "./lies.ts";
+import { GENERALS, type Names, type PicturePair, REPLICAS } from "./model.ts";
+import { pictureOfRun } from "./picture.ts";
 
 /** Another run, in which `replica` has the same input and hears the same. */
 export interface SecondRun {

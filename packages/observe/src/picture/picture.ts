@@ -1,6 +1,6 @@
 import { ascending, distinct, groupBy, range, truthy } from "@bft/core";
 import { type Classic, hasInput, judge, type Passage, roundsOf, type Told } from "@bft/core/classics";
-import { liesIn, passageKey } from "./lies.js";
+import { liesIn, passageKey } from "./lies.ts";
 import {
   type Cell,
   type DrawnRun,
@@ -11,8 +11,8 @@ import {
   type Row,
   SIGNS,
   type Word,
-} from "./model.js";
-import { Words } from "./words.js";
+} from "./model.ts";
+import { Words } from "./words.ts";
 
 /** More arrows don't fit on a screen of 24 rows. */
 const ARROWS_MAX = 14;

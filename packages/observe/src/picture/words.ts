@@ -7,7 +7,7 @@ import {
   type Signature,
   type Value,
 } from "@bft/core/classics";
-import type { Names, Word } from "./model.js";
+import type { Names, Word } from "./model.ts";
 
 /** The words for the values and messages of one protocol. */
 export class Words {

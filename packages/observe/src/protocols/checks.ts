@@ -1,12 +1,12 @@
 import { getOrCreate, type TraceEvent } from "@bft/core";
-import { agreement } from "../checkers/agreement.js";
-import type { Checker, ClusterFacts, EventKind, EventOf, Violation } from "../checkers/checker.js";
-import { Knowledge } from "../checkers/knowledge.js";
-import { liveness } from "../checkers/liveness.js";
-import { answered, exactlyOnce, finalRefusals, validity } from "../checkers/requests.js";
-import { boundedMemory, broke, checkpointEquality, monotone, order, refusals } from "../checkers/state.js";
-import { boundedWait, needlessViewChange } from "../checkers/timing.js";
-import { checksOf } from "./registry.js";
+import { agreement } from "../checkers/agreement.ts";
+import type { Checker, ClusterFacts, EventKind, EventOf, Violation } from "../checkers/checker.ts";
+import { Knowledge } from "../checkers/knowledge.ts";
+import { liveness } from "../checkers/liveness.ts";
+import { answered, exactlyOnce, finalRefusals, validity } from "../checkers/requests.ts";
+import { boundedMemory, broke, checkpointEquality, monotone, order, refusals } from "../checkers/state.ts";
+import { boundedWait, needlessViewChange } from "../checkers/timing.ts";
+import { checksOf } from "./registry.ts";
 
 const kinds = (...all: EventKind[]): ReadonlySet<EventKind> => new Set(all);
 const CAN_BE_UNDONE = kinds("executed", "checkpoint-stable", "state-installed", "view-change-started", "view-entered");

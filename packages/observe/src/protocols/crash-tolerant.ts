@@ -1,9 +1,9 @@
 import type { Retained } from "@bft/core";
-import type { ClusterFacts } from "../checkers/checker.js";
-import { leaderCompleteness, logMatching, majority, oneLeader, oneValue, promises } from "../checkers/crash-tolerant.js";
-import { evidence } from "../checkers/evidence.js";
-import { lostDisk } from "../checkers/lost-disk.js";
-import type { ProtocolChecks } from "./protocol-checks.js";
+import type { ClusterFacts } from "../checkers/checker.ts";
+import { leaderCompleteness, logMatching, majority, oneLeader, oneValue, promises } from "../checkers/crash-tolerant.ts";
+import { evidence } from "../checkers/evidence.ts";
+import { lostDisk } from "../checkers/lost-disk.ts";
+import type { ProtocolChecks } from "./protocol-checks.ts";
 
 export const CRASH_TOLERANT_CHECKS: ProtocolChecks = {
   checkers: [oneLeader, lostDisk, promises, oneValue, evidence, logMatching, leaderCompleteness, majority],

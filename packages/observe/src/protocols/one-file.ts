@@ -1,10 +1,10 @@
 import type { Protocol, Retained } from "@bft/core";
-import type { ClusterFacts } from "../checkers/checker.js";
-import { LINK_CHECKERS } from "../checkers/links.js";
-import { lostDisk } from "../checkers/lost-disk.js";
-import { agreements, contradictions, decisions, finality, locks } from "../checkers/one-file.js";
-import { failed } from "../checkers/state.js";
-import type { ProtocolChecks } from "./protocol-checks.js";
+import type { ClusterFacts } from "../checkers/checker.ts";
+import { LINK_CHECKERS } from "../checkers/links.ts";
+import { lostDisk } from "../checkers/lost-disk.ts";
+import { agreements, contradictions, decisions, finality, locks } from "../checkers/one-file.ts";
+import { failed } from "../checkers/state.ts";
+import type { ProtocolChecks } from "./protocol-checks.ts";
 
 /** HotStuff, Tendermint, and users' own protocols with certificates: the runtime runs them all. */
 export function oneFileChecks(core: Protocol): ProtocolChecks {

@@ -1,10 +1,10 @@
-import { evidence } from "../checkers/evidence.js";
-import { lostDisk } from "../checkers/lost-disk.js";
-import { carryOver, carryOverInViewChanges, certificates, proof } from "../checkers/pbft/certificates.js";
-import { equivocation } from "../checkers/pbft/equivocation.js";
-import { newView } from "../checkers/pbft/new-view.js";
-import { slowPrimary } from "../checkers/pbft/slow-primary.js";
-import type { ProtocolChecks } from "./protocol-checks.js";
+import { evidence } from "../checkers/evidence.ts";
+import { lostDisk } from "../checkers/lost-disk.ts";
+import { carryOver, carryOverInViewChanges, certificates, proof } from "../checkers/pbft/certificates.ts";
+import { equivocation } from "../checkers/pbft/equivocation.ts";
+import { newView } from "../checkers/pbft/new-view.ts";
+import { slowPrimary } from "../checkers/pbft/slow-primary.ts";
+import type { ProtocolChecks } from "./protocol-checks.ts";
 
 export const PBFT_CHECKS: ProtocolChecks = {
   checkers: [equivocation, certificates, carryOver, carryOverInViewChanges, newView, lostDisk, proof, evidence, slowPrimary],

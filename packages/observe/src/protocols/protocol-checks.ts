@@ -1,6 +1,6 @@
 import type { Retained } from "@bft/core";
-import type { Checker, ClusterFacts } from "../checkers/checker.js";
-import type { Knowledge } from "../checkers/knowledge.js";
+import type { Checker, ClusterFacts } from "../checkers/checker.ts";
+import type { Knowledge } from "../checkers/knowledge.ts";
 
 /** The rules by which one protocol is judged, besides those for all protocols. */
 export interface ProtocolChecks {

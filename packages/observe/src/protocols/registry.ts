@@ -1,10 +1,10 @@
 import type { ProtocolName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { failed } from "../checkers/state.js";
-import { CRASH_TOLERANT_CHECKS, crashBounds } from "./crash-tolerant.js";
-import { oneFileChecks } from "./one-file.js";
-import { PBFT_CHECKS } from "./pbft.js";
-import type { ProtocolChecks } from "./protocol-checks.js";
+import { failed } from "../checkers/state.ts";
+import { CRASH_TOLERANT_CHECKS, crashBounds } from "./crash-tolerant.ts";
+import { oneFileChecks } from "./one-file.ts";
+import { PBFT_CHECKS } from "./pbft.ts";
+import type { ProtocolChecks } from "./protocol-checks.ts";
 
 const known = new Map(Object.entries({ pbft: PBFT_CHECKS, multipaxos: CRASH_TOLERANT_CHECKS, raft: CRASH_TOLERANT_CHECKS }));
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Entry, type Exchange } from "../../src/account/entry.js";
-import { rulesOf } from "../../src/account/rules.js";
+import { Entry, type Exchange } from "../../src/account/entry.ts";
+import { rulesOf } from "../../src/account/rules.ts";
 
 describe("the votes of a replica that restarts", () => {
   function countedAfter(steps: readonly (number | "restart")[]): readonly number[] {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { falsehoodOf, seenTruths } from "../../src/account/falsehood.js";
+import { falsehoodOf, seenTruths } from "../../src/account/falsehood.ts";
 
 describe("a liar's messages on one subject", () => {
   const honest = { isLiar: true, said: ["a", "a"], truths: ["a", "b"] };

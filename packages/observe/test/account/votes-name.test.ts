@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { votesName } from "../../src/account/words.js";
+import { votesName } from "../../src/account/words.ts";
 
 describe("the plural of a vote in an account", () => {
   it("is the same as on other screens, unless the vote is named with a verb", () => {

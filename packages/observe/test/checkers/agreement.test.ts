@@ -15,7 +15,7 @@ import {
   type Trace,
   verdict,
   votes,
-} from "./support/trace.js";
+} from "./support/trace.ts";
 
 /** Two liars make replica 2 commit A and replica 3 commit B (n = 4, f = 1). */
 const SPLIT: Trace = [

@@ -11,7 +11,7 @@ import {
   status,
   takesForStable,
   votes,
-} from "./support/trace.js";
+} from "./support/trace.ts";
 
 describe("the carry-over checker", () => {
   it("accepts a later view that keeps the committed batch (§4.5.1)", () => {

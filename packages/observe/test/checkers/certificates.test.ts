@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { announces, check, committed, findings, lies, PARTIAL, votes } from "./support/trace.js";
+import { announces, check, committed, findings, lies, PARTIAL, votes } from "./support/trace.ts";
 
 const ONE_LIAR = { ...PARTIAL, liars: [0] };
 

@@ -1,7 +1,7 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import type { ClusterFacts } from "../../src/checkers/checker.js";
-import { check, crashes, executes, FACTS, invokes, lies, says, starts, status, type Trace } from "./support/trace.js";
+import type { ClusterFacts } from "../../src/checkers/checker.ts";
+import { check, crashes, executes, FACTS, invokes, lies, says, starts, status, type Trace } from "./support/trace.ts";
 
 /** n = 3 and f = 1, so a majority is two replicas. */
 const RAFT: ClusterFacts = { ...FACTS, protocol: "raft", replicas: 3 };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { announces, by, changesView, check, claim, crashes, lies, PARTIAL, prepared, starts, votes } from "./support/trace.js";
+import { announces, by, changesView, check, claim, crashes, lies, PARTIAL, prepared, starts, votes } from "./support/trace.ts";
 
 describe("the equivocation checker", () => {
   for (const [kind, replica] of [

@@ -1,8 +1,8 @@
 import type { Statement, UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { evidence } from "../../src/checkers/evidence.js";
-import { Knowledge } from "../../src/checkers/knowledge.js";
-import { FACTS } from "./support/trace.js";
+import { evidence } from "../../src/checkers/evidence.ts";
+import { Knowledge } from "../../src/checkers/knowledge.ts";
+import { FACTS } from "./support/trace.ts";
 
 const digest = (name: string) => name.repeat(64);
 const says = (replica: number, id: string, statement: Statement): UntimedEvent => ({

@@ -1,6 +1,6 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { check, FACTS, starts, votes } from "./support/trace.js";
+import { check, FACTS, starts, votes } from "./support/trace.ts";
 
 describe("the checker for lost disks", () => {
   const lost: UntimedEvent = { kind: "disk-lost", replica: 3 };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { announces, by, changesView, check, claim, entersView, FACTS, prepared } from "./support/trace.js";
+import { announces, by, changesView, check, claim, entersView, FACTS, prepared } from "./support/trace.ts";
 
 describe("the new-view checker", () => {
   const full = claim(1, [prepared(0, 2, "B")]);

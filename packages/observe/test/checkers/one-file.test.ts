@@ -1,6 +1,6 @@
 import { addProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import { check, executes, FACTS, says, starts, status, votes } from "./support/trace.js";
+import { check, executes, FACTS, says, starts, status, votes } from "./support/trace.ts";
 
 /** Nobody has executed anything yet, and the trace has no other messages. */
 const TENDERMINT = { ...FACTS, protocol: "tendermint", historyComplete: false };

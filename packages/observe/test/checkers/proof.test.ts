@@ -12,7 +12,7 @@ import {
   status,
   takesForStable,
   votes,
-} from "./support/trace.js";
+} from "./support/trace.ts";
 
 describe("the proof checker", () => {
   const prepare = (id: number, to?: number[]) => votes("prepare", id, 1, "A", to === undefined ? {} : { to });

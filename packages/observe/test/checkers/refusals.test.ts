@@ -1,6 +1,6 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { check, FACTS } from "./support/trace.js";
+import { check, FACTS } from "./support/trace.ts";
 
 describe("the checker for refused messages", () => {
   const dropped = (from: string, reason: string): UntimedEvent => {

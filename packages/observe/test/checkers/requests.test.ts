@@ -13,7 +13,7 @@ import {
   request,
   starts,
   status,
-} from "./support/trace.js";
+} from "./support/trace.ts";
 
 const APPROXIMATE = { ...FACTS, exactOrder: false };
 /** Returns an execution and a later message, which shows that the execution is durable. */

@@ -1,7 +1,7 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { checkerOf } from "../../src/checkers/checker.js";
-import { Stall } from "../../src/checkers/stall.js";
+import { checkerOf } from "../../src/checkers/checker.ts";
+import { Stall } from "../../src/checkers/stall.ts";
 
 /** The events are 10 ms apart, and the run ends at 1,000 ms. */
 function explained(...events: readonly UntimedEvent[]): string | null {

@@ -1,6 +1,6 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { simProtocolNamed } from "../../../sim/src/protocols/registry.js";
+import { simProtocolNamed } from "../../../sim/src/protocols/registry.ts";
 import {
   accepts,
   asksForView,
@@ -22,7 +22,7 @@ import {
   starts,
   status,
   takesForStable,
-} from "./support/trace.js";
+} from "./support/trace.ts";
 
 const lost = (replica: number): UntimedEvent => ({ kind: "disk-lost", replica });
 

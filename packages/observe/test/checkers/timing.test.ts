@@ -1,9 +1,9 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import type { Timing } from "../../src/checkers/checker.js";
-import { longestWaitMs } from "../../src/checkers/timing.js";
-import { Checks } from "../../src/protocols/checks.js";
-import { accepts, asksForView, entersView, executes, FACTS, invokes, request, status } from "./support/trace.js";
+import type { Timing } from "../../src/checkers/checker.ts";
+import { longestWaitMs } from "../../src/checkers/timing.ts";
+import { Checks } from "../../src/protocols/checks.ts";
+import { accepts, asksForView, entersView, executes, FACTS, invokes, request, status } from "./support/trace.ts";
 
 type Timed = readonly [at: number, event: UntimedEvent];
 

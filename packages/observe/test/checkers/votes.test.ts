@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { Votes } from "../../src/checkers/votes.js";
-import { check, PARTIAL, votes } from "./support/trace.js";
+import { Votes } from "../../src/checkers/votes.ts";
+import { check, PARTIAL, votes } from "./support/trace.ts";
 
 describe("the vote store", () => {
   it("limits the number of votes that a liar can add", () => {

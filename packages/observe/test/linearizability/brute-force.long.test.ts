@@ -2,8 +2,8 @@ import type { OperationResult } from "@bft/core";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { SEEDS, scaled } from "../../../../test/support/profile.js";
-import { check, Sequential, serviceNamed } from "./support.js";
+import { SEEDS, scaled } from "../../../../test/support/profile.ts";
+import { check, Sequential, serviceNamed } from "./support.ts";
 
 /** Tries every order of the requests, with and without each unanswered one. */
 function linearizable(history: History, service: string): boolean {

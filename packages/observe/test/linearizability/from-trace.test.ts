@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { historyOf } from "@bft/observe";
 import { expect } from "chai";
-import { check } from "./support.js";
+import { check } from "./support.ts";
 
 const yes = (value: string | null) => [{ ok: true, value }];
 const invoked = (client: number, timestamp: number, operation: string, at = 0): TraceEvent => {

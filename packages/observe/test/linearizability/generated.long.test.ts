@@ -3,9 +3,9 @@ import { idempotencyOperation, multiText } from "@bft/core";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { scaled } from "../../../../test/support/profile.js";
-import { factsOf, together } from "../../src/linearizability/facts.js";
-import { check, kvLoad, type Load, linearizableHistory, Sequential, serviceNamed } from "./support.js";
+import { scaled } from "../../../../test/support/profile.ts";
+import { factsOf, together } from "../../src/linearizability/facts.ts";
+import { check, kvLoad, type Load, linearizableHistory, Sequential, serviceNamed } from "./support.ts";
 
 /** The operations that `bft gateway` needs, with deadlines that pass. The clients' clocks differ a little. */
 function gatewayOperations(random: Random, i: number): readonly string[] {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { parseHistory } from "@bft/observe";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { check } from "./support.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { check } from "./support.ts";
 
 const TEXT = readFileSync(inManual("history-format"), "utf8");
 

@@ -1,7 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { checkJepsen, formatOf } from "../../src/linearizability/jepsen/index.js";
+import { checkJepsen, formatOf } from "../../src/linearizability/jepsen/index.ts";
 
 function checked(text: string, initial: string | null = null) {
   return checkJepsen(text, formatOf(text) ?? expect.fail(`not of Jepsen: ${text}`), initial, 100_000);

@@ -1,4 +1,4 @@
-import type { Line } from "./support.js";
+import type { Line } from "./support.ts";
 
 export type Case = readonly [title: string, expected: "linearizable" | "violated", lines: readonly Line[]];
 

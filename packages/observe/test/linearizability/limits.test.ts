@@ -1,7 +1,7 @@
 import { range, SERVICES, type Service, succeeded } from "@bft/core";
 import { checkHistory, modelOf } from "@bft/observe";
 import { expect } from "chai";
-import { historyFrom, type Line } from "./support.js";
+import { historyFrom, type Line } from "./support.ts";
 
 const kv = SERVICES.get("kv") as Service;
 const concurrent = (textOf: (client: number) => string) => range(40).map((client): Line => [client, 1, 2, textOf(client)]);

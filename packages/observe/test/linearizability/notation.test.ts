@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { compareDecimals, type Decimal, decimalIn, decimalText } from "../../src/linearizability/notation/decimal.js";
-import { Reader, valueText } from "../../src/linearizability/notation/reader.js";
-import { ednText } from "../../src/linearizability/notation/values.js";
+import { compareDecimals, type Decimal, decimalIn, decimalText } from "../../src/linearizability/notation/decimal.ts";
+import { Reader, valueText } from "../../src/linearizability/notation/reader.ts";
+import { ednText } from "../../src/linearizability/notation/values.ts";
 
 describe("The reader of EDN", () => {
   /** The texts in one row are the same value, and no two rows are. */

@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
-import { factsOf } from "../../src/linearizability/facts.js";
-import { partsOf } from "../../src/linearizability/partition.js";
-import { check, historyFrom, kvLoad, type Line, linearizableHistory, serviceNamed } from "./support.js";
+import { factsOf } from "../../src/linearizability/facts.ts";
+import { partsOf } from "../../src/linearizability/partition.ts";
+import { check, historyFrom, kvLoad, type Line, linearizableHistory, serviceNamed } from "./support.ts";
 
 function violation(history: History, service = "kv") {
   const verdict = check(history, service);

@@ -1,8 +1,8 @@
 import { type Service, succeeded } from "@bft/core";
 import { checkHistory } from "@bft/observe";
 import { expect } from "chai";
-import { BANK, COUNTER, KV } from "./known-histories.js";
-import { check, historyFrom, type Line } from "./support.js";
+import { BANK, COUNTER, KV } from "./known-histories.ts";
+import { check, historyFrom, type Line } from "./support.ts";
 
 describe("the linearizability search on known histories", () => {
   for (const [service, cases] of [

@@ -1,7 +1,7 @@
 import { wordsOf } from "@bft/core/protocols";
 import { expect } from "chai";
-import { FateReader } from "../../src/messages/fates.js";
-import { shortNewViewReader } from "../../src/messages/short-new-views.js";
+import { FateReader } from "../../src/messages/fates.ts";
+import { shortNewViewReader } from "../../src/messages/short-new-views.ts";
 
 const VOTE = { kind: "prepare", view: 0, seq: 1, digest: "d" };
 const sent = { kind: "sent", replica: 1, id: "v", to: [0], statement: VOTE };

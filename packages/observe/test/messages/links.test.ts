@@ -1,7 +1,7 @@
 import { type Statement, whyNoMessageKinds } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed, wordsOf } from "@bft/core/protocols";
 import { expect } from "chai";
-import { isDroppedBy } from "../../src/messages/links.js";
+import { isDroppedBy } from "../../src/messages/links.ts";
 
 const VOTE = { view: 0, seq: 1, digest: "d" };
 const CANDIDATE: Statement = { kind: "candidate", view: 1 };

@@ -1,7 +1,7 @@
 import { capital, groupBy, listed, replicasDo, truthy } from "@bft/core";
 import type { BoardPicture, PictureCell, RunDifference } from "@bft/counterexamples/board";
-import { nameInSentence, unsignedText } from "./cell-words.js";
-import type { Retrial } from "./own.js";
+import { nameInSentence, unsignedText } from "./cell-words.ts";
+import type { Retrial } from "./own.ts";
 
 /** The large sentence above the board, and the smaller one below it. `lead` has the colour of `tone`. */
 export type Caption = Readonly<{ tone: "plain" | "good" | "bad"; lead: string; text: string; detail: string }>;

@@ -1,5 +1,5 @@
-import { boardParts, dataIn } from "../embedded.js";
-import type { Answers, Question, Reply } from "./questions.js";
+import { boardParts, dataIn } from "../embedded.ts";
+import type { Answers, Question, Reply } from "./questions.ts";
 
 /** Plays runs in a thread of its own, so that a protocol that loops for ever doesn't freeze the page. */
 export class Engine {

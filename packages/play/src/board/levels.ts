@@ -1,5 +1,5 @@
 import type { BoardMove, BoardOpening, Guide } from "@bft/counterexamples/board";
-import { ATTACKS } from "./attacks.js";
+import { ATTACKS } from "./attacks.ts";
 
 /** With `timeout`, the player can also restart a replica. */
 export type MoveKind = "lose" | "lie" | "timeout";

@@ -1,8 +1,8 @@
 import { Fragment } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { jsx, jsxs } from "preact/jsx-runtime";
-import { boardParts, runScript } from "../embedded.js";
-import { draw, screen, show } from "../screen.js";
+import { boardParts, runScript } from "../embedded.ts";
+import { draw, screen, show } from "../screen.tsx";
 
 // The board is a script of its own (main.tsx), so that the pages without a board stay small.
 

@@ -1,7 +1,7 @@
-import { show } from "../screen.js";
-import { BoardPage } from "../view/board/BoardPage.js";
-import { BoardState } from "./state.js";
-import { subjectAt } from "./subject.js";
+import { show } from "../screen.tsx";
+import { BoardPage } from "../view/board/BoardPage.tsx";
+import { BoardState } from "./state.ts";
+import { subjectAt } from "./subject.ts";
 
 /** The entry of the board's script, which loader.ts calls. */
 function bftOpenBoard(address: string): void {

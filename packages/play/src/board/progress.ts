@@ -1,6 +1,6 @@
 import { isObject } from "@bft/core";
 import { type BoardMove, movesIn } from "@bft/counterexamples/board-moves";
-import { store, stored, storedList } from "../storage.js";
+import { store, stored, storedList } from "../storage.ts";
 
 /** The moves on a board. If they come from "Show me" or from a link, `isSolution` is true, and a fork is no win. */
 export type Attempt = Readonly<{ moves: readonly BoardMove[]; isSolution: boolean }>;

@@ -1,16 +1,16 @@
 import type { Arrow, Counterexample } from "@bft/counterexamples";
 import type { BoardJudgement, Click } from "@bft/counterexamples/board";
 import { type BoardMove, MOVES_MAX } from "@bft/counterexamples/board-moves";
-import { replaceAddress } from "../address-bar.js";
-import { draw } from "../screen.js";
-import { download, share } from "../share.js";
-import { addressOfBoard, fieldIn, movesAt } from "./address.js";
-import { isForked } from "./captions.js";
-import { Engine } from "./engine.js";
-import { attackOn, type MoveKind, offersMove, wholeOf } from "./levels.js";
-import { type Attempt, progress } from "./progress.js";
-import type { Answers, Place, Question } from "./questions.js";
-import type { Subject } from "./subject.js";
+import { replaceAddress } from "../address-bar.ts";
+import { draw } from "../screen.tsx";
+import { download, share } from "../share.ts";
+import { addressOfBoard, fieldIn, movesAt } from "./address.ts";
+import { isForked } from "./captions.ts";
+import { Engine } from "./engine.ts";
+import { attackOn, type MoveKind, offersMove, wholeOf } from "./levels.ts";
+import { type Attempt, progress } from "./progress.ts";
+import type { Answers, Place, Question } from "./questions.ts";
+import type { Subject } from "./subject.ts";
 
 type Moves = readonly BoardMove[];
 

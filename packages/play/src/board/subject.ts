@@ -1,8 +1,8 @@
 import type { Counterexample } from "@bft/counterexamples";
-import { fieldIn, OWN_BOARD } from "./address.js";
-import { BOARD_LEVELS, type BoardLevel, guideOf, openingOf, wholeOf } from "./levels.js";
-import type { OwnBoard, Retrial } from "./own.js";
-import type { Setup } from "./questions.js";
+import { fieldIn, OWN_BOARD } from "./address.ts";
+import { BOARD_LEVELS, type BoardLevel, guideOf, openingOf, wholeOf } from "./levels.ts";
+import type { OwnBoard, Retrial } from "./own.ts";
+import type { Setup } from "./questions.ts";
 
 /** That is time for three views if the timeouts double. */
 const FAULTS_MS = 30_000;

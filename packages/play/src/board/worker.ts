@@ -1,8 +1,8 @@
 import { getOrCreate } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { Board, type BoardMove, type BoardPosition, openingText } from "@bft/counterexamples/board";
-import { addCustomProtocols } from "../custom-modules.js";
-import type { Answers, Question, Reply, Setup } from "./questions.js";
+import { addCustomProtocols } from "../custom-modules.ts";
+import type { Answers, Question, Reply, Setup } from "./questions.ts";
 
 /** A board, and its latest position. */
 type Kept = { readonly board: Board; input: string; position: BoardPosition | null };

@@ -1,6 +1,6 @@
-import { liarsAllowed } from "./moment.js";
-import { type Setup, type TimedOrder, translated } from "./orders.js";
-import { isMisleading, Simulation } from "./simulation.js";
+import { liarsAllowed } from "./moment.ts";
+import { type Setup, type TimedOrder, translated } from "./orders.ts";
+import { isMisleading, Simulation } from "./simulation.ts";
 
 export interface Ending {
   readonly protocol: string;

@@ -7,7 +7,7 @@ import {
   type Request,
   type Run,
   TOGETHER_MS,
-} from "./run.js";
+} from "./run.ts";
 
 /** The part of a run that has happened by the time `t`. */
 export interface Moment {

@@ -1,7 +1,7 @@
 import { distinct, EMPTY_DIGEST, groupBy } from "@bft/core";
 import type { Chart, ReplicaState as RecordedState } from "@bft/observe/chart";
-import { contentsOf, keyOf } from "./contents.js";
-import { clientAt, type Facts, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";
+import { contentsOf, keyOf } from "./contents.ts";
+import { clientAt, type Facts, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.ts";
 
 /** `bft trace --output run.html` writes this into the page. */
 export interface Recording {

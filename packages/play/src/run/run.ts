@@ -12,7 +12,7 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { type Falsehood, falsehoodOf, seenTruths } from "@bft/observe/account";
 import type { Chart } from "@bft/observe/chart";
-import { Contents } from "./contents.js";
+import { Contents } from "./contents.ts";
 
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)): Facts {
   const { title, words, toleratesLies, quorums, clientRules, explanations, plain } = protocolNamed(protocol);

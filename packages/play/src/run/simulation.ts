@@ -14,8 +14,8 @@ import { simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
 import { findingsOf, gistOf, hasGist, Ledger, placeInRound, rulesOf } from "@bft/observe/account";
 import { type Flight, type Order, quietPlan, SimulatedCluster, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
-import { CLIENTS, type Setup } from "./orders.js";
-import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";
+import { CLIENTS, type Setup } from "./orders.ts";
+import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.ts";
 
 /** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;

@@ -1,9 +1,9 @@
 import { capital, distinct, groupBy, listed, replicaIn, runsOf, without } from "@bft/core";
-import { shortNameOf } from "../run/contents.js";
-import { type Moment, momentOf } from "../run/moment.js";
-import { type Burst, BY_IMPORTANCE, firstsBy, latest, type Message, type Phase, type Run } from "../run/run.js";
-import { nameOr, passengersOf, replicas } from "./names.js";
-import { harmAt, outcomeAt } from "./outcome.js";
+import { shortNameOf } from "../run/contents.ts";
+import { type Moment, momentOf } from "../run/moment.ts";
+import { type Burst, BY_IMPORTANCE, firstsBy, latest, type Message, type Phase, type Run } from "../run/run.ts";
+import { nameOr, passengersOf, replicas } from "./names.ts";
+import { harmAt, outcomeAt } from "./outcome.ts";
 
 interface Caption {
   readonly phase: Phase | null;

@@ -1,7 +1,7 @@
 import type { Order } from "@bft/sim/interactive";
-import type { Moment } from "../run/moment.js";
-import type { Facts, Run } from "../run/run.js";
-import { bookingFor } from "./names.js";
+import type { Moment } from "../run/moment.ts";
+import type { Facts, Run } from "../run/run.ts";
+import { bookingFor } from "./names.ts";
 
 /** A claim about the end of a step. `beside` is the second cluster, in chapters that have one. */
 export type Fact = (end: Moment, beside: Moment) => boolean;

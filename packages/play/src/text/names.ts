@@ -1,5 +1,5 @@
 import { ascending, capital, listed } from "@bft/core";
-import type { Phase, Request, Run } from "../run/run.js";
+import type { Phase, Request, Run } from "../run/run.ts";
 
 export function replicas(ids: readonly number[]): string {
   return `replica${ids.length === 1 ? "" : "s"} ${listed(ascending(ids))}`;

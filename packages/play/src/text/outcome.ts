@@ -1,7 +1,7 @@
 import { ascending, capital, distinct, groupBy, listed, truthy, without } from "@bft/core";
-import type { Moment } from "../run/moment.js";
-import { type Disagreement, latest, type Mark, type Run } from "../run/run.js";
-import { answerText, nameOr, passengerOf, passengersOf, replicas } from "./names.js";
+import type { Moment } from "../run/moment.ts";
+import { type Disagreement, latest, type Mark, type Run } from "../run/run.ts";
+import { answerText, nameOr, passengerOf, passengersOf, replicas } from "./names.ts";
 
 type Answered = Moment["answered"];
 

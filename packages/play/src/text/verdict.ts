@@ -1,4 +1,4 @@
-import type { Moment } from "../run/moment.js";
+import type { Moment } from "../run/moment.ts";
 
 type Verdict = Readonly<{ text: string; hint: string; state: "good" | "open" | "bad" }>;
 

@@ -15,7 +15,7 @@ import {
 import { GENERALS, type Picture, type PicturePair, passageKey, pictureOfPair, pictureOfRun } from "@bft/observe/picture";
 import { lookalikeOf, searchClassic } from "@bft/search/classics";
 import { finished } from "@bft/sim/interactive";
-import type { Level } from "./levels.js";
+import type { Level } from "./levels.ts";
 import {
   ATTACK,
   allAttacks,
@@ -27,7 +27,7 @@ import {
   saying,
   truthfulAttack,
   turnsOf,
-} from "./moves.js";
+} from "./moves.ts";
 
 /** One level of "Be the traitor". After each choice of the student, the protocol's rules run again from the start. */
 export class Game {

@@ -1,10 +1,10 @@
 import { isObject, range } from "@bft/core";
 import type { Passage } from "@bft/core/classics";
 import { passageKey } from "@bft/observe/picture";
-import { store, storedList } from "../storage.js";
-import { Game } from "./game.js";
-import type { Level } from "./levels.js";
-import { ATTACK, RETREAT } from "./moves.js";
+import { store, storedList } from "../storage.ts";
+import { Game } from "./game.ts";
+import type { Level } from "./levels.ts";
+import { ATTACK, RETREAT } from "./moves.ts";
 
 const SHOW_ME = "show me";
 

@@ -10,7 +10,7 @@ import {
   type Told,
   type Value,
 } from "@bft/core/classics";
-import type { Level } from "./levels.js";
+import type { Level } from "./levels.ts";
 
 export const RETREAT = 0;
 export const ATTACK = 1;

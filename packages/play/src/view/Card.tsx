@@ -1,10 +1,10 @@
 import { listed, range } from "@bft/core";
-import { type Colour, grey, tookEffect } from "../run/contents.js";
-import type { Moment } from "../run/moment.js";
-import type { ReplicaState } from "../run/run.js";
-import { answerText, clipped, nameOr, passengerOf } from "../text/names.js";
-import { At, DrawnButton, Label, ring, sign, Text } from "./drawing.js";
-import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.js";
+import { type Colour, grey, tookEffect } from "../run/contents.ts";
+import type { Moment } from "../run/moment.ts";
+import type { ReplicaState } from "../run/run.ts";
+import { answerText, clipped, nameOr, passengerOf } from "../text/names.ts";
+import { At, DrawnButton, Label, ring, sign, Text } from "./drawing.tsx";
+import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.ts";
 
 type Ids = readonly number[];
 

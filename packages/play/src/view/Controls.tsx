@@ -2,12 +2,12 @@ import { COLLUDE } from "@bft/basics/faults";
 import { groupBy, range } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { PageState } from "../page-state.js";
-import type { Moment } from "../run/moment.js";
-import { clientAt, firstsBy, type Message, type Request } from "../run/run.js";
-import { answerText, clipped, replicas as replicaNames } from "../text/names.js";
-import { Button, Chip } from "./drawing.js";
-import type { Layout } from "./layout.js";
+import type { PageState } from "../page-state.ts";
+import type { Moment } from "../run/moment.ts";
+import { clientAt, firstsBy, type Message, type Request } from "../run/run.ts";
+import { answerText, clipped, replicas as replicaNames } from "../text/names.ts";
+import { Button, Chip } from "./drawing.tsx";
+import type { Layout } from "./layout.ts";
 
 interface ControlsProps extends Moment {
   readonly state: PageState;

@@ -1,13 +1,13 @@
 import { range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
-import { FAULTS_MAX, linkText } from "../run/orders.js";
-import { screen } from "../screen.js";
-import { download, share, shareHint } from "../share.js";
-import { CHAPTERS, type Chapter, freePlay } from "../text/chapters.js";
-import { addressOfLevel } from "../traitor/address.js";
-import { Button } from "./drawing.js";
-import { Page } from "./Page.js";
+import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.ts";
+import { FAULTS_MAX, linkText } from "../run/orders.ts";
+import { screen } from "../screen.tsx";
+import { download, share, shareHint } from "../share.ts";
+import { CHAPTERS, type Chapter, freePlay } from "../text/chapters.ts";
+import { addressOfLevel } from "../traitor/address.ts";
+import { Button } from "./drawing.tsx";
+import { Page } from "./Page.tsx";
 
 type LabProps = Readonly<{ lab: Lab }>;
 

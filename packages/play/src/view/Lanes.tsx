@@ -1,10 +1,10 @@
 import { clamp, groupBy } from "@bft/core";
 import { useRef } from "preact/hooks";
-import type { Playback } from "../playback.js";
-import type { Message, Phase, Run } from "../run/run.js";
-import { draw } from "../screen.js";
-import { nameOr, phaseNames } from "../text/names.js";
-import { At, Text } from "./drawing.js";
+import type { Playback } from "../playback.ts";
+import type { Message, Phase, Run } from "../run/run.ts";
+import { draw } from "../screen.tsx";
+import { nameOr, phaseNames } from "../text/names.ts";
+import { At, Text } from "./drawing.tsx";
 
 /** Pixels per millisecond of story time. */
 const [SCALE_MIN, SCALE_MAX] = [0.2, 0.75];

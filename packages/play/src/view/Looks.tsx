@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
-import { screen } from "../screen.js";
-import { Button } from "./drawing.js";
+import { screen } from "../screen.tsx";
+import { Button } from "./drawing.tsx";
 
 /** The end of a header: `children`, and the buttons for the page's looks. A narrow header has them in a menu. */
 export function Looks({ children }: { readonly children?: ComponentChildren }) {

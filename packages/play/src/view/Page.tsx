@@ -1,19 +1,19 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { PageState } from "../page-state.js";
-import type { Playback } from "../playback.js";
-import { grey } from "../run/contents.js";
-import { type Moment, momentOf } from "../run/moment.js";
-import type { Phase, Run } from "../run/run.js";
-import { screen } from "../screen.js";
-import { captionAt } from "../text/caption.js";
-import { nameOr, phaseNames } from "../text/names.js";
-import { verdictsAt } from "../text/verdict.js";
-import { Controls, Tickets } from "./Controls.js";
-import { Button, Chip, glyph } from "./drawing.js";
-import { Lanes } from "./Lanes.js";
-import { Looks } from "./Looks.js";
-import { World } from "./World.js";
+import type { PageState } from "../page-state.ts";
+import type { Playback } from "../playback.ts";
+import { grey } from "../run/contents.ts";
+import { type Moment, momentOf } from "../run/moment.ts";
+import type { Phase, Run } from "../run/run.ts";
+import { screen } from "../screen.tsx";
+import { captionAt } from "../text/caption.ts";
+import { nameOr, phaseNames } from "../text/names.ts";
+import { verdictsAt } from "../text/verdict.ts";
+import { Controls, Tickets } from "./Controls.tsx";
+import { Button, Chip, glyph } from "./drawing.tsx";
+import { Lanes } from "./Lanes.tsx";
+import { Looks } from "./Looks.tsx";
+import { World } from "./World.tsx";
 
 interface PageProps {
   readonly playback: Playback;

@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
 import type { Arrow, Beat, Card, Counterexample, Grid } from "@bft/counterexamples";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { isStill } from "../screen.js";
-import { At, Button, Text } from "./drawing.js";
+import { isStill } from "../screen.tsx";
+import { At, Button, Text } from "./drawing.tsx";
 
 /** People get this long for each beat, and more for each character of its sentence. */
 const BEAT_MS = 1_800;

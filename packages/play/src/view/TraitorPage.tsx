@@ -1,14 +1,14 @@
 import { range } from "@bft/core";
 import { SENDER } from "@bft/core/classics";
 import { GENERALS } from "@bft/observe/picture";
-import { screen } from "../screen.js";
-import { addressOfLevel } from "../traitor/address.js";
-import type { Game } from "../traitor/game.js";
-import { LEVELS } from "../traitor/levels.js";
-import { ATTACK, RETREAT } from "../traitor/moves.js";
-import { Button } from "./drawing.js";
-import { Looks } from "./Looks.js";
-import { Rounds, TwoRuns } from "./Rounds.js";
+import { screen } from "../screen.tsx";
+import { addressOfLevel } from "../traitor/address.ts";
+import type { Game } from "../traitor/game.ts";
+import { LEVELS } from "../traitor/levels.ts";
+import { ATTACK, RETREAT } from "../traitor/moves.ts";
+import { Button } from "./drawing.tsx";
+import { Looks } from "./Looks.tsx";
+import { Rounds, TwoRuns } from "./Rounds.tsx";
 
 type GameProps = Readonly<{ game: Game }>;
 

@@ -1,15 +1,15 @@
 import { clamp, sum, truthy } from "@bft/core";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { PageState } from "../page-state.js";
-import { type Colour, grey, tookEffect } from "../run/contents.js";
-import type { Moment } from "../run/moment.js";
-import type { Message } from "../run/run.js";
-import { draw, isStill, screen } from "../screen.js";
-import { nameOr } from "../text/names.js";
-import { Card, type CardProps } from "./Card.js";
-import { Cutter, Menu } from "./Controls.js";
-import { At, DrawnButton, glyph, sign, Text } from "./drawing.js";
-import { type Layout, layoutFor, type Spot } from "./layout.js";
+import type { PageState } from "../page-state.ts";
+import { type Colour, grey, tookEffect } from "../run/contents.ts";
+import type { Moment } from "../run/moment.ts";
+import type { Message } from "../run/run.ts";
+import { draw, isStill, screen } from "../screen.tsx";
+import { nameOr } from "../text/names.ts";
+import { Card, type CardProps } from "./Card.tsx";
+import { Cutter, Menu } from "./Controls.tsx";
+import { At, DrawnButton, glyph, sign, Text } from "./drawing.tsx";
+import { type Layout, layoutFor, type Spot } from "./layout.ts";
 
 interface WorldProps extends Moment {
   /** Missing if the reader can't change what happens in this picture. */

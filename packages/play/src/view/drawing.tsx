@@ -1,6 +1,6 @@
 import type { ButtonHTMLAttributes, SVGAttributes } from "preact";
-import type { Colour } from "../run/contents.js";
-import type { Phase, Run } from "../run/run.js";
+import type { Colour } from "../run/contents.ts";
+import type { Phase, Run } from "../run/run.ts";
 
 export function glyph(phase: Phase, r: number, { fill, ink }: Colour, text = "") {
   const isRing = phase === "prepare";

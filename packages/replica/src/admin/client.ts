@@ -3,13 +3,13 @@ import { bft } from "@bft/basics/commands";
 import { readAs } from "@bft/basics/decode";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { dialAsOperator, OPERATOR } from "@bft/net";
-import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
-import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
-import { addressText, connected } from "../ports.js";
-import { replicaProcess } from "../processes/process-file.js";
-import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
+import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.ts";
+import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.ts";
+import { addressText, connected } from "../ports.ts";
+import { replicaProcess } from "../processes/process-file.ts";
+import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.ts";
 
 const ANSWER_MS = 2_000;
 /** A connection over the network needs five round trips before the first answer. */

@@ -4,11 +4,11 @@ import { promisify } from "node:util";
 import { constants, deflateRaw } from "node:zlib";
 import { natural } from "@bft/basics/decode";
 import * as v from "valibot";
-import type { ClusterPaths } from "../cluster/paths.js";
-import { bootId, traceNow } from "../disk/host-clock.js";
-import { RECORDING_BOUNDS } from "../recording/format.js";
-import { TRACE_BOUNDS } from "../trace/format.js";
-import { STATES_BYTES_MAX } from "../trace/segment-packer.js";
+import type { ClusterPaths } from "../cluster/paths.ts";
+import { bootId, traceNow } from "../disk/host-clock.ts";
+import { RECORDING_BOUNDS } from "../recording/format.ts";
+import { TRACE_BOUNDS } from "../trace/format.ts";
+import { STATES_BYTES_MAX } from "../trace/segment-packer.ts";
 
 interface Place {
   readonly folderOf: (paths: ClusterPaths, replica: number) => string;

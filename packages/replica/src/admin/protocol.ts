@@ -3,9 +3,9 @@ import { readAs } from "@bft/basics/decode";
 import { reasonOf } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
 import * as v from "valibot";
-import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
-import { recentBatchesSchema } from "./recent-batch.js";
-import { classicValueSchema, type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
+import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.ts";
+import { recentBatchesSchema } from "./recent-batch.ts";
+import { classicValueSchema, type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.ts";
 
 const LINE_BYTES_MAX = 16 << 20;
 

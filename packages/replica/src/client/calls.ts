@@ -1,10 +1,10 @@
 import { ClusterError } from "@bft/basics/errors";
 import { type CallRequest, getOrCreate, type OperationResult, PacedQueue, readMulti, type TimedCall } from "@bft/core";
 import { type Cancel, realNextTick, setDeadline, systemClock } from "@bft/net";
-import { quorumOf } from "../cluster/config.js";
-import { ANSWER_TIMEOUT_MS } from "../cluster/timeouts.js";
-import type { ClusterClient } from "./cluster-client.js";
-import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";
+import { quorumOf } from "../cluster/config.ts";
+import { ANSWER_TIMEOUT_MS } from "../cluster/timeouts.ts";
+import type { ClusterClient } from "./cluster-client.ts";
+import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.ts";
 
 /** A program with this few open calls sends each of them as soon as the pace allows. */
 const EAGER_REQUESTS = 4;

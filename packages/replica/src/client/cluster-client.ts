@@ -26,19 +26,19 @@ import {
   without,
 } from "@bft/core";
 import { ClientDriver, type Keyring, portsOf, setRealTimer, type TimeAhead } from "@bft/net";
-import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { answerTimeoutOf } from "../cluster/timeouts.js";
-import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
-import { nextCluster } from "../earlier-clusters/next-cluster.js";
-import { replyComparison } from "../evidence/proofs.js";
-import { ClientHistory } from "../trace/client-history.js";
-import { Conditions, type Extension } from "./conditions.js";
-import { type ClientResult, withCutsMarked } from "./cut-answers.js";
-import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
-import { liarsAmong } from "./liars.js";
-import { NoQuorumError, noQuorum, StoppedError, whyTooLarge } from "./request-failures.js";
+import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { answerTimeoutOf } from "../cluster/timeouts.ts";
+import { adoptAsClient } from "../earlier-clusters/earlier-clusters.ts";
+import { nextCluster } from "../earlier-clusters/next-cluster.ts";
+import { replyComparison } from "../evidence/proofs.ts";
+import { ClientHistory } from "../trace/client-history.ts";
+import { Conditions, type Extension } from "./conditions.ts";
+import { type ClientResult, withCutsMarked } from "./cut-answers.ts";
+import { type ClientHome, homeInFile, homeInFolder } from "./home.ts";
+import { liarsAmong } from "./liars.ts";
+import { NoQuorumError, noQuorum, StoppedError, whyTooLarge } from "./request-failures.ts";
 
 const LINKS_TIMEOUT_MS = 300;
 const LINGER_MS = 100;

@@ -1,5 +1,5 @@
 import { setRealTimer } from "@bft/net";
-import { traceNow } from "../disk/host-clock.js";
+import { traceNow } from "../disk/host-clock.ts";
 
 /** A timer that fires this late shows that the process was suspended, or that the host has slept. */
 const LATE_MS = 100;

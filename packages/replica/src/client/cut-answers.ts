@@ -1,5 +1,5 @@
 import { hasFullScan, type OperationResult, SCANNED_MAX } from "@bft/core";
-import type { ClusterConfig } from "../cluster/config.js";
+import type { ClusterConfig } from "../cluster/config.ts";
 
 /** The result of an operation, as a client hands it to a program or a person. */
 export interface ClientResult extends OperationResult {

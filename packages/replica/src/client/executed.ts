@@ -4,11 +4,11 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { getOrCreate, itemAtStake, type Staked, stakeIn, stakeOf } from "@bft/core";
 import { setDeadline, setRealTimer } from "@bft/net";
-import { AdminClient } from "../admin/client.js";
-import type { Answer } from "../admin/protocol.js";
-import type { ExecutedBatch } from "../admin/status.js";
-import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
+import { AdminClient } from "../admin/client.ts";
+import type { Answer } from "../admin/protocol.ts";
+import type { ExecutedBatch } from "../admin/status.ts";
+import { type ClusterConfig, rulesForClients } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
 
 const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */

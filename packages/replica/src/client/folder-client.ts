@@ -1,11 +1,11 @@
 import { existsSync, statSync } from "node:fs";
 import { ClusterError } from "@bft/basics/errors";
 import { type Cancel, setRealTimer, type TimeAhead } from "@bft/net";
-import type { ClusterConfig } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
-import { NoQuorumError, StoppedError } from "./request-failures.js";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.ts";
+import { NoQuorumError, StoppedError } from "./request-failures.ts";
 
 const LOOK_EVERY_MS = 500;
 

@@ -16,13 +16,13 @@ import {
   openKeyring,
   parseClusterConfig,
   refuseWithoutLog,
-} from "../cluster/config.js";
-import { readCode } from "../cluster/custom-module.js";
-import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
-import { obstacleTo, takenIn } from "../cluster/own-files.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { serviceInUse } from "../cluster/service.js";
-import { type Lock, takeLock } from "../processes/lock.js";
+} from "../cluster/config.ts";
+import { readCode } from "../cluster/custom-module.ts";
+import { isOfOneMachine, loadCluster } from "../cluster/directory.ts";
+import { obstacleTo, takenIn } from "../cluster/own-files.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { serviceInUse } from "../cluster/service.ts";
+import { type Lock, takeLock } from "../processes/lock.ts";
 
 export interface ClientHome {
   readonly config: ClusterConfig;

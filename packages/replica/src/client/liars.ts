@@ -1,5 +1,5 @@
 import { type ReplicaId, replicaId } from "@bft/core";
-import { AdminClient } from "../admin/client.js";
+import { AdminClient } from "../admin/client.ts";
 
 const ANSWER_MS = 2_000;
 

@@ -1,9 +1,9 @@
 import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { amountText, firstWith, listed, mostMissing, requestText, stakeOf, sum, totalStake, utf8Length } from "@bft/core";
-import { type ClusterConfig, quorumsOf, rulesForClients } from "../cluster/config.js";
-import { isRemote } from "../cluster/paths.js";
-import { replicaProcess, whyStopped } from "../processes/process-file.js";
+import { type ClusterConfig, quorumsOf, rulesForClients } from "../cluster/config.ts";
+import { isRemote } from "../cluster/paths.ts";
+import { replicaProcess, whyStopped } from "../processes/process-file.ts";
 
 /** A request must fit into one batch. */
 export function whyTooLarge(operations: readonly string[], limits: ClusterConfig["limits"]): string | null {

@@ -3,13 +3,13 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError } from "@bft/basics/errors";
 import { CODE_VERSION_OPERATION, codeOperations, truthy } from "@bft/core";
 import type { BuiltService } from "@bft/modules";
-import { operatorSigning, requireOperator } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { asBuilt, isDue, withoutMigration } from "../cluster/migration.js";
-import { refuseTaken } from "../cluster/own-files.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { buildsLike, codeDigest, notedCode, noteServiceInUse } from "../cluster/service.js";
-import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
+import { operatorSigning, requireOperator } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { asBuilt, isDue, withoutMigration } from "../cluster/migration.ts";
+import { refuseTaken } from "../cluster/own-files.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { buildsLike, codeDigest, notedCode, noteServiceInUse } from "../cluster/service.ts";
+import { ClusterClient, type SubmitOutcome } from "./cluster-client.ts";
 
 /**
  * Replaces the code of a running service, and keeps its data. If anything fails, the old code stays.

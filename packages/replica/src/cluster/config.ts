@@ -37,8 +37,8 @@ import {
   selectScheme,
 } from "@bft/net";
 import * as v from "valibot";
-import { isLoopback, LOOPBACK } from "../ports.js";
-import type { ClusterPaths } from "./paths.js";
+import { isLoopback, LOOPBACK } from "../ports.ts";
+import type { ClusterPaths } from "./paths.ts";
 
 export const CLIENTS_MAX = 1000;
 export const ROUND_MS_MAX = 3_600_000;

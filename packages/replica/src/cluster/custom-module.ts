@@ -6,9 +6,9 @@ import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { openFile, replaceFile, textIfThere } from "@bft/basics/files";
 import { takenError } from "@bft/basics/own-files";
 import { truthy } from "@bft/core";
-import { keepLiesOutOfGit } from "./git-ignore.js";
-import { obstacleTo } from "./own-files.js";
-import type { ClusterPaths } from "./paths.js";
+import { keepLiesOutOfGit } from "./git-ignore.ts";
+import { obstacleTo } from "./own-files.ts";
+import type { ClusterPaths } from "./paths.ts";
 
 export function writeLie(paths: ClusterPaths, name: string, code: string): void {
   const obstacle = obstacleTo(paths.dir, paths.lie(name));

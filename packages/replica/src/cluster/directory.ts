@@ -10,13 +10,13 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { defaultExportOf } from "@bft/modules";
 import { OPERATOR } from "@bft/net";
 import * as v from "valibot";
-import { freePorts, givenPorts } from "../ports.js";
-import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSION_WITH_NODES, VERSIONS } from "./config.js";
-import { readCode } from "./custom-module.js";
-import { keyFilesOf, newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
-import { refuseTaken } from "./own-files.js";
-import { ClusterPaths, hasEnded, hasRun, replicaKeyFiles } from "./paths.js";
-import { fittedTimeouts, withViewTimeout } from "./timeouts.js";
+import { freePorts, givenPorts } from "../ports.ts";
+import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSION_WITH_NODES, VERSIONS } from "./config.ts";
+import { readCode } from "./custom-module.ts";
+import { keyFilesOf, newClientKeys, newKey, publicPart, writeKeys } from "./keys.ts";
+import { refuseTaken } from "./own-files.ts";
+import { ClusterPaths, hasEnded, hasRun, replicaKeyFiles } from "./paths.ts";
+import { fittedTimeouts, withViewTimeout } from "./timeouts.ts";
 
 /** Also true if only the copy of `cluster.json` is left, or if format-2/convert.ts was interrupted. */
 export function clusterExists(dir: string): boolean {

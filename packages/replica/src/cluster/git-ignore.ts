@@ -6,9 +6,9 @@ import { orNull } from "@bft/basics/errors";
 import { namesIn, replaceFile } from "@bft/basics/files";
 import { beginsLike } from "@bft/basics/own-files";
 import { distinct, range } from "@bft/core";
-import { contentOf, removeOwn } from "./own-files.js";
-import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, isGitIgnore, KEY, KEYS, type OwnName } from "./own-names.js";
-import { ClusterPaths, replicaKeyFiles } from "./paths.js";
+import { contentOf, removeOwn } from "./own-files.ts";
+import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, isGitIgnore, KEY, KEYS, type OwnName } from "./own-names.ts";
+import { ClusterPaths, replicaKeyFiles } from "./paths.ts";
 
 const GIT_IGNORE = ".gitignore";
 

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemCode } from "@bft/basics/errors";
 import { makeFolder, namesIn, numbersIn, syncFolder } from "@bft/basics/files";
-import { contentOf, removeOwn } from "./own-files.js";
-import { ClusterPaths } from "./paths.js";
+import { contentOf, removeOwn } from "./own-files.ts";
+import { ClusterPaths } from "./paths.ts";
 
 /** Far more than the commands that can run at once. */
 const FILES_KEPT = 1_000;

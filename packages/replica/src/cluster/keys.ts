@@ -4,10 +4,10 @@ import { ignoring } from "@bft/basics/errors";
 import { makeFolder, syncFolder } from "@bft/basics/files";
 import { clientId, clientPrincipal, range, replicaId, replicaPrincipal, toHex, truthy } from "@bft/core";
 import { generateKeyPair, KeyFileError, type Member, type PrincipalKey, readKeyFile, selectScheme, writeKeyFile } from "@bft/net";
-import type { ClusterConfig } from "./config.js";
-import { keepKeysOutOfGit } from "./git-ignore.js";
-import { refuseTaken } from "./own-files.js";
-import type { ClusterPaths } from "./paths.js";
+import type { ClusterConfig } from "./config.ts";
+import { keepKeysOutOfGit } from "./git-ignore.ts";
+import { refuseTaken } from "./own-files.ts";
+import type { ClusterPaths } from "./paths.ts";
 
 export function newKey(principal: Member): PrincipalKey {
   return { ...generateKeyPair(selectScheme("auto")), principal };

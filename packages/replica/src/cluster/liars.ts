@@ -10,9 +10,9 @@ import { orNull } from "@bft/basics/errors";
 import { textIfThere } from "@bft/basics/files";
 import { truthy } from "@bft/core";
 import * as v from "valibot";
-import type { ClusterConfig } from "./config.js";
-import { refuseTaken } from "./own-files.js";
-import { ClusterPaths, hasEnded } from "./paths.js";
+import type { ClusterConfig } from "./config.ts";
+import { refuseTaken } from "./own-files.ts";
+import { ClusterPaths, hasEnded } from "./paths.ts";
 
 const lineSchema = v.object({ clusterId: v.string(), publicKey: v.string(), afterSeq: natural });
 

@@ -31,9 +31,9 @@ import {
 import { type BuiltService, builtModule, defaultExportOf, refuseIgnoredFields } from "@bft/modules";
 import type { Migration } from "@bft/modules/service-builder";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
-import { writeState } from "../disk/state-file.js";
-import { writeSuperblock } from "../disk/superblock.js";
-import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
+import { writeState } from "../disk/state-file.ts";
+import { writeSuperblock } from "../disk/superblock.ts";
+import { freePorts, givenPorts, LOOPBACK } from "../ports.ts";
 import {
   CLUSTER_VERSION,
   type ClusterConfig,
@@ -50,7 +50,7 @@ import {
   whyMessagesDontFit,
   whyNotRead,
   whyStakesDontFit,
-} from "./config.js";
+} from "./config.ts";
 import {
   type ClusterChanges,
   chooseMetrics,
@@ -60,14 +60,14 @@ import {
   type Settings,
   writeConfig,
   writeWithCopy,
-} from "./directory.js";
-import { keepOutOfGit } from "./git-ignore.js";
-import { keyFilesOf, newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
-import { contentOf } from "./own-files.js";
-import { ClusterPaths } from "./paths.js";
-import { makeRoomForCluster } from "./replace.js";
-import { codeDigest, noteServiceInUse, relativeTo } from "./service.js";
-import { crowdingOf, fittedTimeouts, withViewTimeout } from "./timeouts.js";
+} from "./directory.ts";
+import { keepOutOfGit } from "./git-ignore.ts";
+import { keyFilesOf, newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.ts";
+import { contentOf } from "./own-files.ts";
+import { ClusterPaths } from "./paths.ts";
+import { makeRoomForCluster } from "./replace.ts";
+import { codeDigest, noteServiceInUse, relativeTo } from "./service.ts";
+import { crowdingOf, fittedTimeouts, withViewTimeout } from "./timeouts.ts";
 
 const CLIENTS = 32;
 

@@ -7,8 +7,8 @@ import { isLitter, linkAt, namesIn, UNFINISHED } from "@bft/basics/files";
 import { beginsLike, isPresent, takenError } from "@bft/basics/own-files";
 import { getOrCreate, isCustomModule, truthy } from "@bft/core";
 import * as v from "valibot";
-import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.js";
-import { ClusterPaths } from "./paths.js";
+import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.ts";
+import { ClusterPaths } from "./paths.ts";
 
 /** The content of a cluster's folder, or of a part of it, as absolute paths. */
 export interface FolderContent {

@@ -13,7 +13,7 @@ import { holdsOnlyLitter, linkAt, namesIn } from "@bft/basics/files";
 import { beginsLike, entryAt, headOf } from "@bft/basics/own-files";
 import { jsonIn } from "@bft/core";
 import { splitOrigin } from "@bft/modules";
-import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.js";
+import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.ts";
 
 /** What is known of the cluster in a folder, even if `cluster.json` is damaged or gone. */
 export interface ClusterSigns {

@@ -1,8 +1,8 @@
 import { basename, relative, sep } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { contentOf, type FolderContent, removeOwn, shownPath, takenIn } from "./own-files.js";
-import { ClusterPaths } from "./paths.js";
+import { contentOf, type FolderContent, removeOwn, shownPath, takenIn } from "./own-files.ts";
+import { ClusterPaths } from "./paths.ts";
 
 /**
  * A crash can interrupt the deletion of a cluster, so the order matters. The copy of `cluster.json` goes first, and

@@ -19,12 +19,12 @@ import { type BuiltService, hasWholeScans, ModuleError, splitOrigin, UserService
 import type { Migration } from "@bft/modules/service-builder";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
-import { readState } from "../disk/state-file.js";
-import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.js";
-import { readCode } from "./custom-module.js";
-import { remedyOf } from "./directory.js";
-import { asBuilt, withoutMigration } from "./migration.js";
-import { ClusterPaths } from "./paths.js";
+import { readState } from "../disk/state-file.ts";
+import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.ts";
+import { readCode } from "./custom-module.ts";
+import { remedyOf } from "./directory.ts";
+import { asBuilt, withoutMigration } from "./migration.ts";
+import { ClusterPaths } from "./paths.ts";
 
 type OnEngineError = ((message: string) => void) | undefined;
 

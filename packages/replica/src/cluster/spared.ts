@@ -3,8 +3,8 @@ import { readJson } from "@bft/basics/decode";
 import { textIfThere } from "@bft/basics/files";
 import { distinct, groupBy, truthy } from "@bft/core";
 import * as v from "valibot";
-import { ClusterPaths } from "./paths.js";
-import type { Lineage } from "./verdicts.js";
+import { ClusterPaths } from "./paths.ts";
+import type { Lineage } from "./verdicts.ts";
 
 const lineSchema = v.object({ clusterId: v.string(), replica: v.number(), files: v.array(v.string()) });
 

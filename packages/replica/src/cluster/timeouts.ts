@@ -1,5 +1,5 @@
-import { usableCores } from "../cores.js";
-import { type ClusterConfig, DEFAULT_TIMEOUTS, isSpread } from "./config.js";
+import { usableCores } from "../cores.ts";
+import { type ClusterConfig, DEFAULT_TIMEOUTS, isSpread } from "./config.ts";
 
 type Timeouts = ClusterConfig["timeouts"];
 

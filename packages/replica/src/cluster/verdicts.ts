@@ -5,7 +5,7 @@ import { ClusterError } from "@bft/basics/errors";
 import { replaceFile, textIfThere, updateFile } from "@bft/basics/files";
 import { ascending, truthy } from "@bft/core";
 import * as v from "valibot";
-import { ClusterPaths } from "./paths.js";
+import { ClusterPaths } from "./paths.ts";
 
 const keptSchema = v.object({
   name: v.string(),

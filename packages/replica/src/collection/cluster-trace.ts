@@ -1,17 +1,17 @@
 import { groupBy, itemAtStake, NO_OPERATION, requestText, rootDigest, type TraceEvent } from "@bft/core";
 import { sha256, wallNow } from "@bft/net";
-import { clientsElsewhere } from "../client/home.js";
-import type { ClusterConfig } from "../cluster/config.js";
-import { keptLiars } from "../cluster/liars.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { bootId, traceNow } from "../disk/host-clock.js";
-import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestOf } from "../trace/history-reader.js";
-import { showsLie } from "../trace/lies.js";
-import { mergedByTime, mergedCausally } from "../trace/merge.js";
-import { measuredClock, shiftOf } from "../trace/replica-clock.js";
-import { type KeptState, keptState } from "../trace/segment-packer.js";
-import { segmentsOf, type TracePlace, type TraceWindow, traceSegments } from "../trace/segments.js";
-import { TraceReader, type TraceSummary } from "../trace/trace-reader.js";
+import { clientsElsewhere } from "../client/home.ts";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { keptLiars } from "../cluster/liars.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { bootId, traceNow } from "../disk/host-clock.ts";
+import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestOf } from "../trace/history-reader.ts";
+import { showsLie } from "../trace/lies.ts";
+import { mergedByTime, mergedCausally } from "../trace/merge.ts";
+import { measuredClock, shiftOf } from "../trace/replica-clock.ts";
+import { type KeptState, keptState } from "../trace/segment-packer.ts";
+import { segmentsOf, type TracePlace, type TraceWindow, traceSegments } from "../trace/segments.ts";
+import { TraceReader, type TraceSummary } from "../trace/trace-reader.ts";
 
 /**
  * The replicas' traces and the clients' histories.

@@ -6,15 +6,15 @@ import { promisify } from "node:util";
 import { inflateRaw } from "node:zlib";
 import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { namesIn, sizeOfFile } from "@bft/basics/files";
-import { AdminClient, invalidAnswer, UnreachableError } from "../admin/client.js";
-import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "../admin/offered-files.js";
-import type { ClusterConfig } from "../cluster/config.js";
-import { accessTo, ClusterPaths } from "../cluster/paths.js";
-import { keepLostRecords, moveIfAsked } from "../earlier-clusters/earlier-clusters.js";
-import { EvidenceFolder, PROOF_BYTES_MAX } from "../evidence/proofs.js";
-import { takeLock } from "../processes/lock.js";
-import { isPacked } from "../trace/packing.js";
-import { keepClock, wallClockMs } from "../trace/replica-clock.js";
+import { AdminClient, invalidAnswer, UnreachableError } from "../admin/client.ts";
+import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "../admin/offered-files.ts";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { accessTo, ClusterPaths } from "../cluster/paths.ts";
+import { keepLostRecords, moveIfAsked } from "../earlier-clusters/earlier-clusters.ts";
+import { EvidenceFolder, PROOF_BYTES_MAX } from "../evidence/proofs.ts";
+import { takeLock } from "../processes/lock.ts";
+import { isPacked } from "../trace/packing.ts";
+import { keepClock, wallClockMs } from "../trace/replica-clock.ts";
 
 /** `events` means only the uncompressed segments of a trace. `trace` means all of its files. */
 export type Wanted = PlaceName | "events";

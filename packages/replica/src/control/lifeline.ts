@@ -7,9 +7,9 @@ import { randomBytes } from "node:crypto";
 import { renameSync, unlinkSync } from "node:fs";
 import { ignoring, orNull } from "@bft/basics/errors";
 import { entryAt } from "@bft/basics/own-files";
-import { ClusterPaths } from "../cluster/paths.js";
-import { connected, serveSocket } from "../ports.js";
-import { folderOf } from "../processes/lock.js";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { connected, serveSocket } from "../ports.ts";
+import { folderOf } from "../processes/lock.ts";
 
 export interface Lifeline {
   /** False once another command has taken over, or the folder has been moved or deleted. */

@@ -6,22 +6,22 @@ import { bft } from "@bft/basics/commands";
 import { ClusterError, dirFlag, ignoring, orNull, reasonOf, userNamed } from "@bft/basics/errors";
 import { until } from "@bft/basics/until";
 import { truthy } from "@bft/core";
-import { ClusterClient } from "../client/cluster-client.js";
-import type { ClusterConfig } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { connected } from "../ports.js";
-import { processesOf } from "../processes/find.js";
-import { lookUpProcess, type ProcessIdentity } from "../processes/lock.js";
+import { ClusterClient } from "../client/cluster-client.ts";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { connected } from "../ports.ts";
+import { processesOf } from "../processes/find.ts";
+import { lookUpProcess, type ProcessIdentity } from "../processes/lock.ts";
 import {
   otherUserText,
   type ReplayProgress,
   type RunningReplica,
   refuseOtherResults,
   replicaProcess,
-} from "../processes/process-file.js";
-import { expirePsAnswer } from "../processes/ps.js";
-import { whyNoThreads } from "../processes/threads.js";
+} from "../processes/process-file.ts";
+import { expirePsAnswer } from "../processes/ps.ts";
+import { whyNoThreads } from "../processes/threads.ts";
 
 /** Replaying a whole log can take hours, but no single record takes this long. */
 const STALLED_AFTER_MS = 120_000;

@@ -6,8 +6,8 @@ import { orNull } from "@bft/basics/errors";
 import { openFile, syncFolder } from "@bft/basics/files";
 import { DamageError } from "@bft/core";
 import type { Work } from "@bft/net";
-import { encodeGroup, GroupFile } from "./group-file.js";
-import { makesRoom } from "./ring.js";
+import { encodeGroup, GroupFile } from "./group-file.ts";
+import { makesRoom } from "./ring.ts";
 
 /** If the average sync is faster than this, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;

@@ -7,9 +7,9 @@ import { orNull } from "@bft/basics/errors";
 import { numbersIn, openFile, readIfThere, syncFolder } from "@bft/basics/files";
 import { CLOSED, DamageError, PowerMark, sum } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
-import { type Durability, type ExaminedLog, examineLog, FileLog, type LogRecords } from "./durable-log.js";
-import { encodeGroup } from "./group-file.js";
-import { bootId } from "./host-clock.js";
+import { type Durability, type ExaminedLog, examineLog, FileLog, type LogRecords } from "./durable-log.ts";
+import { encodeGroup } from "./group-file.ts";
+import { bootId } from "./host-clock.ts";
 
 /** The records in this segment follow the checkpoint at `seq`. */
 export function segmentPath(folder: string, seq: number): string {

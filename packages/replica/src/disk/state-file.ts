@@ -18,7 +18,7 @@ import {
   trieAppend,
 } from "@bft/core";
 import * as v from "valibot";
-import { encodeGroup, GroupFile } from "./group-file.js";
+import { encodeGroup, GroupFile } from "./group-file.ts";
 
 /** Encoding a group blocks the replica for about a millisecond. */
 const GROUP_BYTES = 1 << 17;

@@ -14,10 +14,10 @@ import {
   type SessionId,
 } from "@bft/core";
 import { afterwards, type DurableLog, type Work } from "@bft/net";
-import type { Durability } from "./durable-log.js";
-import { makesRoom } from "./ring.js";
-import { type FoundLog, SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.js";
-import { readOwnState, writeState } from "./state-file.js";
+import type { Durability } from "./durable-log.ts";
+import { makesRoom } from "./ring.ts";
+import { type FoundLog, SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.ts";
+import { readOwnState, writeState } from "./state-file.ts";
 
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;

@@ -25,13 +25,13 @@ import {
 } from "@bft/core";
 import { type EndedCluster, encodeEnvelopeFrame, type PrincipalKey, sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";
-import { remedyOf, writeConfig } from "../cluster/directory.js";
-import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/keys.js";
-import { contentOf, removeOwn } from "../cluster/own-files.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { takeLock } from "../processes/lock.js";
-import { nextCluster } from "./next-cluster.js";
+import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.ts";
+import { remedyOf, writeConfig } from "../cluster/directory.ts";
+import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/keys.ts";
+import { contentOf, removeOwn } from "../cluster/own-files.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { takeLock } from "../processes/lock.ts";
+import { nextCluster } from "./next-cluster.ts";
 
 // On one host, all replicas and commands share one folder.
 // On several hosts, each replica's machine (its host) has a folder with only that replica's key.

@@ -2,9 +2,9 @@ import { natural, readJson } from "@bft/basics/decode";
 import { type Beginning, type Reconfiguration, readReconfiguration, reconfigurationOperation } from "@bft/core";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
-import { nextClientKeyIn, publicPart } from "../cluster/keys.js";
-import type { ClusterPaths } from "../cluster/paths.js";
+import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.ts";
+import { nextClientKeyIn, publicPart } from "../cluster/keys.ts";
+import type { ClusterPaths } from "../cluster/paths.ts";
 
 export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "port" | "publicKey">;
 

@@ -5,9 +5,9 @@ import {
   type ClusterConfig,
   replicaConfigOf,
   VERSION_WITH_INITIAL_STATE,
-} from "../cluster/config.js";
-import { writeConfig } from "../cluster/directory.js";
-import type { ClusterPaths } from "../cluster/paths.js";
+} from "../cluster/config.ts";
+import { writeConfig } from "../cluster/directory.ts";
+import type { ClusterPaths } from "../cluster/paths.ts";
 
 // A replica asks a cluster of an earlier release to change its rules (docs/adr/0091). That release would read the same
 // log under its own rules, and fork. So `cluster.json` first gets a mark that makes the release refuse the folder.

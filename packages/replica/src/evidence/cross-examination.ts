@@ -1,11 +1,11 @@
 import { ascending, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { bindingOf, claimsIn, EvidenceBook } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
-import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { recordedMessages } from "../recording/recording.js";
-import { mergedByTime } from "../trace/merge.js";
-import type { FoundProof } from "./proofs.js";
+import { type ClusterConfig, publicKeysOf } from "../cluster/config.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { recordedMessages } from "../recording/recording.ts";
+import { mergedByTime } from "../trace/merge.ts";
+import type { FoundProof } from "./proofs.ts";
 
 /**
  * Compares the messages in all recordings, because a liar can send a different message to each replica. The order is

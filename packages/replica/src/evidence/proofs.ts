@@ -8,8 +8,8 @@ import { type ProofRefusal, type ProofVerdict, verifyProof } from "@bft/core/evi
 import { protocolNamed } from "@bft/core/protocols";
 import { type PublicKeys, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
-import { beginningOf } from "../trace/packing.js";
+import { type ClusterConfig, publicKeysOf } from "../cluster/config.ts";
+import { beginningOf } from "../trace/packing.ts";
 
 /** Enough for two frames of 8 MiB in base64. */
 export const PROOF_BYTES_MAX = 24 << 20;

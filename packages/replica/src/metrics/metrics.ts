@@ -1,6 +1,6 @@
 import { ascending, epochOf, sum, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import { poolDropsOf, RECENT_DROP_MS, type ReplicaLink, type ReplicaStatus } from "../admin/status.js";
+import { poolDropsOf, RECENT_DROP_MS, type ReplicaLink, type ReplicaStatus } from "../admin/status.ts";
 
 export interface Observed extends ReplicaStatus {
   readonly viewChangesStarted: number;

@@ -2,9 +2,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { type Effect, type Input, type Request, requestText } from "@bft/core";
-import type { ReplicaStatus } from "../admin/status.js";
-import { addressText, bearerOf, isLoopback, listening, portBusy, tokenCheck } from "../ports.js";
-import { type MetricsLabels, metricsPage, type Observed } from "./metrics.js";
+import type { ReplicaStatus } from "../admin/status.ts";
+import { addressText, bearerOf, isLoopback, listening, portBusy, tokenCheck } from "../ports.ts";
+import { type MetricsLabels, metricsPage, type Observed } from "./metrics.ts";
 
 /** The limits keep scrapers from slowing down the replica. */
 const CONNECTIONS_MAX = 16;

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { linkAt } from "@bft/basics/files";
 import { processIds, procText } from "@bft/basics/proc";
-import { lookUpProcess } from "./lock.js";
+import { lookUpProcess } from "./lock.ts";
 
 /** A replica, or the supervisor of nodes. */
 export interface ClusterProcess {

@@ -9,8 +9,8 @@ import { ensureFolder, linkAt, openFile, textIfThere, unfinishedFor } from "@bft
 import { statOf, threadsOf } from "@bft/basics/proc";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { bootId } from "../disk/host-clock.js";
-import { type FoundProcess, lookUpByPs } from "./ps.js";
+import { bootId } from "../disk/host-clock.ts";
+import { type FoundProcess, lookUpByPs } from "./ps.ts";
 
 export const identitySchema = v.object({
   pid: v.number(),

@@ -4,11 +4,11 @@ import { natural, readJson } from "@bft/basics/decode";
 import { ClusterError, dirFlag, orNull, refuseUnderYarn, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
 import * as v from "valibot";
-import { type ClusterConfig, firstRulesOf } from "../cluster/config.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { type ClusterProcess, processesOf } from "./find.js";
-import { HeldFile } from "./held-file.js";
-import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.js";
+import { type ClusterConfig, firstRulesOf } from "../cluster/config.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { type ClusterProcess, processesOf } from "./find.ts";
+import { HeldFile } from "./held-file.ts";
+import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.ts";
 
 const REPORT_EVERY_MS = 1000;
 const LAST_LINE_BYTES_MAX = 8_192;

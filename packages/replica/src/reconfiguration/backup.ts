@@ -25,15 +25,15 @@ import { isProtocol } from "@bft/core/protocols";
 import type { Migration } from "@bft/modules/service-builder";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { AdminClient } from "../admin/client.js";
-import { ClusterClient } from "../client/cluster-client.js";
-import { type ClusterConfig, type KeptSettings, keptSettingsSchema, rulesForClients } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { type CreateClusterOptions, createCluster, type NewClusterOptions } from "../cluster/new-cluster.js";
-import { accessTo, ClusterPaths } from "../cluster/paths.js";
-import { codeDigest, migrationsSchema, notedCode, sourcesInUse } from "../cluster/service.js";
-import { collectFrom } from "../collection/collect.js";
-import { entryGroups, readState, writeState } from "../disk/state-file.js";
+import { AdminClient } from "../admin/client.ts";
+import { ClusterClient } from "../client/cluster-client.ts";
+import { type ClusterConfig, type KeptSettings, keptSettingsSchema, rulesForClients } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { type CreateClusterOptions, createCluster, type NewClusterOptions } from "../cluster/new-cluster.ts";
+import { accessTo, ClusterPaths } from "../cluster/paths.ts";
+import { codeDigest, migrationsSchema, notedCode, sourcesInUse } from "../cluster/service.ts";
+import { collectFrom } from "../collection/collect.ts";
+import { entryGroups, readState, writeState } from "../disk/state-file.ts";
 
 /** What a new cluster needs to continue with the data of another. Contains no keys. */
 export interface Backup {

@@ -15,21 +15,21 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
-import { ClusterClient } from "../client/cluster-client.js";
-import { followExecuted } from "../client/executed.js";
-import { clientFile, clientsElsewhere } from "../client/home.js";
-import { type ClusterConfig, quorumsOf, requireOperator, whyMessagesDontFit } from "../cluster/config.js";
-import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.js";
-import { keepKeysOutOfGit } from "../cluster/git-ignore.js";
-import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.js";
-import { contentOf, refuseTaken, removeOwn, takenIn } from "../cluster/own-files.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { changeTimeoutOf } from "../cluster/timeouts.js";
-import { writeSuperblock } from "../disk/superblock.js";
-import { hasBeenMember, latestCluster } from "../earlier-clusters/earlier-clusters.js";
-import { type MemberAddress, type NextMembers, orderFor, whoStays } from "../earlier-clusters/next-cluster.js";
-import { freePorts, LOOPBACK } from "../ports.js";
-import { copyState } from "./backup.js";
+import { ClusterClient } from "../client/cluster-client.ts";
+import { followExecuted } from "../client/executed.ts";
+import { clientFile, clientsElsewhere } from "../client/home.ts";
+import { type ClusterConfig, quorumsOf, requireOperator, whyMessagesDontFit } from "../cluster/config.ts";
+import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.ts";
+import { keepKeysOutOfGit } from "../cluster/git-ignore.ts";
+import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.ts";
+import { contentOf, refuseTaken, removeOwn, takenIn } from "../cluster/own-files.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { changeTimeoutOf } from "../cluster/timeouts.ts";
+import { writeSuperblock } from "../disk/superblock.ts";
+import { hasBeenMember, latestCluster } from "../earlier-clusters/earlier-clusters.ts";
+import { type MemberAddress, type NextMembers, orderFor, whoStays } from "../earlier-clusters/next-cluster.ts";
+import { freePorts, LOOPBACK } from "../ports.ts";
+import { copyState } from "./backup.ts";
 
 // The operator changes the members by submitting a signed order (docs/adr/0077). `dir` is the operator's folder. On one
 // machine, the replicas share that folder. On several hosts, each new replica gets a folder of its own, which people

@@ -1,13 +1,13 @@
 import { existsSync, rmSync } from "node:fs";
 import { ClusterError } from "@bft/basics/errors";
 import { listed, NO_OPERATION } from "@bft/core";
-import { ClusterClient } from "../client/cluster-client.js";
-import { NoQuorumError } from "../client/request-failures.js";
-import type { ClusterConfig } from "../cluster/config.js";
-import { writeConfig } from "../cluster/directory.js";
-import { renameKeys, replicaKeyIn } from "../cluster/keys.js";
-import type { ClusterPaths } from "../cluster/paths.js";
-import { addressText } from "../ports.js";
+import { ClusterClient } from "../client/cluster-client.ts";
+import { NoQuorumError } from "../client/request-failures.ts";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { writeConfig } from "../cluster/directory.ts";
+import { renameKeys, replicaKeyIn } from "../cluster/keys.ts";
+import type { ClusterPaths } from "../cluster/paths.ts";
+import { addressText } from "../ports.ts";
 
 const WAIT_MS = 24 * 3_600_000;
 const CALL_EVERY_MS = 5_000;

@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import { orNull } from "@bft/basics/errors";
 import type { Effect, Input, Principal, Signed } from "@bft/core";
 import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
-import type { RingBounds } from "../disk/ring.js";
+import type { RingBounds } from "../disk/ring.ts";
 
 /**
  * Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body.

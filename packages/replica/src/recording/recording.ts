@@ -3,9 +3,9 @@ import { natural, readJson } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
 import { type Effect, type Entry, type Input, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
 import * as v from "valibot";
-import { bootId, traceNow } from "../disk/host-clock.js";
-import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
-import { entryGroups, isLonger } from "../disk/state-file.js";
+import { bootId, traceNow } from "../disk/host-clock.ts";
+import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.ts";
+import { entryGroups, isLonger } from "../disk/state-file.ts";
 import {
   decodeInput,
   encodeInput,
@@ -18,7 +18,7 @@ import {
   RECORDING_BOUNDS,
   type RecordedInput,
   type RecordedMessage,
-} from "./format.js";
+} from "./format.ts";
 
 const RECORDING_VERSION = 2;
 

@@ -14,20 +14,20 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Keyring, portsOf, SIGNATURE_BYTES, sha256, wallNow } from "@bft/net";
-import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.js";
-import { keyFileOf } from "../cluster/keys.js";
-import { accessTo, ClusterPaths, hasEnded } from "../cluster/paths.js";
-import { serviceOf } from "../cluster/service.js";
-import { bootId, traceNow } from "../disk/host-clock.js";
-import { checksum, type EffectMark, markKind, type RawInput, type RecordedInput } from "../recording/format.js";
+import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.ts";
+import { keyFileOf } from "../cluster/keys.ts";
+import { accessTo, ClusterPaths, hasEnded } from "../cluster/paths.ts";
+import { serviceOf } from "../cluster/service.ts";
+import { bootId, traceNow } from "../disk/host-clock.ts";
+import { checksum, type EffectMark, markKind, type RawInput, type RecordedInput } from "../recording/format.ts";
 import {
   type NoBase,
   type RecordedBase,
   type RecordingHeader,
   type RecordingPart,
   readRecording,
-} from "../recording/recording.js";
-import { measuredClock } from "../trace/replica-clock.js";
+} from "../recording/recording.ts";
+import { measuredClock } from "../trace/replica-clock.ts";
 
 /** Why a run can't be replayed to its end. */
 export interface NotDone {

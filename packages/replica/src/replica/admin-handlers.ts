@@ -3,17 +3,17 @@ import { replicaId, replicaPrincipal, trieGet } from "@bft/core";
 import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import { portsOf } from "@bft/net";
-import { offering } from "../admin/offered-files.js";
-import type { AdminHandlers, Asked } from "../admin/protocol.js";
-import type { ReplicaStatus } from "../admin/status.js";
-import { traceNow } from "../disk/host-clock.js";
-import { beginningAfter } from "../earlier-clusters/earlier-clusters.js";
-import type { EventFeed, ExecutedFeed } from "./events.js";
-import type { HeldState } from "./held-state.js";
-import type { LieControl, LieParts } from "./lie-control.js";
-import type { LinkControl } from "./link-control.js";
-import type { Succeeded } from "./options.js";
-import type { RecentBatches } from "./recent-batches.js";
+import { offering } from "../admin/offered-files.ts";
+import type { AdminHandlers, Asked } from "../admin/protocol.ts";
+import type { ReplicaStatus } from "../admin/status.ts";
+import { traceNow } from "../disk/host-clock.ts";
+import { beginningAfter } from "../earlier-clusters/earlier-clusters.ts";
+import type { EventFeed, ExecutedFeed } from "./events.ts";
+import type { HeldState } from "./held-state.ts";
+import type { LieControl, LieParts } from "./lie-control.ts";
+import type { LinkControl } from "./link-control.ts";
+import type { Succeeded } from "./options.ts";
+import type { RecentBatches } from "./recent-batches.ts";
 
 const VALUE_SHOWN = 40;
 

@@ -2,16 +2,16 @@ import { join } from "node:path";
 import { ascending, type Effect, type Machine, type MessageBase, type SavedState } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { DriverObserver } from "@bft/net";
-import { replicaConfigOf } from "../cluster/config.js";
-import { keepLiar, keptLiars } from "../cluster/liars.js";
-import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
-import { EvidenceFolder, verdictOn } from "../evidence/proofs.js";
-import { resultsDependOn } from "../processes/process-file.js";
-import { RecordingWriter } from "../recording/recording.js";
-import { ReplicaTrace } from "../trace/replica-trace.js";
-import { keepBeginning } from "../trace/segment-packer.js";
-import type { ReplicaParts } from "./options.js";
-import { Routine } from "./routine.js";
+import { replicaConfigOf } from "../cluster/config.ts";
+import { keepLiar, keptLiars } from "../cluster/liars.ts";
+import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.ts";
+import { EvidenceFolder, verdictOn } from "../evidence/proofs.ts";
+import { resultsDependOn } from "../processes/process-file.ts";
+import { RecordingWriter } from "../recording/recording.ts";
+import { ReplicaTrace } from "../trace/replica-trace.ts";
+import { keepBeginning } from "../trace/segment-packer.ts";
+import type { ReplicaParts } from "./options.ts";
+import { Routine } from "./routine.ts";
 
 /** A replica's trace, recording and evidence. If these files can't be written, the replica continues without them. */
 export interface AuditTrail {

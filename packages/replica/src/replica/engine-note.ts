@@ -2,7 +2,7 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { bft } from "@bft/basics/commands";
 import { ClusterError, orNull } from "@bft/basics/errors";
 import * as v from "valibot";
-import { ENGINE } from "../processes/process-file.js";
+import { ENGINE } from "../processes/process-file.ts";
 
 // A restart executes the log again. With another version of Node.js, the user's service can give other results then.
 

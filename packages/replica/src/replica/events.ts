@@ -1,7 +1,7 @@
 import { type Effect, executedCalls, type Principal, principalName, sum } from "@bft/core";
 import { wallNow } from "@bft/net";
-import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
-import { traceNow } from "../disk/host-clock.js";
+import type { ExecutedBatch, ReplicaEvent } from "../admin/status.ts";
+import { traceNow } from "../disk/host-clock.ts";
 
 /** A program that watches the replica misses events if it falls behind by more than this. */
 const EVENTS_KEPT = 400;

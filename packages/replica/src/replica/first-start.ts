@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ASKS_TOO, answerTo, type Machine, verdictOn, withHeard } from "@bft/core";
 import { askWhetherNew, type KnownPeers, type LinkStatus, type PeerAddress } from "@bft/net";
-import { quorumsOf } from "../cluster/config.js";
-import { resultsDependOn } from "../processes/process-file.js";
-import type { ReplicaParts } from "./options.js";
+import { quorumsOf } from "../cluster/config.ts";
+import { resultsDependOn } from "../processes/process-file.ts";
+import type { ReplicaParts } from "./options.ts";
 
 const ASK_EVERY_MS = 250;
 const ANSWER_TIMEOUT_MS = 2_000;

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import { HeldStates, type Machine, rootDigest } from "@bft/core";
 import { sha256 } from "@bft/net";
-import type { AdminHandlers } from "../admin/protocol.js";
-import { writeState } from "../disk/state-file.js";
+import type { AdminHandlers } from "../admin/protocol.ts";
+import { writeState } from "../disk/state-file.ts";
 
 /** A state is held for at least this long, and at most twice as long. */
 const HELD_MS = 60_000;

@@ -1,13 +1,13 @@
 import { ascending, type Machine, type MessageBase, type ReplicaId, replicaId, type Service } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Driver, portsOf } from "@bft/net";
-import type { Asked } from "../admin/protocol.js";
-import type { ReplicaEvent } from "../admin/status.js";
-import { replicaConfigOf } from "../cluster/config.js";
-import { writeLie } from "../cluster/custom-module.js";
-import type { AuditTrail } from "./audit-trail.js";
-import type { ReplicaParts } from "./options.js";
-import type { RaceGate } from "./race-gate.js";
+import type { Asked } from "../admin/protocol.ts";
+import type { ReplicaEvent } from "../admin/status.ts";
+import { replicaConfigOf } from "../cluster/config.ts";
+import { writeLie } from "../cluster/custom-module.ts";
+import type { AuditTrail } from "./audit-trail.ts";
+import type { ReplicaParts } from "./options.ts";
+import type { RaceGate } from "./race-gate.ts";
 
 /** The parts of a replica that a lie uses or changes. */
 export interface LieParts extends ReplicaParts {

@@ -1,10 +1,10 @@
 import { EVERY_KIND, kindsOf } from "@bft/basics/faults";
 import { groupBy, type ReplicaId, range, replicaId, without } from "@bft/core";
 import { type DriverStats, type LinkFault, LinkFaults, type OutgoingFilter, SOUND_LINK, sameFault } from "@bft/net";
-import type { LinkChange } from "../admin/protocol.js";
-import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
-import type { Regions } from "../cluster/config.js";
-import type { TracedFault } from "../trace/replica-trace.js";
+import type { LinkChange } from "../admin/protocol.ts";
+import type { ReplicaEvent, ReplicaStatus } from "../admin/status.ts";
+import type { Regions } from "../cluster/config.ts";
+import type { TracedFault } from "../trace/replica-trace.ts";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 

@@ -1,7 +1,7 @@
 import { constants, type PerformanceNodeEntry, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import { getOrCreate, type Service } from "@bft/core";
-import type { ReplicaStatus } from "../admin/status.js";
+import type { ReplicaStatus } from "../admin/status.ts";
 
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
   const { builder } = service;

@@ -1,9 +1,9 @@
 import { CLOSED, DamageError, inheritedStateOf, type MachineStatus, type NamedLog, type SavedState } from "@bft/core";
-import type { ClusterConfig } from "../cluster/config.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { readLogEnd } from "../disk/segmented-log.js";
-import { readSuperblock } from "../disk/superblock.js";
-import { ReplicaDisk } from "./replica-disk.js";
+import type { ClusterConfig } from "../cluster/config.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { readLogEnd } from "../disk/segmented-log.ts";
+import { readSuperblock } from "../disk/superblock.ts";
+import { ReplicaDisk } from "./replica-disk.ts";
 
 /** How far a replica has got, according to its log. `isClosed` is false if its process was killed. */
 export type LoggedProgress = Pick<MachineStatus, "lastExecuted" | "slots"> & { readonly isClosed: boolean };

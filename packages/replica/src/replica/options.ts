@@ -1,13 +1,13 @@
 import type { Beginning, Identity, MessageBase, NamedLog, Ports, ReplicaConfig, ReplicaId, Service, Snapshot } from "@bft/core";
 import type { Behaviour, Keyring, PeerAddress } from "@bft/net";
 import type { Logger } from "pino";
-import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
-import type { ClusterConfig } from "../cluster/config.js";
-import type { ClusterPaths } from "../cluster/paths.js";
-import type { MetricsPlace } from "../metrics/server.js";
-import type { LocalProcessFile } from "../processes/process-file.js";
-import type { RaceGate } from "./race-gate.js";
-import type { ReplicaDisk } from "./replica-disk.js";
+import type { ReplicaEvent, ReplicaStatus } from "../admin/status.ts";
+import type { ClusterConfig } from "../cluster/config.ts";
+import type { ClusterPaths } from "../cluster/paths.ts";
+import type { MetricsPlace } from "../metrics/server.ts";
+import type { LocalProcessFile } from "../processes/process-file.ts";
+import type { RaceGate } from "./race-gate.ts";
+import type { ReplicaDisk } from "./replica-disk.ts";
 
 export interface BehaviourContext {
   readonly protocol: string;

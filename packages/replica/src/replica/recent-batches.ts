@@ -1,5 +1,5 @@
 import { type Effect, sum } from "@bft/core";
-import { BATCHES_KEPT, OPERATIONS_KEPT, type RecentBatch, TEXT_LENGTH_MAX } from "../admin/recent-batch.js";
+import { BATCHES_KEPT, OPERATIONS_KEPT, type RecentBatch, TEXT_LENGTH_MAX } from "../admin/recent-batch.ts";
 
 type Executed = Extract<Effect, { kind: "executed" }>;
 

@@ -17,17 +17,17 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
-import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
-import { keysIn } from "../cluster/keys.js";
-import { contentOf, removeOwn } from "../cluster/own-files.js";
-import type { ClusterPaths } from "../cluster/paths.js";
-import { initialState, serviceOf } from "../cluster/service.js";
-import { readWholeLog } from "../disk/durable-log.js";
-import { createLog, readLogEnd, segmentPath, segmentsIn } from "../disk/segmented-log.js";
-import { readState } from "../disk/state-file.js";
-import { logFilesIn, Storage } from "../disk/storage.js";
-import { readSuperblock, replaceSuperblock, superblockPath, writeSuperblock } from "../disk/superblock.js";
-import { clustersUpTo } from "../earlier-clusters/earlier-clusters.js";
+import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.ts";
+import { keysIn } from "../cluster/keys.ts";
+import { contentOf, removeOwn } from "../cluster/own-files.ts";
+import type { ClusterPaths } from "../cluster/paths.ts";
+import { initialState, serviceOf } from "../cluster/service.ts";
+import { readWholeLog } from "../disk/durable-log.ts";
+import { createLog, readLogEnd, segmentPath, segmentsIn } from "../disk/segmented-log.ts";
+import { readState } from "../disk/state-file.ts";
+import { logFilesIn, Storage } from "../disk/storage.ts";
+import { readSuperblock, replaceSuperblock, superblockPath, writeSuperblock } from "../disk/superblock.ts";
+import { clustersUpTo } from "../earlier-clusters/earlier-clusters.ts";
 
 /** The folder in which people can examine the latest damaged log. */
 const DAMAGED = "damaged";

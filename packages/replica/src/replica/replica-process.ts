@@ -17,29 +17,29 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf, sha256 } from "@bft/net";
-import { type AdminHandlers, serveAdmin } from "../admin/protocol.js";
-import { POOL_FULL, type ReplicaEvent, type ReplicaStatus } from "../admin/status.js";
-import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
-import { serviceOf } from "../cluster/service.js";
-import { crowdingOf } from "../cluster/timeouts.js";
-import { Storage, type StorageOptions } from "../disk/storage.js";
-import { answersOf } from "../earlier-clusters/earlier-clusters.js";
-import type { MetricsServer } from "../metrics/server.js";
-import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.js";
-import { resultsDependOn } from "../processes/process-file.js";
-import { adminHandlers } from "./admin-handlers.js";
-import { type AuditTrail, auditTrail } from "./audit-trail.js";
-import { noteEngine, refuseChangedResults } from "./engine-note.js";
-import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
-import { FirstStart } from "./first-start.js";
-import { type HeldState, heldState } from "./held-state.js";
-import { LieControl } from "./lie-control.js";
-import { LinkControl, tracedFault, withDistance } from "./link-control.js";
-import { timedService } from "./load.js";
-import type { ReplicaParts, Succeeded } from "./options.js";
-import { RaceGate } from "./race-gate.js";
-import { RecentBatches } from "./recent-batches.js";
-import { Waiting } from "./waiting.js";
+import { type AdminHandlers, serveAdmin } from "../admin/protocol.ts";
+import { POOL_FULL, type ReplicaEvent, type ReplicaStatus } from "../admin/status.ts";
+import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.ts";
+import { serviceOf } from "../cluster/service.ts";
+import { crowdingOf } from "../cluster/timeouts.ts";
+import { Storage, type StorageOptions } from "../disk/storage.ts";
+import { answersOf } from "../earlier-clusters/earlier-clusters.ts";
+import type { MetricsServer } from "../metrics/server.ts";
+import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.ts";
+import { resultsDependOn } from "../processes/process-file.ts";
+import { adminHandlers } from "./admin-handlers.ts";
+import { type AuditTrail, auditTrail } from "./audit-trail.ts";
+import { noteEngine, refuseChangedResults } from "./engine-note.ts";
+import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.ts";
+import { FirstStart } from "./first-start.ts";
+import { type HeldState, heldState } from "./held-state.ts";
+import { LieControl } from "./lie-control.ts";
+import { LinkControl, tracedFault, withDistance } from "./link-control.ts";
+import { timedService } from "./load.ts";
+import type { ReplicaParts, Succeeded } from "./options.ts";
+import { RaceGate } from "./race-gate.ts";
+import { RecentBatches } from "./recent-batches.ts";
+import { Waiting } from "./waiting.ts";
 
 const NO_LOG: DurableLog = {
   append() {
@@ -235,7 +235,7 @@ export class ReplicaProcess {
     const ofCluster = cluster.metrics && { host: LOOPBACK, port: cluster.metrics.basePort + id, token: null, remedy };
     const metrics = local?.metrics ?? ofCluster;
     if (metrics !== null) {
-      const { serveMetrics } = await import("../metrics/server.js");
+      const { serveMetrics } = await import("../metrics/server.ts");
       const labels = { cluster: cluster.clusterId, replica: String(id) };
       this.#metrics = await serveMetrics(metrics, labels, {
         status: () => this.#status(),

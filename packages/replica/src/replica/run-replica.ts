@@ -14,22 +14,22 @@ import {
 } from "@bft/core";
 import { KeyFileError, type Keyring } from "@bft/net";
 import { type DestinationStream, pino } from "pino";
-import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
-import { keepKeysOutOfGit } from "../cluster/git-ignore.js";
-import { keyFileOf, removeKey } from "../cluster/keys.js";
-import { ClusterPaths } from "../cluster/paths.js";
-import { holdLifeline } from "../control/lifeline.js";
-import { reportStart } from "../control/start-and-stop.js";
-import { adoptNext, clusterAfter } from "../earlier-clusters/earlier-clusters.js";
-import { nextCluster } from "../earlier-clusters/next-cluster.js";
-import { markCluster } from "../earlier-releases/mark.js";
-import { LocalProcessFile } from "../processes/process-file.js";
-import { type Newcomer, openNewcomer } from "../reconfiguration/newcomer.js";
-import { watchHeap } from "./load.js";
-import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.js";
-import { ReplicaDisk } from "./replica-disk.js";
-import { ReplicaProcess, whyDown } from "./replica-process.js";
+import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.ts";
+import { loadCluster } from "../cluster/directory.ts";
+import { keepKeysOutOfGit } from "../cluster/git-ignore.ts";
+import { keyFileOf, removeKey } from "../cluster/keys.ts";
+import { ClusterPaths } from "../cluster/paths.ts";
+import { holdLifeline } from "../control/lifeline.ts";
+import { reportStart } from "../control/start-and-stop.ts";
+import { adoptNext, clusterAfter } from "../earlier-clusters/earlier-clusters.ts";
+import { nextCluster } from "../earlier-clusters/next-cluster.ts";
+import { markCluster } from "../earlier-releases/mark.ts";
+import { LocalProcessFile } from "../processes/process-file.ts";
+import { type Newcomer, openNewcomer } from "../reconfiguration/newcomer.ts";
+import { watchHeap } from "./load.ts";
+import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.ts";
+import { ReplicaDisk } from "./replica-disk.ts";
+import { ReplicaProcess, whyDown } from "./replica-process.ts";
 
 const LINGER_MS = 1_000;
 

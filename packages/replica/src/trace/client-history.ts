@@ -4,11 +4,11 @@ import { orNull } from "@bft/basics/errors";
 import { isPresent } from "@bft/basics/own-files";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
 import { setRealTimer } from "@bft/net";
-import { isHistory } from "../cluster/own-names.js";
-import { bootId, traceNow } from "../disk/host-clock.js";
-import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
-import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.js";
-import { beginningOf, bytesIn, dateAsLatest, packParts } from "./packing.js";
+import { isHistory } from "../cluster/own-names.ts";
+import { bootId, traceNow } from "../disk/host-clock.ts";
+import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.ts";
+import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.ts";
+import { beginningOf, bytesIn, dateAsLatest, packParts } from "./packing.ts";
 
 /** Limits all histories of a cluster together. */
 const HISTORY_BYTES_MAX = 64 << 20;

@@ -2,12 +2,12 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
 import { sizeOfFile } from "@bft/basics/files";
 import { jsonIn, readTraceEvent, type TraceEvent } from "@bft/core";
-import { bootId } from "../disk/host-clock.js";
-import { ringSegments } from "../disk/ring.js";
-import { eventOf, headerIn } from "./format.js";
-import { beginningOf, isPacked } from "./packing.js";
-import { type MeasuredClock, shiftOf } from "./replica-clock.js";
-import { STATE_EVENTS } from "./segments.js";
+import { bootId } from "../disk/host-clock.ts";
+import { ringSegments } from "../disk/ring.ts";
+import { eventOf, headerIn } from "./format.ts";
+import { beginningOf, isPacked } from "./packing.ts";
+import { type MeasuredClock, shiftOf } from "./replica-clock.ts";
+import { STATE_EVENTS } from "./segments.ts";
 
 const HEADER_BYTES_MAX = 4096;
 /** After a skip, this much of a trace is left to read: enough for the latest few numbers. */

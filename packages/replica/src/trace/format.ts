@@ -1,7 +1,7 @@
 import { natural, readJson } from "@bft/basics/decode";
 import { isTraceEvent, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import type { RingBounds } from "../disk/ring.js";
+import type { RingBounds } from "../disk/ring.ts";
 
 /** Traces and client histories contain JSON lines, and start with a header (docs/reference/trace-format.md). */
 export const TRACE_VERSION = 2;

@@ -2,11 +2,11 @@ import { basename, join } from "node:path";
 import { namesIn } from "@bft/basics/files";
 import { groupBy, jsonIn, requestText, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { type Acknowledged, acknowledgedIn } from "./answers.js";
-import { withCarriedOver } from "./carried-over.js";
-import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.js";
-import { beginningOf, textOf } from "./packing.js";
-import type { TraceReaderOptions } from "./trace-reader.js";
+import { type Acknowledged, acknowledgedIn } from "./answers.ts";
+import { withCarriedOver } from "./carried-over.ts";
+import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.ts";
+import { beginningOf, textOf } from "./packing.ts";
+import type { TraceReaderOptions } from "./trace-reader.ts";
 
 /** The part of a history that one process wrote. */
 interface Section {

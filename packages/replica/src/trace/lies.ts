@@ -1,10 +1,10 @@
 // Whether a trace shows that its replica was set to lie. The latest header tells of earlier lies, and each later lie
 // has a `behaves` event, even with `--trace off`. So one segment is enough.
 import { orNull } from "@bft/basics/errors";
-import { ringSegments } from "../disk/ring.js";
-import { headerIn } from "./format.js";
-import { textOf } from "./packing.js";
-import { traceSegments } from "./segments.js";
+import { ringSegments } from "../disk/ring.ts";
+import { headerIn } from "./format.ts";
+import { textOf } from "./packing.ts";
+import { traceSegments } from "./segments.ts";
 
 /** Text inside a client's operation can't match this pattern, because JSON escapes its quotes. */
 const LIE = /"kind":"behaves",[^{}\n]*"behaviour":"/;

@@ -1,5 +1,5 @@
 import { isLongAndUnescaped, SEARCHED_LENGTH_MIN, sum, type UntimedClientEvent, type UntimedReplicaEvent } from "@bft/core";
-import { lineOf } from "./format.js";
+import { lineOf } from "./format.ts";
 
 type Event = UntimedReplicaEvent | UntimedClientEvent;
 

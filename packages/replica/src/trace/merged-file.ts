@@ -3,7 +3,7 @@ import { LineDecoder, natural, readJson, TextError } from "@bft/basics/decode";
 import { openFile } from "@bft/basics/files";
 import { faultyStake, isCustomModule, jsonIn, type TraceEvent, whyNotStakes } from "@bft/core";
 import * as v from "valibot";
-import { eventOf, TRACE_VERSION } from "./format.js";
+import { eventOf, TRACE_VERSION } from "./format.ts";
 
 /** The first line of a merged trace, from a real or a simulated cluster (docs/reference/trace-format.md). */
 const headerSchema = v.pipe(

@@ -7,7 +7,7 @@ import { constants, createGzip, gunzipSync } from "node:zlib";
 import { ignoring, systemCode } from "@bft/basics/errors";
 import { openFile, readIfThere } from "@bft/basics/files";
 import { sum } from "@bft/core";
-import { isHistory } from "../cluster/own-names.js";
+import { isHistory } from "../cluster/own-names.ts";
 
 const PACKED = ".gz";
 const UNFINISHED = ".new";

@@ -4,8 +4,8 @@ import { readJson } from "@bft/basics/decode";
 import { textIfThere } from "@bft/basics/files";
 import { wallNow } from "@bft/net";
 import * as v from "valibot";
-import type { ClusterPaths } from "../cluster/paths.js";
-import { bootId, traceNow } from "../disk/host-clock.js";
+import type { ClusterPaths } from "../cluster/paths.ts";
+import { bootId, traceNow } from "../disk/host-clock.ts";
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),

@@ -14,9 +14,9 @@ import {
   withBatchNames,
 } from "@bft/core";
 import { afterwards, type DurableLog, sha256, systemClock, tokenBucket } from "@bft/net";
-import { bootId } from "../disk/host-clock.js";
-import { contentBytes } from "../recording/format.js";
-import { TraceWriter, type TraceWriterOptions } from "./trace-writer.js";
+import { bootId } from "../disk/host-clock.ts";
+import { contentBytes } from "../recording/format.ts";
+import { TraceWriter, type TraceWriterOptions } from "./trace-writer.ts";
 
 /** The rate limit for each peer's `dropped` and `refused` events. Two or three late votes per batch are normal. */
 const EVENTS_PER_SECOND = 32;

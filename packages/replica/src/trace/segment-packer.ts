@@ -4,10 +4,10 @@ import { setTimeout } from "node:timers/promises";
 import { orNull } from "@bft/basics/errors";
 import { namesIn, numbersIn } from "@bft/basics/files";
 import { type Snapshot, sum } from "@bft/core";
-import { ringSegments } from "../disk/ring.js";
-import { isLonger, readState, writeState } from "../disk/state-file.js";
-import { UNJUDGED } from "./format.js";
-import { isPacked, pack, removeUnfinished } from "./packing.js";
+import { ringSegments } from "../disk/ring.ts";
+import { isLonger, readState, writeState } from "../disk/state-file.ts";
+import { UNJUDGED } from "./format.ts";
+import { isPacked, pack, removeUnfinished } from "./packing.ts";
 
 const UNPACKED_BYTES_MAX = 24 << 20;
 /** To save processor time, the packer rests this many times as long as it has worked. */

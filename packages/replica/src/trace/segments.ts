@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { type RingSegment, ringSegments } from "../disk/ring.js";
-import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.js";
-import { beginningOf, isPacked } from "./packing.js";
+import { type RingSegment, ringSegments } from "../disk/ring.ts";
+import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.ts";
+import { beginningOf, isPacked } from "./packing.ts";
 
 /** Enough for the header and the `started` event. */
 const BEGINNING_BYTES = 4096;

@@ -2,10 +2,10 @@ import { basename } from "node:path";
 import { textIfThere } from "@bft/basics/files";
 import { jsonIn, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { ENGINE } from "../processes/process-file.js";
-import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.js";
-import { isPacked, textOf } from "./packing.js";
-import { linesIn, type Segment, segmentsIn, segmentsOf, type TracePlace, type TraceWindow } from "./segments.js";
+import { ENGINE } from "../processes/process-file.ts";
+import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.ts";
+import { isPacked, textOf } from "./packing.ts";
+import { linesIn, type Segment, segmentsIn, segmentsOf, type TracePlace, type TraceWindow } from "./segments.ts";
 
 export interface TraceReaderOptions extends TracePlace {
   readonly replica: number;

@@ -1,11 +1,11 @@
 import { orNull } from "@bft/basics/errors";
 import type { UntimedReplicaEvent } from "@bft/core";
-import { traceNow } from "../disk/host-clock.js";
-import { type RingBounds, RingWriter } from "../disk/ring.js";
-import { lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";
-import { everLied } from "./lies.js";
-import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.js";
-import { keepState, packSegments } from "./segment-packer.js";
+import { traceNow } from "../disk/host-clock.ts";
+import { type RingBounds, RingWriter } from "../disk/ring.ts";
+import { lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.ts";
+import { everLied } from "./lies.ts";
+import { linePieces, piecesBytesMax, writePieces } from "./line-pieces.ts";
+import { keepState, packSegments } from "./segment-packer.ts";
 
 export interface TraceWriterOptions {
   readonly folder: string;

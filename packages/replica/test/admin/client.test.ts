@@ -1,9 +1,9 @@
 import { createServer, type Server } from "node:net";
 import { expect } from "chai";
-import { AdminClient } from "../../src/admin/client.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { LocalProcessFile } from "../../src/processes/process-file.js";
-import { Folders } from "../support/folders.js";
+import { AdminClient } from "../../src/admin/client.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { LocalProcessFile } from "../../src/processes/process-file.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("a replica that does not answer", () => {
   const folders = new Folders();

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Conditions } from "../../src/client/conditions.js";
+import { Conditions } from "../../src/client/conditions.ts";
 
 describe("the wait of a client", () => {
   it("reads what has arrived while the process was suspended, before it gives up", async () => {

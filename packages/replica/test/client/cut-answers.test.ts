@@ -1,6 +1,6 @@
 import { clientId, MerkleStore, multiText, range, SERVICES, type SeqNum, type Service, StepBudget } from "@bft/core";
 import { expect } from "chai";
-import { withCutsMarked } from "../../src/client/cut-answers.js";
+import { withCutsMarked } from "../../src/client/cut-answers.ts";
 
 describe("an answer of kv", () => {
   const store = new MerkleStore();

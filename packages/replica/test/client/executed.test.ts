@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { AgreedOrder } from "../../src/client/executed.js";
+import { AgreedOrder } from "../../src/client/executed.ts";
 
 const batch = (seq: number) => ({ seq, requests: [] });
 

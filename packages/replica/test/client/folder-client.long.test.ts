@@ -1,10 +1,10 @@
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { until } from "../../../../test/support/lab.js";
-import { FolderClient } from "../../src/client/folder-client.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { Folders } from "../support/folders.js";
+import { until } from "../../../../test/support/lab.ts";
+import { FolderClient } from "../../src/client/folder-client.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("FolderClient", () => {
   const folders = new Folders();

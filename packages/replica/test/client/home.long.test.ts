@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { clientFile, clientsElsewhere, homeInFolder, leaseClient, leaseLyingClient } from "../../src/client/home.js";
-import { loadCluster } from "../../src/cluster/directory.js";
-import { createHostFolders } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { takeLock } from "../../src/processes/lock.js";
-import { Folders } from "../support/folders.js";
+import { clientFile, clientsElsewhere, homeInFolder, leaseClient, leaseLyingClient } from "../../src/client/home.ts";
+import { loadCluster } from "../../src/cluster/directory.ts";
+import { createHostFolders } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { takeLock } from "../../src/processes/lock.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("client identities", () => {
   const folders = new Folders();

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "chai";
-import { noQuorum, whyTooFew } from "../../src/client/request-failures.js";
-import type { ClusterConfig } from "../../src/cluster/config.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { LocalProcessFile } from "../../src/processes/process-file.js";
-import { Folders } from "../support/folders.js";
+import { noQuorum, whyTooFew } from "../../src/client/request-failures.ts";
+import type { ClusterConfig } from "../../src/cluster/config.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { LocalProcessFile } from "../../src/processes/process-file.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("the explanation for a missing answer", () => {
   const folders = new Folders();

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { noQuorum } from "../../src/client/request-failures.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { Folders } from "../support/folders.js";
+import { noQuorum } from "../../src/client/request-failures.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("the error for a request without an answer", () => {
   const folders = new Folders();

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { whyTooLarge } from "../../src/client/request-failures.js";
-import { DEFAULT_LIMITS } from "../../src/index.js";
+import { whyTooLarge } from "../../src/client/request-failures.ts";
+import { DEFAULT_LIMITS } from "../../src/index.ts";
 
 describe("the size check for requests", () => {
   const limits = { ...DEFAULT_LIMITS, operationBytesMax: 10, batchOperationsMax: 3, batchBytesMax: 20 };

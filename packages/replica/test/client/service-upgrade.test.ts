@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { type ClientId, callOrdered, codeOperations, MerkleStore, PrefixStore, type SeqNum, toHex } from "@bft/core";
 import { OPERATOR } from "@bft/net";
 import { expect } from "chai";
-import { changeServiceCode } from "../../src/client/service-upgrade.js";
-import { openKeyring } from "../../src/cluster/config.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { buildUserService, codeDigest, serviceOf } from "../../src/cluster/service.js";
-import { Folders } from "../support/folders.js";
+import { changeServiceCode } from "../../src/client/service-upgrade.ts";
+import { openKeyring } from "../../src/cluster/config.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { buildUserService, codeDigest, serviceOf } from "../../src/cluster/service.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("changeServiceCode", () => {
   const folders = new Folders();

@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
 import { NEVER_VOTED } from "@bft/core";
 import { expect } from "chai";
-import { allowCode, readCode } from "../../src/cluster/custom-module.js";
-import { loadCluster } from "../../src/cluster/directory.js";
-import { createCluster, refuseOpenFolder } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { readSuperblock, writeSuperblock } from "../../src/disk/superblock.js";
-import { Folders } from "../support/folders.js";
+import { allowCode, readCode } from "../../src/cluster/custom-module.ts";
+import { loadCluster } from "../../src/cluster/directory.ts";
+import { createCluster, refuseOpenFolder } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { readSuperblock, writeSuperblock } from "../../src/disk/superblock.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("loadCluster", () => {
   const folders = new Folders();

@@ -1,6 +1,6 @@
 import { byzantineQuorums, memoryBound, replicaId } from "@bft/core";
 import { expect } from "chai";
-import { DEFAULT_LIMITS } from "../../src/cluster/config.js";
+import { DEFAULT_LIMITS } from "../../src/cluster/config.ts";
 
 describe("what liars can make a replica keep", () => {
   it("has the sums that memory-bounds.ts and docs/clusters/byzantine.md give for the default settings", () => {

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { clientId, MerkleStore, type SeqNum, StepBudget } from "@bft/core";
 import { build, type Migration, migrationOf } from "@bft/modules/service-builder";
 import { expect } from "chai";
-import { asBuilt, isDue, withoutMigration } from "../../src/cluster/migration.js";
-import { buildsLike, mightCutScans, noteServiceInUse, openUserService } from "../../src/cluster/service.js";
-import { Folders } from "../support/folders.js";
+import { asBuilt, isDue, withoutMigration } from "../../src/cluster/migration.ts";
+import { buildsLike, mightCutScans, noteServiceInUse, openUserService } from "../../src/cluster/service.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("a service's migration", () => {
   const folders = new Folders();

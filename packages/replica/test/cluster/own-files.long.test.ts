@@ -5,16 +5,16 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/basics/errors";
 import { expect } from "chai";
-import { scaled } from "../../../../test/support/profile.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { contentOf } from "../../src/cluster/own-files.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { foreignFilesIn, removeCluster } from "../../src/cluster/replace.js";
-import { writeSuperblock } from "../../src/disk/superblock.js";
-import { packParts } from "../../src/trace/packing.js";
-import { Folders } from "../support/folders.js";
+import { scaled } from "../../../../test/support/profile.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { contentOf } from "../../src/cluster/own-files.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { foreignFilesIn, removeCluster } from "../../src/cluster/replace.ts";
+import { writeSuperblock } from "../../src/disk/superblock.ts";
+import { packParts } from "../../src/trace/packing.ts";
+import { Folders } from "../support/folders.ts";
 
-const RELEASES = fileURLToPath(new URL("../../../../../../test/releases", import.meta.url));
+const RELEASES = fileURLToPath(new URL("../../../../test/releases", import.meta.url));
 
 describe("the files of a cluster", () => {
   const folders = new Folders();

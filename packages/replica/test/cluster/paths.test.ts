@@ -2,9 +2,9 @@ import { chmodSync, chownSync, lstatSync, mkdirSync, mkdtempSync, rmSync, symlin
 import { dirname, join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { AdminClient } from "../../src/admin/client.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { openLifeline } from "../../src/control/lifeline.js";
+import { AdminClient } from "../../src/admin/client.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { openLifeline } from "../../src/control/lifeline.ts";
 
 const uid = process.getuid?.() ?? 0;
 

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { type ClusterConfig, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
-import { changeTimeoutOf, crowdingOf, fittedTimeouts } from "../../src/cluster/timeouts.js";
+import { type ClusterConfig, DEFAULT_TIMEOUTS } from "../../src/cluster/config.ts";
+import { changeTimeoutOf, crowdingOf, fittedTimeouts } from "../../src/cluster/timeouts.ts";
 
 describe("the wait for a reconfiguration", () => {
   it("is a minute, or six view timeouts if those take longer", () => {

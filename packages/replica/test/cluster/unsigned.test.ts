@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import { replicaId, replicaPrincipal } from "@bft/core";
 import { expect } from "chai";
-import { type ClusterConfig, openKeyring, parseClusterConfig, publicKeysOf } from "../../src/cluster/config.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { EvidenceFolder } from "../../src/evidence/proofs.js";
-import { isLoopback } from "../../src/ports.js";
-import { Folders } from "../support/folders.js";
+import { type ClusterConfig, openKeyring, parseClusterConfig, publicKeysOf } from "../../src/cluster/config.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { EvidenceFolder } from "../../src/evidence/proofs.ts";
+import { isLoopback } from "../../src/ports.ts";
+import { Folders } from "../support/folders.ts";
 
 const self = replicaPrincipal(replicaId(0));
 const payload = Uint8Array.of(1);

@@ -1,9 +1,9 @@
 import { expect } from "chai";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { ClusterTrace } from "../../src/collection/cluster-trace.js";
-import { bootId } from "../../src/disk/host-clock.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, executed, started, writerIn } from "../trace/support.js";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { ClusterTrace } from "../../src/collection/cluster-trace.ts";
+import { bootId } from "../../src/disk/host-clock.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, executed, started, writerIn } from "../trace/support.ts";
 
 describe("the events of a cluster in causal order", () => {
   const folders = new Folders();

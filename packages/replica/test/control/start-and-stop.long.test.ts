@@ -2,21 +2,21 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { loadCluster } from "../../src/cluster/directory.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { startReplica, watchStart } from "../../src/control/start-and-stop.js";
-import { takeLock } from "../../src/processes/lock.js";
+import { loadCluster } from "../../src/cluster/directory.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { startReplica, watchStart } from "../../src/control/start-and-stop.ts";
+import { takeLock } from "../../src/processes/lock.ts";
 import {
   LocalProcessFile,
   type ReplayProgress,
   refuseOtherResults,
   replicaProcess,
   whyStopped,
-} from "../../src/processes/process-file.js";
-import { Folders } from "../support/folders.js";
+} from "../../src/processes/process-file.ts";
+import { Folders } from "../support/folders.ts";
 
-const moduleNamed = (name: string) => JSON.stringify(new URL(`../../src/${name}.js`, import.meta.url).href);
+const moduleNamed = (name: string) => JSON.stringify(new URL(`../../src/${name}.ts`, import.meta.url).href);
 
 describe("startReplica", () => {
   const folders = new Folders();

@@ -3,9 +3,9 @@ import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { DamageError } from "@bft/core";
 import { expect } from "chai";
-import { type Durability, FileLog, readLog } from "../../src/disk/durable-log.js";
-import { encodeGroup } from "../../src/disk/group-file.js";
-import { Folders } from "../support/folders.js";
+import { type Durability, FileLog, readLog } from "../../src/disk/durable-log.ts";
+import { encodeGroup } from "../../src/disk/group-file.ts";
+import { Folders } from "../support/folders.ts";
 
 const [FIRST, SECOND, THIRD] = [Uint8Array.of(1, 1, 1), Uint8Array.of(2, 2), Uint8Array.of(3)];
 /** Number of bytes that the log adds to a single record. */

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { leavesOf, MerkleStore, rootDigest, type Snapshot, sameEntries, treeOf } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { expect } from "chai";
-import { encodeGroup } from "../../src/disk/group-file.js";
-import { readOwnState, readState, writeState } from "../../src/disk/state-file.js";
-import { Folders } from "../support/folders.js";
+import { encodeGroup } from "../../src/disk/group-file.ts";
+import { readOwnState, readState, writeState } from "../../src/disk/state-file.ts";
+import { Folders } from "../support/folders.ts";
 
 const digests = (root: Snapshot) => [...leavesOf(root)].map(({ digest }) => digest);
 

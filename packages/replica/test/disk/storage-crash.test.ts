@@ -5,10 +5,10 @@ import { systemCode } from "@bft/basics/errors";
 import type { LogEntry } from "@bft/core";
 import type { DurableLog } from "@bft/net";
 import { expect } from "chai";
-import { Outbox } from "../../../net/src/outbox.js";
-import { createLog } from "../../src/disk/segmented-log.js";
-import { checkpoint, counted, openStorage, recounted } from "../support/counting.js";
-import { Folders } from "../support/folders.js";
+import { Outbox } from "../../../net/src/outbox.ts";
+import { createLog } from "../../src/disk/segmented-log.ts";
+import { checkpoint, counted, openStorage, recounted } from "../support/counting.ts";
+import { Folders } from "../support/folders.ts";
 
 /** Copies a folder. Files can disappear in the meantime, because another thread deletes old segments. */
 function copyFolder(from: string, to: string): void {

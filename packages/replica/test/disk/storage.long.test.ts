@@ -16,11 +16,11 @@ import { crc32 } from "node:zlib";
 import { openFile } from "@bft/basics/files";
 import { DamageError } from "@bft/core";
 import { expect } from "chai";
-import { FileLog, readLog } from "../../src/disk/durable-log.js";
-import { createLog, readLogEnd, SegmentedLog, writeLogEnd } from "../../src/disk/segmented-log.js";
-import { Storage } from "../../src/disk/storage.js";
-import { checkpoint, counted, openStorage, recounted } from "../support/counting.js";
-import { Folders } from "../support/folders.js";
+import { FileLog, readLog } from "../../src/disk/durable-log.ts";
+import { createLog, readLogEnd, SegmentedLog, writeLogEnd } from "../../src/disk/segmented-log.ts";
+import { Storage } from "../../src/disk/storage.ts";
+import { checkpoint, counted, openStorage, recounted } from "../support/counting.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("a replica's storage", () => {
   const folders = new Folders();

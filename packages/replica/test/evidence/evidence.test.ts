@@ -5,10 +5,10 @@ import { verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { portsOf } from "@bft/net";
 import { expect } from "chai";
-import { type ClusterConfig, openKeyring } from "../../src/cluster/config.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { crossExamine } from "../../src/evidence/cross-examination.js";
+import { type ClusterConfig, openKeyring } from "../../src/cluster/config.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { crossExamine } from "../../src/evidence/cross-examination.ts";
 import {
   EvidenceFolder,
   type FoundProof,
@@ -16,9 +16,9 @@ import {
   proofText,
   replyComparison,
   verifyProofText,
-} from "../../src/evidence/proofs.js";
-import { RecordingWriter } from "../../src/recording/recording.js";
-import { Folders } from "../support/folders.js";
+} from "../../src/evidence/proofs.ts";
+import { RecordingWriter } from "../../src/recording/recording.ts";
+import { Folders } from "../support/folders.ts";
 
 const PBFT = protocolNamed("pbft");
 const [a, b] = ["aa".repeat(32), "bb".repeat(32)];

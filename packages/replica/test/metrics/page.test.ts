@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { metricsPage } from "../../src/metrics/metrics.js";
-import { OBSERVED } from "./support.js";
-import { type PageMetric, parsePage } from "./text-format.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { metricsPage } from "../../src/metrics/metrics.ts";
+import { OBSERVED } from "./support.ts";
+import { type PageMetric, parsePage } from "./text-format.ts";
 
 const newPage = () => metricsPage({ cluster: "c1", replica: "1" });
 

@@ -1,10 +1,10 @@
 import { createServer, type Server } from "node:net";
 import { expect } from "chai";
-import { type ClusterConfig, metricsUrl, parseClusterConfig } from "../../src/cluster/config.js";
-import { changeCluster, loadCluster } from "../../src/cluster/directory.js";
-import { createCluster } from "../../src/cluster/new-cluster.js";
-import { freePorts } from "../../src/ports.js";
-import { Folders } from "../support/folders.js";
+import { type ClusterConfig, metricsUrl, parseClusterConfig } from "../../src/cluster/config.ts";
+import { changeCluster, loadCluster } from "../../src/cluster/directory.ts";
+import { createCluster } from "../../src/cluster/new-cluster.ts";
+import { freePorts } from "../../src/ports.ts";
+import { Folders } from "../support/folders.ts";
 
 const problemOf = async (promise: Promise<unknown>) => promise.then(String, (error: Error) => error.message);
 

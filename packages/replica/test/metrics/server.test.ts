@@ -12,9 +12,9 @@ import {
   type View,
 } from "@bft/core";
 import { expect } from "chai";
-import { type MetricsServer, serveMetrics } from "../../src/metrics/server.js";
-import { STATUS } from "./support.js";
-import { parsePage } from "./text-format.js";
+import { type MetricsServer, serveMetrics } from "../../src/metrics/server.ts";
+import { STATUS } from "./support.ts";
+import { parsePage } from "./text-format.ts";
 
 interface Answer {
   readonly code: number;

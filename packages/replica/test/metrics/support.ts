@@ -1,5 +1,5 @@
-import type { ReplicaStatus } from "../../src/admin/status.js";
-import type { Observed } from "../../src/metrics/metrics.js";
+import type { ReplicaStatus } from "../../src/admin/status.ts";
+import type { Observed } from "../../src/metrics/metrics.ts";
 
 const NO_FAULTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
 

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { lockHolder, takeLock } from "../../src/processes/lock.js";
-import { Folders } from "../support/folders.js";
+import { lockHolder, takeLock } from "../../src/processes/lock.ts";
+import { Folders } from "../support/folders.ts";
 
-const LOCK_MODULE = new URL("../../src/processes/lock.js", import.meta.url).href;
+const LOCK_MODULE = new URL("../../src/processes/lock.ts", import.meta.url).href;
 
 describe("a process lock", () => {
   const folders = new Folders();

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { type Entry, NEEDED_RELEASE, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
-import { initialState } from "../../src/cluster/service.js";
-import { readState, writeState } from "../../src/disk/state-file.js";
-import { type Backup, readBackup, restoreBackup, writeBackup } from "../../src/reconfiguration/backup.js";
-import { Folders } from "../support/folders.js";
+import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../src/cluster/config.ts";
+import { initialState } from "../../src/cluster/service.ts";
+import { readState, writeState } from "../../src/disk/state-file.ts";
+import { type Backup, readBackup, restoreBackup, writeBackup } from "../../src/reconfiguration/backup.ts";
+import { Folders } from "../support/folders.ts";
 
 const SETTINGS: Backup["settings"] = {
   protocol: "pbft",

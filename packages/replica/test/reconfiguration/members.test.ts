@@ -17,11 +17,11 @@ import {
   stepsTo,
 } from "@bft/replica";
 import { expect } from "chai";
-import { clientsElsewhere, homeInFolder } from "../../src/client/home.js";
-import { writeConfig } from "../../src/cluster/directory.js";
-import { adoptNext, earlierClusters } from "../../src/earlier-clusters/earlier-clusters.js";
-import { nextCluster, orderFor, whoStays } from "../../src/earlier-clusters/next-cluster.js";
-import { keepClock, measuredClock } from "../../src/trace/replica-clock.js";
+import { clientsElsewhere, homeInFolder } from "../../src/client/home.ts";
+import { writeConfig } from "../../src/cluster/directory.ts";
+import { adoptNext, earlierClusters } from "../../src/earlier-clusters/earlier-clusters.ts";
+import { nextCluster, orderFor, whoStays } from "../../src/earlier-clusters/next-cluster.ts";
+import { keepClock, measuredClock } from "../../src/trace/replica-clock.ts";
 
 let dir: string;
 let config: ClusterConfig;

@@ -1,5 +1,5 @@
-import type { RecordedInput } from "../../src/recording/format.js";
-import { type RecordingOf, type RecordingPart, readRecording } from "../../src/recording/recording.js";
+import type { RecordedInput } from "../../src/recording/format.ts";
+import { type RecordingOf, type RecordingPart, readRecording } from "../../src/recording/recording.ts";
 
 /** The content of a recording, grouped by kind. */
 export interface ReadRecording {

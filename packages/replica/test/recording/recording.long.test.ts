@@ -2,9 +2,9 @@ import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync 
 import { join } from "node:path";
 import { type Input, type MessageBase, type SeqNum, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
-import { readRecording, recordedMessages } from "../../src/recording/recording.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, config, read, recordRun, request } from "./support.js";
+import { readRecording, recordedMessages } from "../../src/recording/recording.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, config, read, recordRun, request } from "./support.ts";
 
 const timer: Input<MessageBase> = { kind: "timer-fired", timer: "status" };
 const small = { segmentBytesMax: 4_096, totalBytesMax: 16_384, segmentsMax: 256 };

@@ -16,8 +16,8 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { generateKeyPair, Keyring, portsOf, selectScheme } from "@bft/net";
-import { type RecordingOptions, RecordingWriter } from "../../src/recording/recording.js";
-import { type ReadRecording, readParts } from "./parts.js";
+import { type RecordingOptions, RecordingWriter } from "../../src/recording/recording.ts";
+import { type ReadRecording, readParts } from "./parts.ts";
 
 export const CLUSTER = "c0".repeat(16);
 const scheme = selectScheme("auto");

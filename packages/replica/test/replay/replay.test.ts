@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { type Effect, type Input, InvariantError, type Machine, type MessageBase, type Protocol } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { checksum } from "../../src/recording/format.js";
-import { type RecordingPart, readRecording } from "../../src/recording/recording.js";
-import { type ReplayedLife, replayOf } from "../../src/replay/replay.js";
-import { CLUSTER, kv, PBFT, recordRun, replicaPorts, request } from "../recording/support.js";
-import { Folders } from "../support/folders.js";
+import { checksum } from "../../src/recording/format.ts";
+import { type RecordingPart, readRecording } from "../../src/recording/recording.ts";
+import { type ReplayedLife, replayOf } from "../../src/replay/replay.ts";
+import { CLUSTER, kv, PBFT, recordRun, replicaPorts, request } from "../recording/support.ts";
+import { Folders } from "../support/folders.ts";
 
 const inputs: Input<MessageBase>[] = [
   request(1),

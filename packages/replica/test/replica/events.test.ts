@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ExecutedFeed } from "../../src/replica/events.js";
+import { ExecutedFeed } from "../../src/replica/events.ts";
 
 describe("what a replica tells programs that follow it", () => {
   it("includes what they have missed while another cluster began in the same process", () => {

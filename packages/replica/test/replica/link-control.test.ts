@@ -1,7 +1,7 @@
 import { replicaId, replicaPrincipal } from "@bft/core";
 import { type LinkFault, SOUND_LINK } from "@bft/net";
 import { expect } from "chai";
-import { LinkControl, tracedFault } from "../../src/replica/link-control.js";
+import { LinkControl, tracedFault } from "../../src/replica/link-control.ts";
 
 const IMPAIRED = { delayMs: 0, jitterMs: 0, drop: 0.5, duplicate: 0, reorder: 0 };
 

@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
-import { watchHeap } from "../../src/replica/load.js";
+import { watchHeap } from "../../src/replica/load.ts";
 
 describe("watchHeap", () => {
   it("warns if a full garbage collection leaves the heap almost full", async () => {

@@ -1,6 +1,6 @@
 import type { Input } from "@bft/core";
 import { expect } from "chai";
-import { RaceGate } from "../../src/replica/race-gate.js";
+import { RaceGate } from "../../src/replica/race-gate.ts";
 
 function gateFor(clients: readonly number[]) {
   const passed: number[] = [];

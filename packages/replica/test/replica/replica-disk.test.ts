@@ -4,10 +4,10 @@ import { crc32 } from "node:zlib";
 import { type ClusterHere, DamageError, Identity, NEEDED_RELEASE, NewerError, type Superblock } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { readSuperblock, superblockPath, writeSuperblock } from "../../src/disk/superblock.js";
-import { adoptNext } from "../../src/earlier-clusters/earlier-clusters.js";
-import { ReplicaDisk } from "../../src/replica/replica-disk.js";
-import { Folders } from "../support/folders.js";
+import { readSuperblock, superblockPath, writeSuperblock } from "../../src/disk/superblock.ts";
+import { adoptNext } from "../../src/earlier-clusters/earlier-clusters.ts";
+import { ReplicaDisk } from "../../src/replica/replica-disk.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("the files of a replica, at its start", () => {
   const folders = new Folders();

@@ -1,6 +1,6 @@
 import { type Input, replicaId, replicaPrincipal } from "@bft/core";
 import { expect } from "chai";
-import { Routine } from "../../src/replica/routine.js";
+import { Routine } from "../../src/replica/routine.ts";
 
 function messageFrom(id: number, byte: number, kind = "status"): Input {
   const via = replicaPrincipal(replicaId(id));

@@ -2,8 +2,8 @@ import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { pino } from "pino";
-import { textLog } from "../../src/replica/run-replica.js";
-import { Folders } from "../support/folders.js";
+import { textLog } from "../../src/replica/run-replica.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("a replica's text log", () => {
   const folders = new Folders();

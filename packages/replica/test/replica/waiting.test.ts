@@ -1,6 +1,6 @@
 import type { MachineStatus } from "@bft/core";
 import { expect } from "chai";
-import { Waiting } from "../../src/replica/waiting.js";
+import { Waiting } from "../../src/replica/waiting.ts";
 
 describe("how long requests have waited at a replica", () => {
   it("counts from the first timer that finds the oldest request, until any request is executed", () => {

@@ -1,6 +1,6 @@
 import { type LogEntry, type SavedState, type SeqNum, treeOf } from "@bft/core";
-import type { Durability } from "../../src/disk/durable-log.js";
-import { Storage } from "../../src/disk/storage.js";
+import type { Durability } from "../../src/disk/durable-log.ts";
+import { Storage } from "../../src/disk/storage.ts";
 
 /** About eight records are an eighth as large as the state. Storage then saves the state at the next checkpoint. */
 const PADDING = " ".repeat(1000);

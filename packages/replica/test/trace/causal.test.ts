@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { mergedCausally } from "../../src/trace/merge.js";
+import { mergedCausally } from "../../src/trace/merge.ts";
 
 const other = { view: null, seq: null, timestamp: null, message: "prepare" } as const;
 

@@ -1,13 +1,13 @@
 import { appendFileSync, readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { until } from "../../../../test/support/lab.js";
-import { bootId } from "../../src/disk/host-clock.js";
-import { ClientHistory } from "../../src/trace/client-history.js";
-import { type ReadHistories, readHistories } from "../../src/trace/history-reader.js";
-import { packParts } from "../../src/trace/packing.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, textIn } from "./support.js";
+import { until } from "../../../../test/support/lab.ts";
+import { bootId } from "../../src/disk/host-clock.ts";
+import { ClientHistory } from "../../src/trace/client-history.ts";
+import { type ReadHistories, readHistories } from "../../src/trace/history-reader.ts";
+import { packParts } from "../../src/trace/packing.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, textIn } from "./support.ts";
 
 const SET = { operations: ["set x 1"], readOnly: false };
 const OK = [{ ok: true, value: "ok" }];

@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { bootId } from "../../src/disk/host-clock.js";
-import { TraceFollower } from "../../src/trace/follower.js";
+import { bootId } from "../../src/disk/host-clock.ts";
+import { TraceFollower } from "../../src/trace/follower.ts";
 
 describe("the follower of a growing trace", () => {
   let folder: string;

@@ -1,8 +1,8 @@
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyLengthText } from "../../../../test/support/long-texts.js";
-import { lineOf } from "../../src/trace/format.js";
-import { linePieces, piecesBytesMax, writePieces } from "../../src/trace/line-pieces.js";
+import { anyLengthText } from "../../../../test/support/long-texts.ts";
+import { lineOf } from "../../src/trace/format.ts";
+import { linePieces, piecesBytesMax, writePieces } from "../../src/trace/line-pieces.ts";
 
 const invoked = (operations: readonly string[]) =>
   ({ at: 1.5, kind: "invoked", client: 0, timestamp: 1, operations, readOnly: false }) as const;

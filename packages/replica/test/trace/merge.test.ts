@@ -1,8 +1,8 @@
 import { type ClientId, NO_OPERATION, type Timestamp, type TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { withUnknown } from "../../src/collection/cluster-trace.js";
-import type { ReadHistories } from "../../src/trace/history-reader.js";
-import { mergedByTime } from "../../src/trace/merge.js";
+import { withUnknown } from "../../src/collection/cluster-trace.ts";
+import type { ReadHistories } from "../../src/trace/history-reader.ts";
+import { mergedByTime } from "../../src/trace/merge.ts";
 
 const NOTHING: ReadHistories = {
   events: [],

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { mergedHeaderLine, readMerged } from "../../src/trace/merged-file.js";
-import { Folders } from "../support/folders.js";
+import { mergedHeaderLine, readMerged } from "../../src/trace/merged-file.ts";
+import { Folders } from "../support/folders.ts";
 
 const header = { protocol: "pbft", replicas: 4, faults: 1 };
 const events: readonly TraceEvent[] = [

@@ -2,13 +2,13 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { bootId } from "../../src/disk/host-clock.js";
-import { makesRoom } from "../../src/disk/ring.js";
-import { lineOf, TRACE_VERSION } from "../../src/trace/format.js";
-import { dateAsLatest, pack, packParts, removeUnfinished } from "../../src/trace/packing.js";
-import { keepState } from "../../src/trace/segment-packer.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER } from "./support.js";
+import { bootId } from "../../src/disk/host-clock.ts";
+import { makesRoom } from "../../src/disk/ring.ts";
+import { lineOf, TRACE_VERSION } from "../../src/trace/format.ts";
+import { dateAsLatest, pack, packParts, removeUnfinished } from "../../src/trace/packing.ts";
+import { keepState } from "../../src/trace/segment-packer.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER } from "./support.ts";
 
 const folders = new Folders();
 

@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { expect } from "chai";
-import { ClusterPaths } from "../../src/cluster/paths.js";
-import { keepClock, measuredClock, shiftOf } from "../../src/trace/replica-clock.js";
-import { Folders } from "../support/folders.js";
+import { ClusterPaths } from "../../src/cluster/paths.ts";
+import { keepClock, measuredClock, shiftOf } from "../../src/trace/replica-clock.ts";
+import { Folders } from "../support/folders.ts";
 
 describe("the copied trace of another host", () => {
   const folders = new Folders();

@@ -1,9 +1,9 @@
 import type { Effect, Input, MessageBase, Principal, ProtocolName, ReplicaId, SignedOf, UntimedReplicaEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { ReplicaTrace } from "../../src/trace/replica-trace.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, textIn } from "./support.js";
+import { ReplicaTrace } from "../../src/trace/replica-trace.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, textIn } from "./support.ts";
 
 const DIGEST = "ab".repeat(32);
 

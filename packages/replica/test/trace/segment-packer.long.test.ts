@@ -2,14 +2,14 @@ import { mkdirSync, readdirSync, statSync, truncateSync, writeFileSync } from "n
 import { join } from "node:path";
 import { type Entry, treeOf } from "@bft/core";
 import { expect } from "chai";
-import { writeState } from "../../src/disk/state-file.js";
-import { UNJUDGED } from "../../src/trace/format.js";
-import { pack, textOf } from "../../src/trace/packing.js";
-import { keptState, packSegments } from "../../src/trace/segment-packer.js";
-import { type TraceWindow, traceSegments } from "../../src/trace/segments.js";
-import { TraceReader } from "../../src/trace/trace-reader.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, executed, inShort, started, writerIn } from "./support.js";
+import { writeState } from "../../src/disk/state-file.ts";
+import { UNJUDGED } from "../../src/trace/format.ts";
+import { pack, textOf } from "../../src/trace/packing.ts";
+import { keptState, packSegments } from "../../src/trace/segment-packer.ts";
+import { type TraceWindow, traceSegments } from "../../src/trace/segments.ts";
+import { TraceReader } from "../../src/trace/trace-reader.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, executed, inShort, started, writerIn } from "./support.ts";
 
 const BOUNDS = { segmentBytesMax: 1500, totalBytesMax: 1 << 20, segmentsMax: 64 };
 const UNPACKED_BYTES_MAX = 3200;

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect } from "chai";
-import { bootId } from "../../src/disk/host-clock.js";
-import { ClientHistory } from "../../src/trace/client-history.js";
-import { readHistories } from "../../src/trace/history-reader.js";
-import { TraceReader } from "../../src/trace/trace-reader.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, executed, inShort, started, writerIn } from "./support.js";
+import { bootId } from "../../src/disk/host-clock.ts";
+import { ClientHistory } from "../../src/trace/client-history.ts";
+import { readHistories } from "../../src/trace/history-reader.ts";
+import { TraceReader } from "../../src/trace/trace-reader.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, executed, inShort, started, writerIn } from "./support.ts";
 
 const NEXT = "c1".repeat(16);
 

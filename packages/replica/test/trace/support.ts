@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TraceEvent, UntimedReplicaEvent } from "@bft/core";
-import { TraceReader, type TraceSummary } from "../../src/trace/trace-reader.js";
-import { TraceWriter, type TraceWriterOptions } from "../../src/trace/trace-writer.js";
+import { TraceReader, type TraceSummary } from "../../src/trace/trace-reader.ts";
+import { TraceWriter, type TraceWriterOptions } from "../../src/trace/trace-writer.ts";
 
 export const CLUSTER = "c0".repeat(16);
 const BOOT = "boot-1";

@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Folders } from "../support/folders.js";
-import { executed, inShort, readAll, started, writerIn } from "./support.js";
+import { Folders } from "../support/folders.ts";
+import { executed, inShort, readAll, started, writerIn } from "./support.ts";
 
 /** Writes the trace of one process: its start, and then the executions from `from` to `to`. */
 async function process(folder: string, from: number, to: number, boot = "boot-1"): Promise<void> {

@@ -1,8 +1,8 @@
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Folders } from "../support/folders.js";
-import { executed, inShort, readAll, started, textIn, writerIn } from "./support.js";
+import { Folders } from "../support/folders.ts";
+import { executed, inShort, readAll, started, textIn, writerIn } from "./support.ts";
 
 /** Enough for about ten events per segment, and for three segments. */
 const SMALL = { segmentBytesMax: 2_000, totalBytesMax: 6_000, segmentsMax: 100 };

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { segmentsIn, type TraceWindow, traceSegments } from "../../src/trace/segments.js";
-import { TraceReader } from "../../src/trace/trace-reader.js";
-import { Folders } from "../support/folders.js";
-import { CLUSTER, executed, started, writerIn } from "./support.js";
+import { segmentsIn, type TraceWindow, traceSegments } from "../../src/trace/segments.ts";
+import { TraceReader } from "../../src/trace/trace-reader.ts";
+import { Folders } from "../support/folders.ts";
+import { CLUSTER, executed, started, writerIn } from "./support.ts";
 
 /** Enough for a few events per segment. */
 const BOUNDS = { segmentBytesMax: 1500, totalBytesMax: 1 << 20, segmentsMax: 64 };

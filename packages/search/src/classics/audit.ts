@@ -14,9 +14,9 @@ import {
   type Value,
   withStart,
 } from "@bft/core/classics";
-import type { LostState } from "./lost-state.js";
-import { Survivor } from "./survivor.js";
-import { BLANK, type Interpreter, LIMITS, replicaAfter, TooLarge } from "./task.js";
+import type { LostState } from "./lost-state.ts";
+import { Survivor } from "./survivor.ts";
+import { BLANK, type Interpreter, LIMITS, replicaAfter, TooLarge } from "./task.ts";
 
 /** A state, with a number for the variables that the replica would have without any loss. */
 type Audited = ClassicState & { readonly variables: number };

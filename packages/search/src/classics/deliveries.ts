@@ -1,8 +1,8 @@
 import { getOrCreate } from "@bft/core";
 import { type Attack, type Opening, seatsOf, signaturesOfLiars, type Told } from "@bft/core/classics";
-import { Vocabulary } from "./liar.js";
-import { type Bits, type InboxGroup, Listener, type Stage, type Successors } from "./listener.js";
-import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.js";
+import { Vocabulary } from "./liar.ts";
+import { type Bits, type InboxGroup, Listener, type Stage, type Successors } from "./listener.ts";
+import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.ts";
 
 /** All that correct replicas have told one replica, and the same with all that liars can tell it. */
 type Offer = Readonly<{ listener: Listener; due: Bits; available: Bits }>;

@@ -1,6 +1,6 @@
 import { type Attack, type Breach, type Classic, type ClassicRun, isMisuse, judge, play } from "@bft/core/classics";
 import { throwIfCut } from "@bft/sim/work";
-import type { Work } from "./task.js";
+import type { Work } from "./task.ts";
 
 /** An attack that breaks a promise. */
 export interface ClassicFinding {

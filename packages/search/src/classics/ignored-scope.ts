@@ -9,7 +9,7 @@ import {
   type Value,
   withStart,
 } from "@bft/core/classics";
-import { runOrError } from "./finding.js";
+import { runOrError } from "./finding.ts";
 
 /**
  * Suppose that the rules call `sign(value, origin)`, but the table declares no scope. Then the signatures cover less

@@ -1,4 +1,4 @@
-export { type Coverage, coverageSentences, gapsOf, sampleSentences } from "./coverage.js";
-export type { ClassicCrash, ClassicFinding } from "./finding.js";
-export { type Lookalike, lookalikeOf } from "./lookalike.js";
-export { type ClassicOptions, type ClassicResult, ClassicSearch, searchClassic, USUAL_PHASES } from "./search.js";
+export { type Coverage, coverageSentences, gapsOf, sampleSentences } from "./coverage.ts";
+export type { ClassicCrash, ClassicFinding } from "./finding.ts";
+export { type Lookalike, lookalikeOf } from "./lookalike.ts";
+export { type ClassicOptions, type ClassicResult, ClassicSearch, searchClassic, USUAL_PHASES } from "./search.ts";

@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import { type Classic, type ClassicMessage, MAX_TOLD, messageKey, possibleMessages, type Signature } from "@bft/core/classics";
-import { LIMITS } from "./task.js";
+import { LIMITS } from "./task.ts";
 
 /** All that liars with certain signatures can say. Equal messages are the same object. */
 export class Vocabulary {

@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import { type Heard, inboxOf, messageKey, newlyTold, type Seat, type Told } from "@bft/core/classics";
-import { type CorrectReplica, LIMITS, replicaAfter, type Task, TooLarge, type Work } from "./task.js";
-import { firstTurn } from "./turn.js";
+import { type CorrectReplica, LIMITS, replicaAfter, type Task, TooLarge, type Work } from "./task.ts";
+import { firstTurn } from "./turn.ts";
 
 /** A set of messages to one replica, with one bit for each. */
 export type Bits = number;

@@ -1,6 +1,6 @@
 import { range, without } from "@bft/core";
 import { type Attack, type Classic, type ClassicRun, hasInput, play } from "@bft/core/classics";
-import { runOrError } from "./finding.js";
+import { runOrError } from "./finding.ts";
 
 /** A run with another liar, in which `replica` has the same input and hears exactly the same. */
 export interface Lookalike {

@@ -14,8 +14,8 @@ import {
   withStart,
 } from "@bft/core/classics";
 import { countWork } from "@bft/sim/work";
-import { runOrError } from "./finding.js";
-import { Survivor } from "./survivor.js";
+import { runOrError } from "./finding.ts";
+import { Survivor } from "./survivor.ts";
 
 const SNAPSHOTS_KEPT = 2_000;
 /** A step copies the memory, so only this can differ in it. */

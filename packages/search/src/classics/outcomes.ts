@@ -9,10 +9,10 @@ import {
   type Signature,
   signaturesOfLiars,
 } from "@bft/core/classics";
-import { everyWay } from "./choices.js";
-import { Vocabulary } from "./liar.js";
-import { type CorrectReplica, LIMITS, type Task, TooLarge, type Work } from "./task.js";
-import { firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.js";
+import { everyWay } from "./choices.ts";
+import { Vocabulary } from "./liar.ts";
+import { type CorrectReplica, LIMITS, type Task, TooLarge, type Work } from "./task.ts";
+import { firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.ts";
 
 /** A state of one correct replica. Equal states are the same object. */
 export interface Local extends CorrectReplica {

@@ -1,9 +1,9 @@
 import { getOrCreate } from "@bft/core";
 import { type Opening, seatsOf } from "@bft/core/classics";
-import { product } from "./choices.js";
-import type { LiarKnowledge, Local, Options, Outcomes } from "./outcomes.js";
-import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.js";
-import { attackOf, type Turn } from "./turn.js";
+import { product } from "./choices.ts";
+import type { LiarKnowledge, Local, Options, Outcomes } from "./outcomes.ts";
+import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.ts";
+import { attackOf, type Turn } from "./turn.ts";
 
 type Turns = readonly Turn<Local>[];
 

@@ -16,9 +16,9 @@ import {
   timingOf,
   type Value,
 } from "@bft/core/classics";
-import { Vocabulary } from "./liar.js";
-import { type CorrectReplica, harmsOf, hasCrashed, replicaAfter, type Task, type Work } from "./task.js";
-import { attackOf, firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.js";
+import { Vocabulary } from "./liar.ts";
+import { type CorrectReplica, harmsOf, hasCrashed, replicaAfter, type Task, type Work } from "./task.ts";
+import { attackOf, firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.ts";
 
 /** Each sample draws one chance from each list. Lies that are drawn one by one would cancel each other out. */
 const CHANCES = {

@@ -12,17 +12,17 @@ import {
   timingOf,
   type Value,
 } from "@bft/core/classics";
-import { Audit } from "./audit.js";
-import { groupsOf, product } from "./choices.js";
-import type { Coverage } from "./coverage.js";
-import { DeliverySearch } from "./deliveries.js";
-import { type ClassicCrash, type ClassicFinding, findingOf, runOrError, shrink } from "./finding.js";
-import { refuseIgnoredScope } from "./ignored-scope.js";
-import { LostState, unrepeatable } from "./lost-state.js";
-import { Outcomes } from "./outcomes.js";
-import { RoundSearch } from "./rounds.js";
-import { Sample } from "./sample.js";
-import { INTERPRETER, type Task, TooLarge, type Work } from "./task.js";
+import { Audit } from "./audit.ts";
+import { groupsOf, product } from "./choices.ts";
+import type { Coverage } from "./coverage.ts";
+import { DeliverySearch } from "./deliveries.ts";
+import { type ClassicCrash, type ClassicFinding, findingOf, runOrError, shrink } from "./finding.ts";
+import { refuseIgnoredScope } from "./ignored-scope.ts";
+import { LostState, unrepeatable } from "./lost-state.ts";
+import { Outcomes } from "./outcomes.ts";
+import { RoundSearch } from "./rounds.ts";
+import { Sample } from "./sample.ts";
+import { INTERPRETER, type Task, TooLarge, type Work } from "./task.ts";
 
 /** What to search. The search lists all groups of liars, so it suits no more than about a dozen replicas. */
 export interface ClassicOptions extends ClassicSize {

@@ -13,9 +13,9 @@ import {
   type Value,
 } from "@bft/core/classics";
 import { countWork } from "@bft/sim/work";
-import { type Choose, chosen, groupsOf } from "./choices.js";
-import { Liar, type PickLie, type Vocabulary } from "./liar.js";
-import { type CorrectReplica, replicaAfter, type Task } from "./task.js";
+import { type Choose, chosen, groupsOf } from "./choices.ts";
+import { Liar, type PickLie, type Vocabulary } from "./liar.ts";
+import { type CorrectReplica, replicaAfter, type Task } from "./task.ts";
 
 /** What the adversary does to one correct replica in one round, and what becomes of that replica. */
 export interface Turn<After extends CorrectReplica = CorrectReplica> {

@@ -1,8 +1,8 @@
 import { distinct, getOrCreate } from "@bft/core";
-import type { Proof } from "../replicas/contents.js";
-import type { Cause } from "../replicas/processes.js";
-import { isPublic, type Message, type Said } from "./messages.js";
-import type { Replicas, State, Step } from "./replicas.js";
+import type { Proof } from "../replicas/contents.ts";
+import type { Cause } from "../replicas/processes.ts";
+import { isPublic, type Message, type Said } from "./messages.ts";
+import type { Replicas, State, Step } from "./replicas.ts";
 
 /**
  * A condition holds if any of its `ways` holds.

@@ -1,7 +1,7 @@
 import { getOrCreate, type Signed } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
-import { contentsOf, type Proof, proofsIn, type Vote } from "../replicas/contents.js";
-import { type Arrival, arrivalOf, type Processes, signedBy, type Topic, type Words } from "../replicas/processes.js";
+import { contentsOf, type Proof, proofsIn, type Vote } from "../replicas/contents.ts";
+import { type Arrival, arrivalOf, type Processes, signedBy, type Topic, type Words } from "../replicas/processes.ts";
 
 /** All messages with the same content from the same signer count as one. */
 export interface Message extends Arrival, Topic {

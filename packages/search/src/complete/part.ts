@@ -1,10 +1,10 @@
 import { countWork, type Plan } from "@bft/sim";
 import { CutShort } from "@bft/sim/work";
-import type { Search } from "../driver/contract.js";
-import { type Finding, failing } from "../driver/finding.js";
-import type { Survey } from "../driver/survey.js";
-import { NO_PROGRESS, type Progress } from "../driver/survey.js";
-import type { explore } from "./search.js";
+import type { Search } from "../driver/contract.ts";
+import { type Finding, failing } from "../driver/finding.ts";
+import type { Survey } from "../driver/survey.ts";
+import { NO_PROGRESS, type Progress } from "../driver/survey.ts";
+import type { explore } from "./search.ts";
 
 /** A replica can restart after each step, and so after each vote. */
 const RESTARTS = ["restarts", "restarts-after-promises"] as const;

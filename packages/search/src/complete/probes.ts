@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { distinct, listed, range } from "@bft/core";
-import { type Cause, run } from "../replicas/processes.js";
-import type { Message } from "./messages.js";
-import { isVisible, type Replicas, type State, type Step } from "./replicas.js";
-import { isLieTo, readableIn } from "./steps.js";
+import { type Cause, run } from "../replicas/processes.ts";
+import type { Message } from "./messages.ts";
+import { isVisible, type Replicas, type State, type Step } from "./replicas.ts";
+import { isLieTo, readableIn } from "./steps.ts";
 
 // `findSteps` gives a replica only votes of one kind at a time, and takes one signer for another. A rule that waits for
 // a mix of votes, or for a certain replica, would never fire, and the search would call its protocol safe. So probes

@@ -11,9 +11,9 @@ import {
   run,
   START,
   saidIn,
-} from "../replicas/processes.js";
-import { type Message, type Messages, messagesOf, type Said } from "./messages.js";
-import { Variables } from "./variables.js";
+} from "../replicas/processes.ts";
+import { type Message, type Messages, messagesOf, type Said } from "./messages.ts";
+import { Variables } from "./variables.ts";
 
 export interface Bound {
   readonly views: number;

@@ -2,17 +2,17 @@ import { getOrCreate, range, type Signed, type UntimedEvent } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import type { Action, Pins, Plan } from "@bft/sim";
-import type { SampleOptions } from "../driver/options.js";
-import { extend, planFor, withScript } from "../driver/plan.js";
-import { judged, judging } from "../driver/referee.js";
-import { NO_PROGRESS, type Progress } from "../driver/survey.js";
-import { proofsIn, withProofs } from "../replicas/contents.js";
-import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.js";
-import { type Graph, graphOf, holds, type StateClass } from "./graph.js";
-import type { Message } from "./messages.js";
-import { probe } from "./probes.js";
-import { type Bound, incomparableText, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
-import { findSteps } from "./steps.js";
+import type { SampleOptions } from "../driver/options.ts";
+import { extend, planFor, withScript } from "../driver/plan.ts";
+import { judged, judging } from "../driver/referee.ts";
+import { NO_PROGRESS, type Progress } from "../driver/survey.ts";
+import { proofsIn, withProofs } from "../replicas/contents.ts";
+import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.ts";
+import { type Graph, graphOf, holds, type StateClass } from "./graph.ts";
+import type { Message } from "./messages.ts";
+import { probe } from "./probes.ts";
+import { type Bound, incomparableText, type Replicas, replicasOf, type State, type Step } from "./replicas.ts";
+import { findSteps } from "./steps.ts";
 
 /**
  * One state of the cluster: the disks of the correct replicas, and one bit in `said` for each message that they have

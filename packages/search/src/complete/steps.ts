@@ -1,7 +1,7 @@
 import { distinct, getOrCreate, groupBy } from "@bft/core";
-import { type Cause, firingOf, run } from "../replicas/processes.js";
-import type { Content, Message } from "./messages.js";
-import { isVisible, type Outcome, type Replicas, type State } from "./replicas.js";
+import { type Cause, firingOf, run } from "../replicas/processes.ts";
+import type { Content, Message } from "./messages.ts";
+import { isVisible, type Outcome, type Replicas, type State } from "./replicas.ts";
 
 /**
  * Finds all states and steps of each single replica, as if it could get every message of every run at any time.

@@ -1,7 +1,7 @@
 import type { Random } from "@bft/basics/random";
 import { invariant, sum } from "@bft/core";
-import type { Tuning } from "../tuning/table.js";
-import type { Traits } from "./rarities.js";
+import type { Tuning } from "../tuning/table.ts";
+import type { Traits } from "./rarities.ts";
 
 /** The same for similar snapshots. */
 type Cell = number | string;

@@ -1,4 +1,4 @@
-import type { Strategy } from "./strategy.js";
+import type { Strategy } from "./strategy.ts";
 
 /**
  * Stops a view at one phase: all replicas get the messages before it, and only a few get the rest. That is how some

@@ -1,6 +1,6 @@
 import type { Plan } from "@bft/sim";
-import { TUNING } from "../tuning/table.js";
-import type { Confirmation, ConfirmationPause, Finding } from "./finding.js";
+import { TUNING } from "../tuning/table.ts";
+import type { Confirmation, ConfirmationPause, Finding } from "./finding.ts";
 
 /** A confirmation that has begun. */
 export interface Case {

@@ -1,11 +1,11 @@
 import type { Random } from "@bft/basics/random";
 import type { Plan } from "@bft/sim";
-import type { Shares } from "../tuning/driver.js";
-import type { Changes, Tuning } from "../tuning/table.js";
-import type { Score } from "./archive.js";
-import type { Confirmation, Finding } from "./finding.js";
-import type { Freedom, Freedoms } from "./freedoms.js";
-import type { Survey } from "./survey.js";
+import type { Shares } from "../tuning/driver.ts";
+import type { Changes, Tuning } from "../tuning/table.ts";
+import type { Score } from "./archive.ts";
+import type { Confirmation, Finding } from "./finding.ts";
+import type { Freedom, Freedoms } from "./freedoms.ts";
+import type { Survey } from "./survey.ts";
 
 /**
  * A part of the portfolio. The same seed always gives the same search.

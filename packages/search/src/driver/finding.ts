@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import type { Pausable, Plan, SimulationPause } from "@bft/sim";
-import { judged, judging } from "./referee.js";
+import { judged, judging } from "./referee.ts";
 
 /** A run in which the ordinary simulator has seen a rule break. */
 export interface Finding {

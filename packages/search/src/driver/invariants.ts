@@ -1,10 +1,10 @@
 import type { ReplicaState } from "@bft/core";
 import { isLead } from "@bft/observe";
 import type { Invariant, Plan } from "@bft/sim";
-import { TUNING } from "../tuning/table.js";
-import type { Score } from "./archive.js";
-import type { Try } from "./contract.js";
-import { type Finding, failing } from "./finding.js";
+import { TUNING } from "../tuning/table.ts";
+import type { Score } from "./archive.ts";
+import type { Try } from "./contract.ts";
+import { type Finding, failing } from "./finding.ts";
 
 // A run goes on after it has broken a user's invariant, because harm is then more likely than elsewhere.
 

@@ -1,4 +1,4 @@
-import { TUNING } from "../tuning/table.js";
+import { TUNING } from "../tuning/table.ts";
 
 /**
  * Keeps the suspected stalls of a one-file protocol from taking its whole search, so that a fork beside them is found.

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import type { Strategy } from "./strategy.js";
+import type { Strategy } from "./strategy.ts";
 
 /** A `delayed` message arrives later in its view. A `lost` one can still arrive in a later view. */
 export type Delivery = "arrives" | "delayed" | "lost";

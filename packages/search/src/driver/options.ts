@@ -1,13 +1,13 @@
 import { mostFaulty } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Pins, Plan } from "@bft/sim";
-import type { Idea } from "../tuning/ideas.js";
-import type { ErrorListener } from "./errors.js";
-import type { Route } from "./finding.js";
-import type { JudgingShare } from "./judging-share.js";
-import { planFor } from "./plan.js";
-import type { Repeats } from "./repeats.js";
-import type { StallShare } from "./stall-share.js";
+import type { Idea } from "../tuning/ideas.ts";
+import type { ErrorListener } from "./errors.ts";
+import type { Route } from "./finding.ts";
+import type { JudgingShare } from "./judging-share.ts";
+import { planFor } from "./plan.ts";
+import type { Repeats } from "./repeats.ts";
+import type { StallShare } from "./stall-share.ts";
 
 /** What all searches that sample are told. */
 export interface SampleOptions {

@@ -13,7 +13,7 @@ import {
   restart,
   type UntimedAction,
 } from "@bft/sim";
-import { type Cause, isFromLiar, START } from "../replicas/processes.js";
+import { type Cause, isFromLiar, START } from "../replicas/processes.ts";
 
 /** One for each client. */
 const OPERATIONS = ["set x a", "set x b", "set x c", "set x d"];

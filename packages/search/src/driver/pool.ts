@@ -1,11 +1,11 @@
 import type { Random } from "@bft/basics/random";
-import type { Start } from "../tuning/driver.js";
-import type { Tuning } from "../tuning/table.js";
-import { Archive, type Score } from "./archive.js";
-import type { Variant } from "./contract.js";
-import type { Route } from "./finding.js";
-import { Rarities } from "./rarities.js";
-import { Stalls } from "./stalls.js";
+import type { Start } from "../tuning/driver.ts";
+import type { Tuning } from "../tuning/table.ts";
+import { Archive, type Score } from "./archive.ts";
+import type { Variant } from "./contract.ts";
+import type { Route } from "./finding.ts";
+import { Rarities } from "./rarities.ts";
+import { Stalls } from "./stalls.ts";
 
 /** A state, and the member of the swarm whose rates have led to it. */
 export interface Kept<State> {

@@ -1,5 +1,5 @@
 import type { Random } from "@bft/basics/random";
-import type { Tuning } from "../tuning/table.js";
+import type { Tuning } from "../tuning/table.ts";
 
 /** What a state is like. */
 export interface Traits {

@@ -1,5 +1,5 @@
-import { TUNING } from "../tuning/table.js";
-import type { Finding } from "./finding.js";
+import { TUNING } from "../tuning/table.ts";
+import type { Finding } from "./finding.ts";
 
 /**
  * Confirming a stall takes as long as playing hundreds of views. So a search that goes on would do little else than

@@ -1,4 +1,4 @@
-import type { Strategy } from "./strategy.js";
+import type { Strategy } from "./strategy.ts";
 
 /** A replica has about so many steps in a view, for each replica of the cluster. */
 const STEPS_PER_REPLICA = 3;

@@ -1,11 +1,11 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
-import { Swarm } from "../tuning/swarm.js";
-import { type Changes, TUNING } from "../tuning/table.js";
-import type { Target, Try } from "./contract.js";
-import type { Finding, Move, Route } from "./finding.js";
-import type { SampleOptions } from "./options.js";
-import type { Choice, Kept, Pool } from "./pool.js";
+import { Swarm } from "../tuning/swarm.ts";
+import { type Changes, TUNING } from "../tuning/table.ts";
+import type { Target, Try } from "./contract.ts";
+import type { Finding, Move, Route } from "./finding.ts";
+import type { SampleOptions } from "./options.ts";
+import type { Choice, Kept, Pool } from "./pool.ts";
 
 /** The parts of the loop in guided.ts. */
 export interface Loop<State> {

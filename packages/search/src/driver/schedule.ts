@@ -1,9 +1,9 @@
 import type { Random } from "@bft/basics/random";
 import { workSoFar } from "@bft/sim/work";
-import type { Shares, Start } from "../tuning/driver.js";
-import { SWARM_SIZE, type Swarm } from "../tuning/swarm.js";
-import type { Choice, Kept, Pool } from "./pool.js";
-import { Yield } from "./yield.js";
+import type { Shares, Start } from "../tuning/driver.ts";
+import { SWARM_SIZE, type Swarm } from "../tuning/swarm.ts";
+import type { Choice, Kept, Pool } from "./pool.ts";
+import { Yield } from "./yield.ts";
 
 /** The tries of one adversary from one kind of start, in one variant. */
 interface Lane<State> {

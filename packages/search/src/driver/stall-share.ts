@@ -1,4 +1,4 @@
-import { TUNING } from "../tuning/table.js";
+import { TUNING } from "../tuning/table.ts";
 
 /**
  * Keeps one stall of a program from taking its whole search. An engine with ticks is as busy in a stall as at work, so

@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
-import type { Tuning } from "../tuning/table.js";
-import { type Entry, lessTried } from "./archive.js";
+import type { Tuning } from "../tuning/table.ts";
+import { type Entry, lessTried } from "./archive.ts";
 
 /** Timely runs that have not decided yet, by the number of correct leaders that have failed in them. */
 export class Stalls<T> {

@@ -1,5 +1,5 @@
 import { Random } from "@bft/basics/random";
-import { TUNING, type Tuning } from "../tuning/table.js";
+import { TUNING, type Tuning } from "../tuning/table.ts";
 
 /**
  * An adversary's choices in one view. Each choice has a seed of its own, and names replicas by their distance from the

@@ -1,7 +1,7 @@
 import { ascending, distinct, groupBy, objectOf, sum } from "@bft/core";
 import type { FieldGap } from "@bft/sim/program";
-import { type FieldCount, mergedFields } from "./field-counts.js";
-import type { Freedom, Freedoms } from "./freedoms.js";
+import { type FieldCount, mergedFields } from "./field-counts.ts";
+import type { Freedom, Freedoms } from "./freedoms.ts";
 
 /** The search starts again for each number of views, and so do the counts of states. */
 export interface Progress {

@@ -1,6 +1,6 @@
 import { harmOf } from "@bft/observe";
-import { TUNING } from "../tuning/table.js";
-import type { Finding } from "./finding.js";
+import { TUNING } from "../tuning/table.ts";
+import type { Finding } from "./finding.ts";
 
 /**
  * Decides whether a suspected stall is judged before the search goes on.

@@ -1,4 +1,4 @@
-import type { Tuning } from "../tuning/table.js";
+import type { Tuning } from "../tuning/table.ts";
 
 /**
  * How well a part of the search has paid lately, as a factor for its share of the time. Each discovery raises the

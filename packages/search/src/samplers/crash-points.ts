@@ -15,13 +15,13 @@ import {
   restart,
   type UntimedAction,
 } from "@bft/sim";
-import { type Freedom, freedomsIn } from "../driver/freedoms.js";
-import type { SampleOptions } from "../driver/options.js";
-import { judging } from "../driver/referee.js";
-import type { Survey } from "../driver/survey.js";
-import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
-import type { Tuning } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import { type Freedom, freedomsIn } from "../driver/freedoms.ts";
+import type { SampleOptions } from "../driver/options.ts";
+import { judging } from "../driver/referee.ts";
+import type { Survey } from "../driver/survey.ts";
+import { SWARM_SIZE, Swarm } from "../tuning/swarm.ts";
+import type { Tuning } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 /** After these events, a disk is between two states, or a client relies on what might not be on it yet. */
 const MOMENTS: readonly TraceEvent["kind"][] = [

@@ -2,10 +2,10 @@ import { Random } from "@bft/basics/random";
 import { ascending, mostMissing, quorumsIn, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Action, at, cutClient, HEAL_LINKS, kill, type Plan, sampleWithin } from "@bft/sim";
-import type { SampleOptions } from "../driver/options.js";
-import { judging } from "../driver/referee.js";
-import { TUNING } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import type { SampleOptions } from "../driver/options.ts";
+import { judging } from "../driver/referee.ts";
+import { TUNING } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 const { views: VIEWS_WANTED, timeouts: TIMEOUTS, timeoutMs: TIMEOUT_MS, messagesMax: MESSAGES_MAX } = TUNING.longOutages;
 

@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { distinct } from "@bft/core";
 import { type Action, outlastsFaults, type Plan } from "@bft/sim";
-import { findingIn } from "../driver/finding.js";
-import { TUNING } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import { findingIn } from "../driver/finding.ts";
+import { TUNING } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 /** Without one of these lines, a run has only another order of events, and no more faulty replicas. */
 const OPTIONAL: readonly Action["kind"][] = ["deliver", "tell", "fire", "miss", "arrive", "cue", "carry", "hold", "lose"];

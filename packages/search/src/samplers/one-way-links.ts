@@ -1,10 +1,10 @@
 import { range, stakeOf, without } from "@bft/core";
 import type { Plan } from "@bft/sim";
-import type { Freedom } from "../driver/freedoms.js";
-import { judging } from "../driver/referee.js";
-import type { Survey } from "../driver/survey.js";
-import { TUNING } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import type { Freedom } from "../driver/freedoms.ts";
+import { judging } from "../driver/referee.ts";
+import type { Survey } from "../driver/survey.ts";
+import { TUNING } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 /** After so many timeouts without a fault, the `victim` becomes deaf or mute for good. */
 type OneWayFault = Readonly<{ victim: number; becomes: "deaf" | "mute"; timeouts: number }>;

@@ -1,12 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { drawPlan, isStallOfProgram, type Pins, type Plan, Steering, withShortLimit } from "@bft/sim";
-import { type Freedom, freedomsIn } from "../driver/freedoms.js";
-import type { SampleOptions } from "../driver/options.js";
-import { withoutRecovery } from "../driver/plan.js";
-import { judging } from "../driver/referee.js";
-import type { Survey } from "../driver/survey.js";
-import { TUNING } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import { type Freedom, freedomsIn } from "../driver/freedoms.ts";
+import type { SampleOptions } from "../driver/options.ts";
+import { withoutRecovery } from "../driver/plan.ts";
+import { judging } from "../driver/referee.ts";
+import type { Survey } from "../driver/survey.ts";
+import { TUNING } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 /** Each seed of the search has its own range of plans. */
 const PLANS_PER_SEED = 1_000;

@@ -1,10 +1,10 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { finished, type Pausable, type Plan, type SimulationPause, simProtocolNamed } from "@bft/sim";
 import { isProgramProtocol } from "@bft/sim/program";
-import { doing } from "../driver/activity.js";
-import type { Search } from "../driver/contract.js";
-import type { Finding } from "../driver/finding.js";
-import type { Survey } from "../driver/survey.js";
+import { doing } from "../driver/activity.ts";
+import type { Search } from "../driver/contract.ts";
+import type { Finding } from "../driver/finding.ts";
+import type { Survey } from "../driver/survey.ts";
 
 /** A run that can be paused. It pauses with null where it doesn't check liveness. */
 export type Run<Result = Finding | null> = Pausable<Result, SimulationPause | null>;

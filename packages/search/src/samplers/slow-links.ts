@@ -1,7 +1,7 @@
 import type { Plan } from "@bft/sim";
-import { findingIn } from "../driver/finding.js";
-import { TUNING } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+import { findingIn } from "../driver/finding.ts";
+import { TUNING } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 const TIMEOUT_MS = 200;
 /** Only the last runs have links that are slower than a timeout. */

@@ -2,10 +2,10 @@ import { Random } from "@bft/basics/random";
 import { getOrCreate, messageIdOf, mostFaulty, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { finished, type Pins, type Plan, sampleLiars } from "@bft/sim";
-import { findingIn } from "../driver/finding.js";
-import { type Freedom, freedomsIn } from "../driver/freedoms.js";
-import { planFor } from "../driver/plan.js";
-import type { Survey } from "../driver/survey.js";
+import { findingIn } from "../driver/finding.ts";
+import { type Freedom, freedomsIn } from "../driver/freedoms.ts";
+import { planFor } from "../driver/plan.ts";
+import type { Survey } from "../driver/survey.ts";
 import {
   arrivalOf,
   BACKGROUND,
@@ -16,11 +16,11 @@ import {
   RESTART,
   signedBy,
   type Topic,
-} from "../replicas/processes.js";
-import { MachineCluster, type MachineNode } from "../targets/machines/cluster.js";
-import { drawn } from "../tuning/rates.js";
-import { TABLE, type Tuning } from "../tuning/table.js";
-import { type Run, Sampler } from "./sampler.js";
+} from "../replicas/processes.ts";
+import { MachineCluster, type MachineNode } from "../targets/machines/cluster.ts";
+import { drawn } from "../tuning/rates.ts";
+import { TABLE, type Tuning } from "../tuning/table.ts";
+import { type Run, Sampler } from "./sampler.ts";
 
 /** Each seed has its own numbers of random runs. */
 const RUNS_PER_SEED = 1_000_000;

@@ -1,15 +1,15 @@
 import { protocolNamed } from "@bft/core/protocols";
 import type { Pins } from "@bft/sim";
 import type { ProgramProtocol } from "@bft/sim/program";
-import { GuidedSearch } from "../driver/guided.js";
-import { allowedBy, type SampleOptions } from "../driver/options.js";
-import { planFor } from "../driver/plan.js";
-import { DagTarget } from "./dag/target.js";
-import { MachineTarget } from "./machines/target.js";
-import { PlainTarget } from "./plain/target.js";
-import type { Situation } from "./programs/run.js";
-import type { ProgramOptions } from "./programs/setting.js";
-import { ProgramTarget } from "./programs/target.js";
+import { GuidedSearch } from "../driver/guided.ts";
+import { allowedBy, type SampleOptions } from "../driver/options.ts";
+import { planFor } from "../driver/plan.ts";
+import { DagTarget } from "./dag/target.ts";
+import { MachineTarget } from "./machines/target.ts";
+import { PlainTarget } from "./plain/target.ts";
+import type { Situation } from "./programs/run.ts";
+import type { ProgramOptions } from "./programs/setting.ts";
+import { ProgramTarget } from "./programs/target.ts";
 
 /** The search view by view for a protocol in JavaScript. @throws RangeError if the options are invalid */
 export function viewSearchFor(pins: Pins, options: SampleOptions): GuidedSearch {

@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, HIGH, LOW, RARE } from "./rates.ts";
 
 // What goes wrong in a view. Targets share these numbers wherever they have the same move.
 

@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW } from "./rates.js";
+import { ANY, HIGH, LOW } from "./rates.ts";
 
 /** The numbers of the search round by round. */
 export const dag = {

@@ -1,5 +1,5 @@
 import { objectOf } from "@bft/core";
-import { type Changes, TABLE } from "./table.js";
+import { type Changes, TABLE } from "./table.ts";
 
 /** The numbers that switch an idea off. The compiler asks for each target; an empty group means that it has none. */
 type Switch = Changes & Required<Pick<Changes, "machines" | "dag" | "programs">>;

@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW } from "./rates.js";
+import { ANY, HIGH, LOW } from "./rates.ts";
 
 /** machines/: the search view by view on whole replicas. */
 export const machines = {

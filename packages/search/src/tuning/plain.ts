@@ -1,5 +1,5 @@
-import type { Shares } from "./driver.js";
-import { ANY, HIGH, LOW, RARE, Rate } from "./rates.js";
+import type { Shares } from "./driver.ts";
+import { ANY, HIGH, LOW, RARE, Rate } from "./rates.ts";
 
 /** plain/target.ts: what the next try is. */
 export const tries = {

@@ -1,4 +1,4 @@
-import { ANY, type Changed, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, type Changed, HIGH, LOW, RARE } from "./rates.ts";
 
 /** What the adversary wants from a round. */
 export const AIMS = ["nothing", "hidden-quorum", "lone-lock", "many-locks", "lone-decision", "decision"] as const;

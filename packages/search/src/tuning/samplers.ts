@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, HIGH, LOW, RARE } from "./rates.ts";
 
 /** crash-points.ts: short runs, which are repeated with a crash after one of their events. */
 export const crashPoints = {

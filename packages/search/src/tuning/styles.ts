@@ -1,5 +1,5 @@
-import { ANY, HIGH, LOW } from "./rates.js";
-import type { Changes } from "./table.js";
+import { ANY, HIGH, LOW } from "./rates.ts";
+import type { Changes } from "./table.ts";
 
 /**
  * The numbers of a focused view: its main fault is a barrier, and the liars help with their votes. A long fork needs

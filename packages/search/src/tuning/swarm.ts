@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate, mapFields } from "@bft/core";
-import { IDEAS, type Idea } from "./ideas.js";
-import { changed, drawn } from "./rates.js";
-import { type Changes, TABLE, type Tuning } from "./table.js";
+import { IDEAS, type Idea } from "./ideas.ts";
+import { changed, drawn } from "./rates.ts";
+import { type Changes, TABLE, type Tuning } from "./table.ts";
 
 /** Runs share this many sets of rates, because the archive keeps thousands of runs. */
 export const SWARM_SIZE = 64;

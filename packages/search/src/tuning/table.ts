@@ -2,14 +2,14 @@
 // sim/src/random-plans. A number between 0 and 1 is a probability, unless it is a share or a weight. From a list, one
 // item is drawn.
 
-import { forgeries, liars, network, restarts } from "./adversary.js";
-import { dag } from "./dag.js";
-import { archive, campaign, confirmations, portfolio, rarities, stale, stalls, yields } from "./driver.js";
-import { machines } from "./machines.js";
-import { adversaries, falseFields, overturn, score, smallSteps, timely, tries, variants } from "./plain.js";
-import { programs } from "./programs.js";
-import { type Changed, type Drawn, drawn } from "./rates.js";
-import { crashPoints, longOutages, oneWayLinks, walks } from "./samplers.js";
+import { forgeries, liars, network, restarts } from "./adversary.ts";
+import { dag } from "./dag.ts";
+import { archive, campaign, confirmations, portfolio, rarities, stale, stalls, yields } from "./driver.ts";
+import { machines } from "./machines.ts";
+import { adversaries, falseFields, overturn, score, smallSteps, timely, tries, variants } from "./plain.ts";
+import { programs } from "./programs.ts";
+import { type Changed, type Drawn, drawn } from "./rates.ts";
+import { crashPoints, longOutages, oneWayLinks, walks } from "./samplers.ts";
 
 export const TABLE = {
   portfolio,

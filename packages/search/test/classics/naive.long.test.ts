@@ -14,9 +14,9 @@ import {
 } from "@bft/core/classics";
 import { finished } from "@bft/sim";
 import { expect } from "chai";
-import { seeds } from "../../../../test/support/profile.js";
-import { searchClassic } from "../../src/classics/index.js";
-import { combinations, type Ending, endingsOfDeliveries, endingsOfRounds } from "./naive.js";
+import { seeds } from "../../../../test/support/profile.ts";
+import { searchClassic } from "../../src/classics/index.ts";
+import { combinations, type Ending, endingsOfDeliveries, endingsOfRounds } from "./naive.ts";
 
 function brokenBySearch(classic: Classic, opening: Opening): readonly string[] {
   const { findings, crashes, coverage } = finished(searchClassic(classic, opening));

@@ -4,8 +4,8 @@ import { CLASSICS, type Classic, ClassicMisuse, type ClassicReplica, checkedClas
 import { addClassic } from "@bft/core/protocols";
 import { finished, planOfAttack, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { matrix } from "../../../../test/support/profile.js";
-import { coverageSentences, searchClassic } from "../../src/classics/index.js";
+import { matrix } from "../../../../test/support/profile.ts";
+import { coverageSentences, searchClassic } from "../../src/classics/index.ts";
 
 const SHORT = { ...CLASSICS["dolev-strong"], rounds: ({ faults }) => faults } satisfies Classic;
 const ALL = {

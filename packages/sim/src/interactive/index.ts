@@ -1,6 +1,6 @@
-export { finished } from "../base/pausable.js";
-export { quietPlan } from "../plan/plan.js";
-export { simulate } from "../run/simulate.js";
-export { tracedRun, writeTranscript } from "../transcript/transcript.js";
-export type { Flight } from "../world/world.js";
-export { type Order, SimulatedCluster } from "./simulated-cluster.js";
+export { finished } from "../base/pausable.ts";
+export { quietPlan } from "../plan/plan.ts";
+export { simulate } from "../run/simulate.ts";
+export { tracedRun, writeTranscript } from "../transcript/transcript.ts";
+export type { Flight } from "../world/world.ts";
+export { type Order, SimulatedCluster } from "./simulated-cluster.ts";

@@ -1,11 +1,11 @@
 import { COLLUDE, type Fault, teamOf } from "@bft/basics/faults";
 import type { MachineStatus, TraceEvent } from "@bft/core";
 import { Checks, type Violation } from "@bft/observe";
-import { actionsOfFault, kill, restart } from "../plan/actions.js";
-import type { Action, Change, Plan, UntimedAction } from "../plan/plan.js";
-import { factsOf } from "../run/facts.js";
-import { historyCheck } from "../run/simulate.js";
-import { type Flight, World } from "../world/world.js";
+import { actionsOfFault, kill, restart } from "../plan/actions.ts";
+import type { Action, Change, Plan, UntimedAction } from "../plan/plan.ts";
+import { factsOf } from "../run/facts.ts";
+import { historyCheck } from "../run/simulate.ts";
+import { type Flight, World } from "../world/world.ts";
 
 export type Order = Readonly<{ kind: "submit"; client: number; operations: readonly string[]; readOnly?: boolean }> | Fault;
 

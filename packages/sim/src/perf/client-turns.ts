@@ -1,5 +1,5 @@
 import { CLIENTS_TURN_MS, getOrCreate } from "@bft/core";
-import { Queue } from "./computer.js";
+import { Queue } from "./computer.ts";
 
 /** A client's message: about how much time it needs, and a function that hands it to the replica's computer. */
 type Unread = Readonly<{ us: number; read: (onHandled: () => void) => void }>;

@@ -7,9 +7,9 @@ import {
   type Outcome,
   type Signed,
 } from "@bft/core";
-import { timersOf } from "../world/scheduler.js";
-import { type Computer, meteredPorts } from "./computer.js";
-import type { Environment } from "./replica.js";
+import { timersOf } from "../world/scheduler.ts";
+import { type Computer, meteredPorts } from "./computer.ts";
+import type { Environment } from "./replica.ts";
 
 /** A request that a program wants to send now. */
 export interface NextRequest {

@@ -1,15 +1,15 @@
 import { type ClientConfig, messageKindOf, type ReplicaConfig, type ReplicaId, range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { replicaIds } from "@bft/lies";
-import type { UntimedAction } from "../plan/plan.js";
-import { serviceNamed } from "../plan/service.js";
-import { Scheduler } from "../world/scheduler.js";
-import { type MeasuredClient, measuredClient, type NextRequest } from "./client.js";
-import { Computer, Cores } from "./computer.js";
-import { plannedFaults } from "./faults.js";
-import { bytesOf, type Links, linksOf } from "./links.js";
-import { type Environment, measuredReplica } from "./replica.js";
-import { faultsOf, type Setting } from "./setting.js";
+import type { UntimedAction } from "../plan/plan.ts";
+import { serviceNamed } from "../plan/service.ts";
+import { Scheduler } from "../world/scheduler.ts";
+import { type MeasuredClient, measuredClient, type NextRequest } from "./client.ts";
+import { Computer, Cores } from "./computer.ts";
+import { plannedFaults } from "./faults.ts";
+import { bytesOf, type Links, linksOf } from "./links.ts";
+import { type Environment, measuredReplica } from "./replica.ts";
+import { faultsOf, type Setting } from "./setting.ts";
 
 const WINDOW = 64;
 const CHECKPOINT_INTERVAL = 128;

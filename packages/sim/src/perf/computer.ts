@@ -1,6 +1,6 @@
 import { type Digest, getOrCreate, type Ports, type Principal } from "@bft/core";
 import { simPorts } from "@bft/lies";
-import type { Scheduler } from "../world/scheduler.js";
+import type { Scheduler } from "../world/scheduler.ts";
 
 /** An array's `shift` gets slow if many items wait. */
 export class Queue<T> {

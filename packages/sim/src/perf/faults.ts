@@ -3,8 +3,8 @@ import { type Fault, parseFaultWith } from "@bft/basics/faults";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { isCustomModule } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
-import { primaryIn, type Selector, type Statuses, select, selectorsFor, withIds } from "../scenario/selector.js";
-import { faultsOf, type Setting } from "./setting.js";
+import { primaryIn, type Selector, type Statuses, select, selectorsFor, withIds } from "../scenario/selector.ts";
+import { faultsOf, type Setting } from "./setting.ts";
 
 /** `atMs` counts from the start of the run. `text` is the fault without its time. */
 export type TimedFault = Readonly<{ atMs: number; text: string; fault: Fault<Selector> }>;

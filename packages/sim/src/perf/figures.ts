@@ -2,11 +2,11 @@ import { type Fault, faultText } from "@bft/basics/faults";
 import { type FaultCounts, FaultWatch } from "@bft/basics/pass/fault-watch";
 import { ascending, clamp, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { followedIn, type Statuses } from "../scenario/selector.js";
-import type { Computer } from "./computer.js";
-import { timeOf } from "./faults.js";
-import { faultsOf, type Setting } from "./setting.js";
-import { meanOf, slopeAtLeast, sumOf, warmUpOf } from "./statistics.js";
+import { followedIn, type Statuses } from "../scenario/selector.ts";
+import type { Computer } from "./computer.ts";
+import { timeOf } from "./faults.ts";
+import { faultsOf, type Setting } from "./setting.ts";
+import { meanOf, slopeAtLeast, sumOf, warmUpOf } from "./statistics.ts";
 
 /** Latencies count from the moment when a request was due. */
 export interface Figures {

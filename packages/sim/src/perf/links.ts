@@ -2,11 +2,11 @@ import { affectsKind, CUT, kindsOf, type LinkImpairment } from "@bft/basics/faul
 import { LinkEffects } from "@bft/basics/pass/fault-watch";
 import { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed } from "@bft/core";
-import type { UntimedAction } from "../plan/plan.js";
-import type { Scheduler } from "../world/scheduler.js";
-import type { Computer } from "./computer.js";
-import type { Setting } from "./setting.js";
-import { Connection, PACKET_BYTES } from "./tcp.js";
+import type { UntimedAction } from "../plan/plan.ts";
+import type { Scheduler } from "../world/scheduler.ts";
+import type { Computer } from "./computer.ts";
+import type { Setting } from "./setting.ts";
+import { Connection, PACKET_BYTES } from "./tcp.ts";
 
 /** What a packet needs besides its data: 32 bytes for TCP, 20 for IP, and 38 for Ethernet with its preamble and gap. */
 const HEADER_BYTES = 90;

@@ -4,14 +4,14 @@ import { ascending, distinct, isObject, runsOf, whyNoMessageKinds } from "@bft/c
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import * as v from "valibot";
-import { expected, notOneOf } from "../scenario/parse/mistakes.js";
-import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "../scenario/parse/schemas.js";
-import { type Problem, YamlFile } from "../scenario/parse/yaml-file.js";
-import { COST_PROFILES, type Costs } from "./computer.js";
-import { missingLies, parseTimedFault, type TimedFault } from "./faults.js";
-import { BANDWIDTH, LOSS, readingsIn, refuseAmbiguousNumbers, SHARE, SIZE, TIME, UNAMBIGUOUS } from "./quantities.js";
-import { AWS_LATENCIES, defaultMs, type Latencies, latenciesFor, type ReadFile } from "./regions.js";
-import { faultsOf, type Setting, type Sizes, sizesOf } from "./setting.js";
+import { expected, notOneOf } from "../scenario/parse/mistakes.ts";
+import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "../scenario/parse/schemas.ts";
+import { type Problem, YamlFile } from "../scenario/parse/yaml-file.ts";
+import { COST_PROFILES, type Costs } from "./computer.ts";
+import { missingLies, parseTimedFault, type TimedFault } from "./faults.ts";
+import { BANDWIDTH, LOSS, readingsIn, refuseAmbiguousNumbers, SHARE, SIZE, TIME, UNAMBIGUOUS } from "./quantities.ts";
+import { AWS_LATENCIES, defaultMs, type Latencies, latenciesFor, type ReadFile } from "./regions.ts";
+import { faultsOf, type Setting, type Sizes, sizesOf } from "./setting.ts";
 
 /** An experiment has a run for each combination of protocol, number of replicas, load, plan of faults and seed. */
 export interface Experiment {

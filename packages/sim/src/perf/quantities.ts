@@ -1,9 +1,9 @@
 import { UNITS_MS, withOneUnit } from "@bft/basics/duration";
 import { DECIMAL, UNITS_BYTES, withoutUnderscores } from "@bft/basics/numbers";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
-import { expected } from "../scenario/parse/mistakes.js";
-import { reads } from "../scenario/parse/schemas.js";
-import type { Path, YamlFile } from "../scenario/parse/yaml-file.js";
+import { expected } from "../scenario/parse/mistakes.ts";
+import { reads } from "../scenario/parse/schemas.ts";
+import type { Path, YamlFile } from "../scenario/parse/yaml-file.ts";
 
 /** Returns the factor of a unit, or undefined if it is unknown. If "" has a factor, a number needs no unit. */
 type Units = (unit: string) => number | undefined;

@@ -1,6 +1,6 @@
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
-import { notOneOf } from "../scenario/parse/mistakes.js";
-import { asDecimal } from "./quantities.js";
+import { notOneOf } from "../scenario/parse/mistakes.ts";
+import { asDecimal } from "./quantities.ts";
 
 export interface Latencies {
   readonly names: readonly string[];

@@ -18,13 +18,13 @@ import {
   without,
 } from "@bft/core";
 import { asReceived, type Behaviour, simulatedLiar } from "@bft/lies";
-import { type Scheduler, timersOf } from "../world/scheduler.js";
-import { SimLog } from "../world/sim-disk.js";
-import { whyDropped } from "../world/sim-replica.js";
-import { SimulatedTurns } from "./client-turns.js";
-import { type Computer, meteredPorts } from "./computer.js";
-import { bytesOf } from "./links.js";
-import type { Setting } from "./setting.js";
+import { type Scheduler, timersOf } from "../world/scheduler.ts";
+import { SimLog } from "../world/sim-disk.ts";
+import { whyDropped } from "../world/sim-replica.ts";
+import { SimulatedTurns } from "./client-turns.ts";
+import { type Computer, meteredPorts } from "./computer.ts";
+import { bytesOf } from "./links.ts";
+import type { Setting } from "./setting.ts";
 
 export interface Environment extends Pick<Setting, "cores" | "costs" | "seed" | "diskMs"> {
   readonly protocol: Protocol;

@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
-import { missingLies, timeOf } from "./faults.js";
-import type { Experiment } from "./parse.js";
-import { timeoutsFor } from "./regions.js";
-import { type Load, type Setting, sizesOf } from "./setting.js";
+import { missingLies, timeOf } from "./faults.ts";
+import type { Experiment } from "./parse.ts";
+import { timeoutsFor } from "./regions.ts";
+import { type Load, type Setting, sizesOf } from "./setting.ts";
 
 /** `faults` is the name of a plan of faults. */
 export type Run = Part & { readonly faults: string; readonly load: Load };

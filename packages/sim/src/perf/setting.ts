@@ -1,5 +1,5 @@
 import { protocolNamed } from "@bft/core/protocols";
-import type { Costs } from "./computer.js";
+import type { Costs } from "./computer.ts";
 
 /** Everything that determines the result of one run. The name of a saved run contains a hash of this object's JSON. */
 export interface Setting {

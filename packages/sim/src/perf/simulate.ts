@@ -1,12 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { fairRequests, range, sum } from "@bft/core";
-import { actionsOfFault } from "../plan/actions.js";
-import type { Scheduler } from "../world/scheduler.js";
-import { MeasuredCluster } from "./cluster.js";
-import { Queue } from "./computer.js";
-import { faultAt, plannedFaults, type TimedFault } from "./faults.js";
-import { type Figures, figuresOf, Observer } from "./figures.js";
-import type { Load, Setting } from "./setting.js";
+import { actionsOfFault } from "../plan/actions.ts";
+import type { Scheduler } from "../world/scheduler.ts";
+import { MeasuredCluster } from "./cluster.ts";
+import { Queue } from "./computer.ts";
+import { faultAt, plannedFaults, type TimedFault } from "./faults.ts";
+import { type Figures, figuresOf, Observer } from "./figures.ts";
+import type { Load, Setting } from "./setting.ts";
 
 interface Workload {
   readonly preparation: readonly string[];

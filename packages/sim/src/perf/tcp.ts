@@ -1,5 +1,5 @@
-import type { Scheduler } from "../world/scheduler.js";
-import { Queue } from "./computer.js";
+import type { Scheduler } from "../world/scheduler.ts";
+import { Queue } from "./computer.ts";
 
 /** The data in a full packet: Ethernet's 1,500 bytes, less 20 for IP and 32 for TCP with timestamps (RFC 7323). */
 export const PACKET_BYTES = 1_448;

@@ -1,5 +1,5 @@
 import { allGroups, CUT, type Fault, type LinkImpairment, SOUND } from "@bft/basics/faults";
-import type { Action, Ids, UntimedAction } from "./plan.js";
+import type { Action, Ids, UntimedAction } from "./plan.ts";
 
 export type UntimedActions = readonly (UntimedAction | readonly UntimedAction[])[];
 

@@ -1,4 +1,4 @@
-import { isSteered, type Plan } from "./plan.js";
+import { isSteered, type Plan } from "./plan.ts";
 
 /** A stall runs until its time is up. So a long limit is cut to this share, but not below so many status intervals. */
 const BRIEF = { share: 1 / 12, intervals: 100, blockIntervals: 4 };

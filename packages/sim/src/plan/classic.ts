@@ -1,7 +1,7 @@
 import { range, replicaId, replicaPrincipal, without } from "@bft/core";
 import { type Attack, type Classic, MAX_ROUNDS, play, type Told, timingOf } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
-import { type Action, type Plan, quietPlan, type UntimedAction } from "./plan.js";
+import { type Action, type Plan, quietPlan, type UntimedAction } from "./plan.ts";
 
 /** The length of a round in plans. */
 export const ROUND_MS = 100;

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import type { UntimedAction } from "./plan.js";
+import type { UntimedAction } from "./plan.ts";
 
 /** What a message is about, in the words of its protocol. */
 export interface Place {

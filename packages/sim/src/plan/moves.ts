@@ -1,5 +1,5 @@
 import { isObject, mapFields } from "@bft/core";
-import { NAME, nameIn, type Wording } from "./wording.js";
+import { NAME, nameIn, type Wording } from "./wording.ts";
 
 // What an adversary does after the faults have ended. It can no longer lose a message or fire a timer. Its moves wait
 // for events instead of times, so they still fit when the timeouts have grown.

@@ -1,5 +1,5 @@
 import { replicaList, truthy } from "@bft/core";
-import type { Heal } from "./plan.js";
+import type { Heal } from "./plan.ts";
 
 /** The replicas that stay deaf or mute after the faults. They count as faulty, so they need not make progress. */
 export function oneWayReplicas({ deaf = [], mute = [] }: Heal): readonly number[] {

@@ -2,8 +2,8 @@ import type { LinkImpairment } from "@bft/basics/faults";
 import { distinct, type ReplicaConfig, type Staked, stakesField } from "@bft/core";
 import type { Toss, Value } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Move } from "./moves.js";
-import type { SentWording, Wording } from "./wording.js";
+import type { Move } from "./moves.ts";
+import type { SentWording, Wording } from "./wording.ts";
 
 export type Ids = readonly number[];
 

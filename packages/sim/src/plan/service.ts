@@ -1,5 +1,5 @@
 import { SERVICES, type Service } from "@bft/core";
-import type { Plan } from "./plan.js";
+import type { Plan } from "./plan.ts";
 
 /** Returns a plain object that callers can spread, even if a user's service is an instance of a class. */
 export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, "service" | "settings">): Service {

@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import { fittingIn, mostFaulty, range, type Staked, stakeOf, stakeOfOne, without } from "@bft/core";
-import type { Ids, Plan } from "./plan.js";
+import type { Ids, Plan } from "./plan.ts";
 
 type Cluster = Pick<Plan, "replicas" | "faults" | "stakes">;
 

@@ -1,7 +1,7 @@
 import type { Random } from "@bft/basics/random";
 import { isCustomModule, range } from "@bft/core";
-import type { PlanOptions } from "./option-list.js";
-import { examplesOf } from "./service.js";
+import type { PlanOptions } from "./option-list.ts";
+import { examplesOf } from "./service.ts";
 
 export type Work = { readonly operations: readonly string[]; readonly readOnly: boolean };
 

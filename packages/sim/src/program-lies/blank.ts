@@ -1,8 +1,8 @@
 import { getOrCreate, isObject, stakesField } from "@bft/core";
-import { hasEvidence, withoutEvidence } from "../program/json.js";
-import { type Json, kindOf, type Line } from "../program/lines.js";
-import { ProgramError, readActions } from "../program/program.js";
-import type { Deceiver } from "./deceiver.js";
+import { hasEvidence, withoutEvidence } from "../program/json.ts";
+import { type Json, kindOf, type Line } from "../program/lines.ts";
+import { ProgramError, readActions } from "../program/program.ts";
+import type { Deceiver } from "./deceiver.ts";
 
 /** Enough for a program to lose patience, even if it has other timers that fire more often. */
 const TIMERS_MAX = 100;

@@ -1,7 +1,7 @@
 import { type Effect, isObject, messageIdOf, type ReplicaId, type SignedOf } from "@bft/core";
 import { type Behaviour, type Effects, Liar } from "@bft/lies";
-import type { Journal } from "../program/journal.js";
-import { found, hasEvidence, isEvidence, isRequest } from "../program/json.js";
+import type { Journal } from "../program/journal.ts";
+import { found, hasEvidence, isEvidence, isRequest } from "../program/json.ts";
 import {
   canonical,
   type Json,
@@ -11,9 +11,9 @@ import {
   requestLine,
   type Said,
   sayingOf,
-} from "../program/lines.js";
-import type { Program } from "../program/program.js";
-import { Stock } from "./stock.js";
+} from "../program/lines.ts";
+import type { Program } from "../program/program.ts";
+import { Stock } from "./stock.ts";
 
 export type ProgramBehaviour = Behaviour<ProgramMessage>;
 

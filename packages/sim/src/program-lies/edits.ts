@@ -12,9 +12,9 @@ import {
   replaced,
   withLists,
   withoutEvidence,
-} from "../program/json.js";
-import { canonical, isSigned, type Json, kindOf, type RequestLine } from "../program/lines.js";
-import { type Deceiver, type Edit, lie } from "./deceiver.js";
+} from "../program/json.ts";
+import { canonical, isSigned, type Json, kindOf, type RequestLine } from "../program/lines.ts";
+import { type Deceiver, type Edit, lie } from "./deceiver.ts";
 
 /** If all messages of a liar were false, the other replicas would soon ignore it. */
 const OFTEN = 0.6;

@@ -1,13 +1,13 @@
 import { type Effect, type Input, mostFaulty, type Protocol, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { type Effects, secondReplica, withoutMessages } from "@bft/lies";
-import { Journal } from "../program/journal.js";
-import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutRequestsOf } from "../program/json.js";
-import { type Json, kindOf, type ProgramMessage, type Said, signatureOf } from "../program/lines.js";
-import { programMachine } from "../program/machine.js";
-import { type Program, ProgramError } from "../program/program.js";
-import { knowingNothing } from "./blank.js";
-import { type Deceiver, lie, type ProgramBehaviour } from "./deceiver.js";
-import { aboutAnother, reworded, withNumbers } from "./edits.js";
+import { Journal } from "../program/journal.ts";
+import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutRequestsOf } from "../program/json.ts";
+import { type Json, kindOf, type ProgramMessage, type Said, signatureOf } from "../program/lines.ts";
+import { programMachine } from "../program/machine.ts";
+import { type Program, ProgramError } from "../program/program.ts";
+import { knowingNothing } from "./blank.ts";
+import { type Deceiver, lie, type ProgramBehaviour } from "./deceiver.ts";
+import { aboutAnother, reworded, withNumbers } from "./edits.ts";
 
 /** What a liar makes its copy of the program believe. The program itself is honest. */
 interface FalseWorld {

@@ -1,15 +1,15 @@
 import { invariant, objectOf, type ReplicaConfig, range } from "@bft/core";
 import { commonLies, type Effects, inGroup, type Lie, twin, withoutMessages } from "@bft/lies";
-import type { Declaration } from "../program/declaration.js";
-import { found, hasEvidence, isEvidence, isRequest, replaced } from "../program/json.js";
-import { TWIN } from "../program/lie-effects.js";
-import { canonical, type Json, type ProgramMessage } from "../program/lines.js";
-import { ProgramRun } from "../program/run.js";
-import { Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
-import { aboutAnother, EDITS, withEachNumber, withNonsense, withNumbers } from "./edits.js";
-import { FALSE_WORLDS } from "./false-world.js";
-import { offeredLies } from "./offered.js";
-import { RECYCLE, recycle, SEARCH_LIES } from "./spoiled.js";
+import type { Declaration } from "../program/declaration.ts";
+import { found, hasEvidence, isEvidence, isRequest, replaced } from "../program/json.ts";
+import { TWIN } from "../program/lie-effects.ts";
+import { canonical, type Json, type ProgramMessage } from "../program/lines.ts";
+import { ProgramRun } from "../program/run.ts";
+import { Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.ts";
+import { aboutAnother, EDITS, withEachNumber, withNonsense, withNumbers } from "./edits.ts";
+import { FALSE_WORLDS } from "./false-world.ts";
+import { offeredLies } from "./offered.ts";
+import { RECYCLE, recycle, SEARCH_LIES } from "./spoiled.ts";
 
 const IMPATIENT_CLOCK_RATE = 100;
 /** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */

@@ -1,11 +1,11 @@
 import { mapFields, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
 import type { Effects } from "@bft/lies";
-import type { Declaration } from "../program/declaration.js";
-import { INVENTED, isInvented } from "../program/invention.js";
-import { ON_CUE, VERSATILE } from "../program/lie-effects.js";
-import type { ProgramMessage, Said } from "../program/lines.js";
-import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
-import { Forger } from "./invented/forger.js";
+import type { Declaration } from "../program/declaration.ts";
+import { INVENTED, isInvented } from "../program/invention.ts";
+import { ON_CUE, VERSATILE } from "../program/lie-effects.ts";
+import type { ProgramMessage, Said } from "../program/lines.ts";
+import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.ts";
+import { Forger } from "./invented/forger.ts";
 
 /** A liar that always lies is soon ignored, so some liars tell the truth in between. */
 const SHARES = [1, 1, 0.7, 0.4];

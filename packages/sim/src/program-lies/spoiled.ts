@@ -1,13 +1,13 @@
 import { isObject, mapFields, messageIdOf, type SignedOf } from "@bft/core";
 import { withoutMessages } from "@bft/lies";
-import { lyingReplicas } from "../plan/plan.js";
-import { bodyOf, changedAt, hasEvidence, isEvidence, isRequest, partsOf } from "../program/json.js";
-import { ON_CUE } from "../program/lie-effects.js";
-import { canonical, isSigned, type Json, kindOf, type Said } from "../program/lines.js";
-import { topicIn, withRound } from "../program/topic.js";
-import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
-import { aboutAnother } from "./edits.js";
-import { fieldOf } from "./stock.js";
+import { lyingReplicas } from "../plan/plan.ts";
+import { bodyOf, changedAt, hasEvidence, isEvidence, isRequest, partsOf } from "../program/json.ts";
+import { ON_CUE } from "../program/lie-effects.ts";
+import { canonical, isSigned, type Json, kindOf, type Said } from "../program/lines.ts";
+import { topicIn, withRound } from "../program/topic.ts";
+import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.ts";
+import { aboutAnother } from "./edits.ts";
+import { fieldOf } from "./stock.ts";
 
 /** The lie that fills one field with something else of its type. */
 export const RECYCLE = "recycle";

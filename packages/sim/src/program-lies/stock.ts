@@ -1,7 +1,7 @@
 import { getOrCreate, groupBy, isObject } from "@bft/core";
-import { bodyOf, isEvidence, isRequest, partsOf } from "../program/json.js";
-import { isSigned, type Json } from "../program/lines.js";
-import { topicIn } from "../program/topic.js";
+import { bodyOf, isEvidence, isRequest, partsOf } from "../program/json.ts";
+import { isSigned, type Json } from "../program/lines.ts";
+import { topicIn } from "../program/topic.ts";
 
 /**
  * All parts of the lines that a liar has held, however old. JSON has no declared types, so two parts count as being of

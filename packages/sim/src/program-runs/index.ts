@@ -16,10 +16,10 @@ export {
   restart,
   resume,
   type UntimedActions,
-} from "../plan/actions.js";
-export type { Plan, UntimedAction } from "../plan/plan.js";
-export { liesOffered } from "../program/declaration.js";
-export type { ExchangeListener, ProgramExchange, ProgramStart } from "../program/exchanges.js";
+} from "../plan/actions.ts";
+export type { Plan, UntimedAction } from "../plan/plan.ts";
+export { liesOffered } from "../program/declaration.ts";
+export type { ExchangeListener, ProgramExchange, ProgramStart } from "../program/exchanges.ts";
 export {
   type BlockNames,
   blocksIn,
@@ -29,12 +29,12 @@ export {
   isInvented,
   type LieDraft,
   TWICE,
-} from "../program/invention.js";
-export { isCueFor, Journal, type LieCue } from "../program/journal.js";
-export { partsOf } from "../program/json.js";
-export { ON_CUE, TWIN } from "../program/lie-effects.js";
-export type { Line } from "../program/lines.js";
-export { idIn, type Said } from "../program/lines.js";
+} from "../program/invention.ts";
+export { isCueFor, Journal, type LieCue } from "../program/journal.ts";
+export { partsOf } from "../program/json.ts";
+export { ON_CUE, TWIN } from "../program/lie-effects.ts";
+export type { Line } from "../program/lines.ts";
+export { idIn, type Said } from "../program/lines.ts";
 export {
   breakdownOf,
   HangError,
@@ -45,19 +45,19 @@ export {
   SlowStartError,
   shown,
   UnrunnableError,
-} from "../program/program.js";
-export type { ProgramRun } from "../program/run.js";
-export type { Topic } from "../program/topic.js";
-export { UNFIT } from "../program-lies/index.js";
-export { FALSE_PROOFS } from "../program-lies/invented/chain.js";
-export { fieldsChangedBy, fieldsShownBy } from "../program-lies/invented/field-names.js";
-export { SUPPORT, UNSIGNED } from "../program-lies/invented/forger.js";
-export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
-export { addSimProtocol } from "../protocols/registry.js";
-export { drawPlan } from "../random-plans/draw.js";
-export { programRunOf } from "../world/world.js";
-export { type Conditions, judge, liesIn } from "./judge.js";
-export { FIRST_LINE, isProgramProtocol, type ProgramProtocol, programProtocol, whyUnusable } from "./protocol.js";
-export type { Habits } from "./rounds/habits.js";
-export { recoveryMs } from "./rounds/plan.js";
-export { lying, shortStory, type Trouble, worldOf } from "./worlds.js";
+} from "../program/program.ts";
+export type { ProgramRun } from "../program/run.ts";
+export type { Topic } from "../program/topic.ts";
+export { UNFIT } from "../program-lies/index.ts";
+export { FALSE_PROOFS } from "../program-lies/invented/chain.ts";
+export { fieldsChangedBy, fieldsShownBy } from "../program-lies/invented/field-names.ts";
+export { SUPPORT, UNSIGNED } from "../program-lies/invented/forger.ts";
+export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.ts";
+export { addSimProtocol } from "../protocols/registry.ts";
+export { drawPlan } from "../random-plans/draw.ts";
+export { programRunOf } from "../world/world.ts";
+export { type Conditions, judge, liesIn } from "./judge.ts";
+export { FIRST_LINE, isProgramProtocol, type ProgramProtocol, programProtocol, whyUnusable } from "./protocol.ts";
+export type { Habits } from "./rounds/habits.ts";
+export { recoveryMs } from "./rounds/plan.ts";
+export { lying, shortStory, type Trouble, worldOf } from "./worlds.ts";

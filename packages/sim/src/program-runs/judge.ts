@@ -1,11 +1,11 @@
 import { distinct, InvariantError, type TraceEvent } from "@bft/core";
 import { behaviourOf } from "@bft/lies";
 import { type EventKind, type EventOf, FLOOD, flood, type Knowledge, prompt, type Violation } from "@bft/observe";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import { idOf } from "../program/lines.js";
-import type { ProgramRun } from "../program/run.js";
-import { simulate } from "../run/simulate.js";
-import { programRunOf, type World } from "../world/world.js";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import { idOf } from "../program/lines.ts";
+import type { ProgramRun } from "../program/run.ts";
+import { simulate } from "../run/simulate.ts";
+import { programRunOf, type World } from "../world/world.ts";
 
 export interface Conditions {
   /** Each answer must come within this time. */

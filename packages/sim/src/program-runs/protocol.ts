@@ -13,23 +13,23 @@ import {
   untimedEventText,
 } from "@bft/core";
 import { deliveredOnce, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
-import type { Pins } from "../plan/option-list.js";
-import type { Action, Plan } from "../plan/plan.js";
-import { Shortcuts } from "../program/conversation.js";
-import type { Declaration } from "../program/declaration.js";
-import { withLogs } from "../program/exchanges.js";
-import { Journal } from "../program/journal.js";
-import { TWIN } from "../program/lie-effects.js";
-import { codec, type Line, type ProgramMessage, telling } from "../program/lines.js";
-import { describeRecord, NOTHING_RETAINED } from "../program/machine.js";
-import { Processes } from "../program/processes.js";
-import { type Program, ProgramError, readActions } from "../program/program.js";
-import { ProgramRun } from "../program/run.js";
-import { liesFor } from "../program-lies/index.js";
-import type { SimProgram, SimProtocol } from "../protocols/sim-protocol.js";
-import { ANY, NO_STOPS } from "../random-plans/options.js";
-import { type Habits, habitsOf } from "./rounds/habits.js";
-import { roundsPlan } from "./rounds/plan.js";
+import type { Pins } from "../plan/option-list.ts";
+import type { Action, Plan } from "../plan/plan.ts";
+import { Shortcuts } from "../program/conversation.ts";
+import type { Declaration } from "../program/declaration.ts";
+import { withLogs } from "../program/exchanges.ts";
+import { Journal } from "../program/journal.ts";
+import { TWIN } from "../program/lie-effects.ts";
+import { codec, type Line, type ProgramMessage, telling } from "../program/lines.ts";
+import { describeRecord, NOTHING_RETAINED } from "../program/machine.ts";
+import { Processes } from "../program/processes.ts";
+import { type Program, ProgramError, readActions } from "../program/program.ts";
+import { ProgramRun } from "../program/run.ts";
+import { liesFor } from "../program-lies/index.ts";
+import type { SimProgram, SimProtocol } from "../protocols/sim-protocol.ts";
+import { ANY, NO_STOPS } from "../random-plans/options.ts";
+import { type Habits, habitsOf } from "./rounds/habits.ts";
+import { roundsPlan } from "./rounds/plan.ts";
 
 export const FIRST_LINE = JSON.stringify({ type: "init", id: 0, n: 1, f: 0, saved: null, executed: [] } satisfies Line);
 

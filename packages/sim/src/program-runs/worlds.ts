@@ -1,8 +1,8 @@
 import { Random } from "@bft/basics/random";
 import { byzantineReplicas, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ask, at, kill } from "../plan/actions.js";
-import { type Action, type Plan, quietPlan } from "../plan/plan.js";
+import { ask, at, kill } from "../plan/actions.ts";
+import { type Action, type Plan, quietPlan } from "../plan/plan.ts";
 
 /** What a world can have in addition to a quiet network and correct replicas. */
 export interface Trouble {

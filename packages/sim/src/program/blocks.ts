@@ -1,7 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate, itemAtStake } from "@bft/core";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import type { Json } from "./lines.js";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import type { Json } from "./lines.ts";
 
 /** What a program has decided at one height. `requests` are entries of its pool, and `block` is its own business. */
 export type Decision = Readonly<{ height: number; value: string; requests: readonly string[]; block: Json }>;

@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { blocksIn } from "./invention.js";
-import type { Json } from "./lines.js";
+import { blocksIn } from "./invention.ts";
+import type { Json } from "./lines.ts";
 
 /**
  * The parents that a program's messages report for its blocks (docs/engines/chains.md).

@@ -9,9 +9,9 @@
 // That needs a deterministic program. So its first histories are tried on a second process, and after any difference,
 // each line gets its own round trip again. If the difference comes in a takeover, that one run has no verdict.
 import { sum } from "@bft/core";
-import type { Processes, TakenProcess } from "./processes.js";
-import { type Program, ProgramError } from "./program.js";
-import { TickForecast } from "./tick-forecast.js";
+import type { Processes, TakenProcess } from "./processes.ts";
+import { type Program, ProgramError } from "./program.ts";
+import { TickForecast } from "./tick-forecast.ts";
 
 type Turn = Readonly<{ line: string; answer: string }>;
 

@@ -1,7 +1,7 @@
 import { isObject } from "@bft/core";
-import { INVENTED } from "./invention.js";
-import { TWIN, VERSATILE } from "./lie-effects.js";
-import type { JsonObject } from "./lines.js";
+import { INVENTED } from "./invention.ts";
+import { TWIN, VERSATILE } from "./lie-effects.ts";
+import type { JsonObject } from "./lines.ts";
 
 /** What bft can do for a program. It must ask for these, because earlier programs don't expect further fields. */
 const HELP = ["time", "pool", "blocks", "role"] as const;

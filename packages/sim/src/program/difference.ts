@@ -1,6 +1,6 @@
-import type { Declaration } from "./declaration.js";
-import type { Journal } from "./journal.js";
-import { shown } from "./program.js";
+import type { Declaration } from "./declaration.ts";
+import type { Journal } from "./journal.ts";
+import { shown } from "./program.ts";
 
 const SHOWN_BEFORE_DIFFERENCE = 40;
 

@@ -1,8 +1,8 @@
-import { countWork } from "../base/work.js";
-import { lyingReplicas } from "../plan/plan.js";
-import type { Journal } from "./journal.js";
-import type { Processes } from "./processes.js";
-import { type Program, ProgramError } from "./program.js";
+import { countWork } from "../base/work.ts";
+import { lyingReplicas } from "../plan/plan.ts";
+import type { Journal } from "./journal.ts";
+import type { Processes } from "./processes.ts";
+import { type Program, ProgramError } from "./program.ts";
 
 /** One start of a program. All its exchanges share this object. */
 export interface ProgramStart {

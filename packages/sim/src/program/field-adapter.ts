@@ -1,7 +1,7 @@
 import { getOrCreate, isObject } from "@bft/core";
-import type { FieldAdapter } from "./invention.js";
-import type { Json } from "./lines.js";
-import { type Action, isShallow } from "./program.js";
+import type { FieldAdapter } from "./invention.ts";
+import type { Json } from "./lines.ts";
+import { type Action, isShallow } from "./program.ts";
 
 /** A search asks more of these questions than its replay, so they are no part of a run that must repeat. */
 export function isAboutFields(line: string): boolean {

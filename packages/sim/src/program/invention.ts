@@ -1,6 +1,6 @@
 import { getOrCreate, isObject } from "@bft/core";
-import type { Json } from "./lines.js";
-import type { Topic } from "./topic.js";
+import type { Json } from "./lines.ts";
+import type { Topic } from "./topic.ts";
 
 /** The behaviour of a liar that tells invented lies, and their common name in statistics. */
 export const INVENTED = "invented";

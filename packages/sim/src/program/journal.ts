@@ -1,17 +1,17 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate, isObject, type Protocol, type Signed } from "@bft/core";
-import { EVERY_TYPE, type Place } from "../plan/holds.js";
-import { lyingReplicas, type Plan, type UntimedAction } from "../plan/plan.js";
-import { Blocks } from "./blocks.js";
-import { ReportedChain } from "./chain.js";
-import type { Declaration } from "./declaration.js";
-import { type FieldAdapter, type InventedMessage, LiarMemory, type LieDraft } from "./invention.js";
-import { found, isEvidence } from "./json.js";
-import { LieEffects } from "./lie-effects.js";
-import { digestOf, idIn, type Json, kindOf, type MessageLine, type RequestLine, type Said, sayingOf } from "./lines.js";
-import type { Action } from "./program.js";
-import { placeIn } from "./reports.js";
-import { type Topic, topicIn } from "./topic.js";
+import { EVERY_TYPE, type Place } from "../plan/holds.ts";
+import { lyingReplicas, type Plan, type UntimedAction } from "../plan/plan.ts";
+import { Blocks } from "./blocks.ts";
+import { ReportedChain } from "./chain.ts";
+import type { Declaration } from "./declaration.ts";
+import { type FieldAdapter, type InventedMessage, LiarMemory, type LieDraft } from "./invention.ts";
+import { found, isEvidence } from "./json.ts";
+import { LieEffects } from "./lie-effects.ts";
+import { digestOf, idIn, type Json, kindOf, type MessageLine, type RequestLine, type Said, sayingOf } from "./lines.ts";
+import type { Action } from "./program.ts";
+import { placeIn } from "./reports.ts";
+import { type Topic, topicIn } from "./topic.ts";
 
 /** One run of one program. `declared` is null if the program doesn't declare what it tolerates. */
 export interface JournaledRun {

@@ -1,5 +1,5 @@
 import { isObject } from "@bft/core";
-import { isSigned, type Json, type JsonObject, type RequestLine } from "./lines.js";
+import { isSigned, type Json, type JsonObject, type RequestLine } from "./lines.ts";
 
 /** A line that a replica signed, inside another message: for example, a vote in a proof. */
 export function isEvidence(value: Json): value is JsonObject {

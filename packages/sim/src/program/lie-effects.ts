@@ -1,7 +1,7 @@
 import { type Effect, getOrCreate, type Input, messageIdOf, range, without } from "@bft/core";
-import type { Place } from "../plan/holds.js";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import type { ProgramMessage } from "./lines.js";
+import type { Place } from "../plan/holds.ts";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import type { ProgramMessage } from "./lines.ts";
 
 type Effects = readonly Effect<ProgramMessage>[];
 type Behaviour = (input: Input<ProgramMessage>, honest: Effects) => Effects;

@@ -18,14 +18,14 @@ import {
   type View,
 } from "@bft/core";
 import { signAs } from "@bft/lies";
-import { countWork } from "../base/work.js";
-import type { Decision } from "./blocks.js";
-import { fieldAdapter } from "./field-adapter.js";
-import type { Journal } from "./journal.js";
-import { codec, digestOf, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";
-import { type Action, type Asked, askedIn, type Program, ProgramError, readActions, shown } from "./program.js";
-import { Reports } from "./reports.js";
-import { topicIn } from "./topic.js";
+import { countWork } from "../base/work.ts";
+import type { Decision } from "./blocks.ts";
+import { fieldAdapter } from "./field-adapter.ts";
+import type { Journal } from "./journal.ts";
+import { codec, digestOf, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.ts";
+import { type Action, type Asked, askedIn, type Program, ProgramError, readActions, shown } from "./program.ts";
+import { Reports } from "./reports.ts";
+import { topicIn } from "./topic.ts";
 
 const TURNS_MAX = 1_000;
 

@@ -1,4 +1,4 @@
-import { HangError, type Program, ProgramError, UnrunnableError } from "./program.js";
+import { HangError, type Program, ProgramError, UnrunnableError } from "./program.ts";
 
 /** A process ends after so many starts, so that what a program leaks stays small. */
 const STARTS_MAX = 200;

@@ -1,8 +1,8 @@
 import { type ClientId, distinct, isObject, range, type Timestamp } from "@bft/core";
-import type { Decision } from "./blocks.js";
-import { type Declaration, readDeclaration } from "./declaration.js";
-import { partsOf } from "./json.js";
-import type { Json, JsonObject } from "./lines.js";
+import type { Decision } from "./blocks.ts";
+import { type Declaration, readDeclaration } from "./declaration.ts";
+import { partsOf } from "./json.ts";
+import type { Json, JsonObject } from "./lines.ts";
 
 /** A running copy of a user's program. */
 export interface Program {

@@ -1,7 +1,7 @@
 import type { ReportEffect } from "@bft/core";
-import type { Place } from "../plan/holds.js";
-import { type Json, kindOf } from "./lines.js";
-import type { Action } from "./program.js";
+import type { Place } from "../plan/holds.ts";
+import { type Json, kindOf } from "./lines.ts";
+import type { Action } from "./program.ts";
 
 type Report = Extract<Action, { readonly do: "round" | "lock" | "vote" }>;
 

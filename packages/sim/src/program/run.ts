@@ -1,16 +1,16 @@
 import type { Protocol, Signed } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import type { Place } from "../plan/holds.js";
-import { Conversation, type Shortcuts } from "./conversation.js";
-import { differenceBetween } from "./difference.js";
-import { type ExchangeListener, overheard, withRole } from "./exchanges.js";
-import { isAboutFields } from "./field-adapter.js";
-import type { InventedMessage } from "./invention.js";
-import type { Journal } from "./journal.js";
-import type { ProgramMessage, Said } from "./lines.js";
-import { programMachine } from "./machine.js";
-import type { Processes } from "./processes.js";
-import type { Program } from "./program.js";
+import type { Place } from "../plan/holds.ts";
+import { Conversation, type Shortcuts } from "./conversation.ts";
+import { differenceBetween } from "./difference.ts";
+import { type ExchangeListener, overheard, withRole } from "./exchanges.ts";
+import { isAboutFields } from "./field-adapter.ts";
+import type { InventedMessage } from "./invention.ts";
+import type { Journal } from "./journal.ts";
+import type { ProgramMessage, Said } from "./lines.ts";
+import { programMachine } from "./machine.ts";
+import type { Processes } from "./processes.ts";
+import type { Program } from "./program.ts";
 
 // The simulator can't look into a program that is written in another language. It sees only the lines that the program
 // reads and writes, and a journal works out from those lines what the messages mean. That knowledge belongs to one run,

@@ -1,7 +1,7 @@
 import { isObject } from "@bft/core";
-import type { Place } from "../plan/holds.js";
-import { changedAt, partsOf } from "./json.js";
-import { type Json, kindOf } from "./lines.js";
+import type { Place } from "../plan/holds.ts";
+import { changedAt, partsOf } from "./json.ts";
+import { type Json, kindOf } from "./lines.ts";
 
 /** What a message is about, as far as its fields tell. Transcripts name messages by this, so it must not change. */
 export interface Topic extends Place {

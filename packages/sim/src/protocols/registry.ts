@@ -2,8 +2,8 @@ import { distinct, type ProtocolName } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { addLies, liesFor } from "@bft/lies";
 import { addChecks, checksOf, type Violation } from "@bft/observe";
-import type { Plan } from "../plan/plan.js";
-import type { SimProtocol } from "./sim-protocol.js";
+import type { Plan } from "../plan/plan.ts";
+import type { SimProtocol } from "./sim-protocol.ts";
 
 const added = new Map<ProtocolName, SimProtocol>();
 

@@ -2,10 +2,10 @@ import type { Random } from "@bft/basics/random";
 import type { Machine, MessageBase, Protocol, UntimedEvent } from "@bft/core";
 import type { Lie } from "@bft/lies";
 import type { ProtocolChecks } from "@bft/observe";
-import type { Pins } from "../plan/option-list.js";
-import type { Action, Plan } from "../plan/plan.js";
-import type { ProgramExchange } from "../program/exchanges.js";
-import type { ProgramRun } from "../program/run.js";
+import type { Pins } from "../plan/option-list.ts";
+import type { Action, Plan } from "../plan/plan.ts";
+import type { ProgramExchange } from "../program/exchanges.ts";
+import type { ProgramRun } from "../program/run.ts";
 
 /** A protocol with its lies, its checkers, and the facts that only the simulator needs. */
 export interface SimProtocol<M extends MessageBase = MessageBase> extends ProtocolChecks {

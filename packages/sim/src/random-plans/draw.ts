@@ -2,15 +2,15 @@ import { bft } from "@bft/basics/commands";
 import { Random } from "@bft/basics/random";
 import { mostFaulty, range, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, faultyStakeFor, protocolNamed } from "@bft/core/protocols";
-import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.js";
-import type { OptionName, Pins } from "../plan/option-list.js";
-import { type Action, type Plan, withoutDeadline } from "../plan/plan.js";
-import { simProtocolNamed } from "../protocols/registry.js";
-import { canMix, mixedPlan } from "./mixed.js";
-import { CALM, drawOptions, NO_STOPS } from "./options.js";
-import { HEALED_WITHIN_MS, randomPlan } from "./random-plan.js";
-import { smallPins } from "./small.js";
-import { viewsPlan } from "./views.js";
+import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.ts";
+import type { OptionName, Pins } from "../plan/option-list.ts";
+import { type Action, type Plan, withoutDeadline } from "../plan/plan.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
+import { canMix, mixedPlan } from "./mixed.ts";
+import { CALM, drawOptions, NO_STOPS } from "./options.ts";
+import { HEALED_WITHIN_MS, randomPlan } from "./random-plan.ts";
+import { smallPins } from "./small.ts";
+import { viewsPlan } from "./views.ts";
 
 const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 0, "lying-clients": 0 };
 

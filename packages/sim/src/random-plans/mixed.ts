@@ -2,14 +2,14 @@ import { Random } from "@bft/basics/random";
 import { mostFaulty, range, truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, faultyStakeFor, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { LINK_LIES } from "@bft/lies";
-import { at, HEAL_LINKS, killAll, part } from "../plan/actions.js";
-import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
-import type { Pins } from "../plan/option-list.js";
-import { type Action, forgetful, lyingReplicas, type Milestone, type Plan, type Strike } from "../plan/plan.js";
-import { drawStakes } from "../plan/stakes.js";
-import { simProtocolNamed } from "../protocols/registry.js";
-import { CALM } from "./options.js";
-import { codeOrders, randomPlan } from "./random-plan.js";
+import { at, HEAL_LINKS, killAll, part } from "../plan/actions.ts";
+import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.ts";
+import type { Pins } from "../plan/option-list.ts";
+import { type Action, forgetful, lyingReplicas, type Milestone, type Plan, type Strike } from "../plan/plan.ts";
+import { drawStakes } from "../plan/stakes.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
+import { CALM } from "./options.ts";
+import { codeOrders, randomPlan } from "./random-plan.ts";
 
 const CHANCES = {
   /** That a plan is a `standoff`. Those cost a tenth of the others, and have many positions to try. */

@@ -2,9 +2,9 @@ import { Random } from "@bft/basics/random";
 import { isCustomModule, range, stakesField, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { CLIENT_EXCESSES, EXCESS_NAMES } from "@bft/lies";
-import { hasPast } from "../plan/features.js";
-import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "../plan/option-list.js";
-import { simProtocolNamed } from "../protocols/registry.js";
+import { hasPast } from "../plan/features.ts";
+import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "../plan/option-list.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
 
 /** The `SCENES` that built-in protocols draw. The scene `excess` has a chance of its own, in users' protocols too. */
 const SCENES_FOR_ALL = ["slow-links", "small-messages"] as const;

@@ -16,8 +16,8 @@ import {
 } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf, NO_OPS, THIEF } from "@bft/lies";
-import { ask, at, clog, cut, cutClient, HEAL_LINKS, kill, part, powerCut, restart } from "../plan/actions.js";
-import type { OptionName, Pins } from "../plan/option-list.js";
+import { ask, at, clog, cut, cutClient, HEAL_LINKS, kill, part, powerCut, restart } from "../plan/actions.ts";
+import type { OptionName, Pins } from "../plan/option-list.ts";
 import {
   type Action,
   type Change,
@@ -30,12 +30,12 @@ import {
   type Plan,
   type Trial,
   type UntimedAction,
-} from "../plan/plan.js";
-import { largestWork, nextWork } from "../plan/workload.js";
-import { losableOf, simProtocolNamed } from "../protocols/registry.js";
-import { signatureFor } from "../world/clusters.js";
-import { drawOptions } from "./options.js";
-import { type Draft, withRoles } from "./roles.js";
+} from "../plan/plan.ts";
+import { largestWork, nextWork } from "../plan/workload.ts";
+import { losableOf, simProtocolNamed } from "../protocols/registry.ts";
+import { signatureFor } from "../world/clusters.ts";
+import { drawOptions } from "./options.ts";
+import { type Draft, withRoles } from "./roles.ts";
 
 /** Long enough for timeouts that have doubled many times, and for slow catch-ups. */
 export const HEALED_WITHIN_MS = 240_000;

@@ -15,11 +15,11 @@ import {
 } from "@bft/core";
 import { faultyStakeFor, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, type Lie } from "@bft/lies";
-import type { PlanOptions } from "../plan/option-list.js";
-import type { Ids, Plan } from "../plan/plan.js";
-import { sampleLiars, sampleWithin } from "../plan/stakes.js";
-import { simProtocolNamed } from "../protocols/registry.js";
-import { ANY } from "./options.js";
+import type { PlanOptions } from "../plan/option-list.ts";
+import type { Ids, Plan } from "../plan/plan.ts";
+import { sampleLiars, sampleWithin } from "../plan/stakes.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
+import { ANY } from "./options.ts";
 
 /** The options of a seed, and the roles that it gives to replicas and clients (`withRoles`). */
 export interface Draft extends PlanOptions {

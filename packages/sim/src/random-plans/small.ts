@@ -1,6 +1,6 @@
 import { protocolNamed } from "@bft/core/protocols";
-import type { Pins } from "../plan/option-list.js";
-import { drawOptions } from "./options.js";
+import type { Pins } from "../plan/option-list.ts";
+import { drawOptions } from "./options.ts";
 
 /**
  * The options of `size=small`. A small run has a quarter of the messages, but reveals most bugs as often as a full one.

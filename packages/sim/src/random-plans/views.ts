@@ -1,12 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { at, cutClient, kill, lie, restart } from "../plan/actions.js";
-import type { Pins } from "../plan/option-list.js";
-import type { Action, Ids, Plan } from "../plan/plan.js";
-import { ANY_MESSAGE } from "../world/network.js";
-import { CALM } from "./options.js";
-import { randomPlan } from "./random-plan.js";
+import { at, cutClient, kill, lie, restart } from "../plan/actions.ts";
+import type { Pins } from "../plan/option-list.ts";
+import type { Action, Ids, Plan } from "../plan/plan.ts";
+import { ANY_MESSAGE } from "../world/network.ts";
+import { CALM } from "./options.ts";
+import { randomPlan } from "./random-plan.ts";
 
 const VIEWS = 30;
 

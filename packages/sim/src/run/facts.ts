@@ -2,7 +2,7 @@ import { type ClientId, clientPrincipal, mostFaulty, noOp, stakeOf, stakesField 
 import { protocolNamed } from "@bft/core/protocols";
 import { simPorts } from "@bft/lies";
 import type { ClusterFacts, Timing } from "@bft/observe";
-import { HICCUP_SHARE, lyingReplicas, type Plan } from "../plan/plan.js";
+import { HICCUP_SHARE, lyingReplicas, type Plan } from "../plan/plan.ts";
 
 export function factsOf(plan: Plan): ClusterFacts {
   const { protocol, replicas, faults, clients, network, settings } = plan;

@@ -1,8 +1,8 @@
 import { plural, promisesProgress, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import type { World } from "../world/world.js";
-import { viewsMaxOf } from "./stalls/limits.js";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import type { World } from "../world/world.ts";
+import { viewsMaxOf } from "./stalls/limits.ts";
 
 /** A run looks like a stall after so many turns of each leader without a decision, or this share of its time limit. */
 const STALLING_TURNS = 2;

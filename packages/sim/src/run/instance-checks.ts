@@ -2,9 +2,9 @@ import type { TraceEvent } from "@bft/core";
 import { type Classic, promisesOf, roundsOf, timingOf } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import { type InstanceRun, Instances, type Violation } from "@bft/observe";
-import { ROUND_MS } from "../plan/classic.js";
-import type { Plan } from "../plan/plan.js";
-import { PLANNED_INSTANCE } from "../world/script/classic.js";
+import { ROUND_MS } from "../plan/classic.ts";
+import type { Plan } from "../plan/plan.ts";
+import { PLANNED_INSTANCE } from "../world/script/classic.ts";
 
 /** Takes the place of `Checks` for a classic. It judges only at the end, because an assumption can break until then. */
 export class InstanceChecks {

@@ -1,9 +1,9 @@
 import { getOrCreate, groupBy, type ReplicaState, replicaList } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { INVARIANT, invariantIn, short, type Violation } from "@bft/observe";
-import { valueText } from "../base/value-text.js";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import type { World } from "../world/world.js";
+import { valueText } from "../base/value-text.ts";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import type { World } from "../world/world.ts";
 
 // The invariants in a user's protocol. They judge memory, which no trace has, so they are no ordinary checkers.
 

@@ -9,24 +9,24 @@ import {
   invariantIn,
   type Violation,
 } from "@bft/observe";
-import { finished, type Pausable } from "../base/pausable.js";
-import { lyingReplicas, type Plan, quietPlan } from "../plan/plan.js";
-import type { ProgramRun, Tested } from "../program/run.js";
-import { simProtocolNamed } from "../protocols/registry.js";
-import type { CausedFaults } from "../world/caused.js";
-import { operated } from "../world/clusters.js";
-import type { Step } from "../world/environment.js";
-import { startGateways } from "../world/gateways.js";
-import { recover } from "../world/recovery.js";
-import type { SimClient } from "../world/sim-client.js";
-import { type Flight, World } from "../world/world.js";
-import { factsOf } from "./facts.js";
-import { FruitlessViews, type LivenessJudge } from "./fruitless-views.js";
-import { InstanceChecks } from "./instance-checks.js";
-import { watchInvariants } from "./invariants.js";
-import { type ServiceAnswer, serviceAnswersIn } from "./service-answers.js";
-import { StallJudge } from "./stalls/judge.js";
-import { Symptoms } from "./symptoms.js";
+import { finished, type Pausable } from "../base/pausable.ts";
+import { lyingReplicas, type Plan, quietPlan } from "../plan/plan.ts";
+import type { ProgramRun, Tested } from "../program/run.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
+import type { CausedFaults } from "../world/caused.ts";
+import { operated } from "../world/clusters.ts";
+import type { Step } from "../world/environment.ts";
+import { startGateways } from "../world/gateways.ts";
+import { recover } from "../world/recovery.ts";
+import type { SimClient } from "../world/sim-client.ts";
+import { type Flight, World } from "../world/world.ts";
+import { factsOf } from "./facts.ts";
+import { FruitlessViews, type LivenessJudge } from "./fruitless-views.ts";
+import { InstanceChecks } from "./instance-checks.ts";
+import { watchInvariants } from "./invariants.ts";
+import { type ServiceAnswer, serviceAnswersIn } from "./service-answers.ts";
+import { StallJudge } from "./stalls/judge.ts";
+import { Symptoms } from "./symptoms.ts";
 
 /** The result of one simulated run. */
 export interface SimulationReport {

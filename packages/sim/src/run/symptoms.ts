@@ -1,9 +1,9 @@
 import { isRuntimeTimer, type TraceEvent, timerKind } from "@bft/core";
 import { longestWaitMs, type Timing, type Violation } from "@bft/observe";
-import { lyingReplicas, type Plan } from "../plan/plan.js";
-import type { Step } from "../world/environment.js";
-import type { World } from "../world/world.js";
-import { viewIn } from "./fruitless-views.js";
+import { lyingReplicas, type Plan } from "../plan/plan.ts";
+import type { Step } from "../world/environment.ts";
+import type { World } from "../world/world.ts";
+import { viewIn } from "./fruitless-views.ts";
 
 // A cluster that stalls also breaks two other rules: its answers are late, and its memory can grow with each view. So a
 // run without a deadline goes on after such a violation, which counts only if there is no stall.

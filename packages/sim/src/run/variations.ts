@@ -1,6 +1,6 @@
 import { harmOf, isLead, type Violation } from "@bft/observe";
-import type { Plan } from "../plan/plan.js";
-import { type SimulationReport, simulate, type Watcher } from "./simulate.js";
+import type { Plan } from "../plan/plan.ts";
+import { type SimulationReport, simulate, type Watcher } from "./simulate.ts";
 
 /** A variation may deliver this many times the messages of its original, and always `least`. */
 const MESSAGES = { factor: 10, least: 20_000 };

@@ -2,8 +2,8 @@ import { allGroups, faultText, optionWords } from "@bft/basics/faults";
 import { type UnmetJson, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import { ascending, type ByKind, byKind, listed, type QuorumSystem, stakeOf } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { type Expectations, PROPERTIES } from "./parse/conditions.js";
-import type { Scenario } from "./parse/scenario.js";
+import { type Expectations, PROPERTIES } from "./parse/conditions.ts";
+import type { Scenario } from "./parse/scenario.ts";
 import {
   divergenceOf,
   judgeEvidence,
@@ -14,12 +14,12 @@ import {
   propertyOf,
   unknownIn,
   type Verdict,
-} from "./play/observations.js";
-import { observedIn } from "./play/observed.js";
-import { mismatchOf, rowsOf, shortened } from "./play/show.js";
-import { type Request, Situation } from "./play/situation.js";
-import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
-import type { Divergence, Entry, Judgement, NodeFindings, ScenarioStep, Stage, Submission } from "./scenario.js";
+} from "./play/observations.ts";
+import { observedIn } from "./play/observed.ts";
+import { mismatchOf, rowsOf, shortened } from "./play/show.ts";
+import { type Request, Situation } from "./play/situation.ts";
+import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.ts";
+import type { Divergence, Entry, Judgement, NodeFindings, ScenarioStep, Stage, Submission } from "./scenario.ts";
 
 /**
  * Calls `onEntry` after each step, and at the end with the checkers' findings. The caller must close the stage.

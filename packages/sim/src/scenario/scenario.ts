@@ -2,11 +2,11 @@ import type { Fault } from "@bft/basics/faults";
 import type { FaultEffects } from "@bft/basics/pass/fault-watch";
 import type { Count } from "@bft/basics/pass/requirements";
 import type { MachineStatus, OperationResult, ProtocolName, QuorumSystem, TraceEvent } from "@bft/core";
-import type { Findings } from "../interactive/simulated-cluster.js";
-import type { Change } from "../plan/plan.js";
-import type { Conditions, Expectations } from "./parse/conditions.js";
-import type { Topic } from "./play/topics.js";
-import type { Selector } from "./selector.js";
+import type { Findings } from "../interactive/simulated-cluster.ts";
+import type { Change } from "../plan/plan.ts";
+import type { Conditions, Expectations } from "./parse/conditions.ts";
+import type { Topic } from "./play/topics.ts";
+import type { Selector } from "./selector.ts";
 
 export type ScenarioStep = {
   /** The step's position in the file, counted from 1. */

@@ -1,7 +1,7 @@
 import { type Fault, parseEach } from "@bft/basics/faults";
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { ascending, type MachineStatus, moreThanFaulty } from "@bft/core";
-import { notOneOf } from "./parse/mistakes.js";
+import { notOneOf } from "./parse/mistakes.ts";
 
 /**
  * Names replicas in scenarios, experiments and `bft bench --fault`.

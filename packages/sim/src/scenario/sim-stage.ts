@@ -17,10 +17,10 @@ import {
   sum,
   type TraceEvent,
 } from "@bft/core";
-import { SimulatedCluster } from "../interactive/simulated-cluster.js";
-import { type Change, type Plan, quietPlan } from "../plan/plan.js";
-import { kindOf } from "../world/limits.js";
-import type { Answer, Inspection, Judgement, SentMessage, SimSettings, Stage } from "./scenario.js";
+import { SimulatedCluster } from "../interactive/simulated-cluster.ts";
+import { type Change, type Plan, quietPlan } from "../plan/plan.ts";
+import { kindOf } from "../world/limits.ts";
+import type { Answer, Inspection, Judgement, SentMessage, SimSettings, Stage } from "./scenario.ts";
 
 const CHANGE_WITHIN_MS = 30_000;
 const CHANGE_LOOK_MS = 25;

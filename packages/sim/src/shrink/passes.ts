@@ -1,7 +1,7 @@
 import { ascending, distinct, enoughForProgress, firstWith, range, stakeOf, stakeOfOne, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
-import type { Move } from "../plan/moves.js";
+import type { Move } from "../plan/moves.ts";
 import {
   type Action,
   forgetful,
@@ -11,11 +11,11 @@ import {
   PLAIN_SETTINGS,
   type Plan,
   type Trial,
-} from "../plan/plan.js";
-import { renumbered, renumberedMove, withRenumberedWords } from "./renumber.js";
-import { earlierEnd, GROUPINGS, isByRound, lowerHeights } from "./rounds.js";
-import { fewerCarried, plainerCarried } from "./scripted.js";
-import { endsInViews, fewerViews, type viewStartsOf } from "./views.js";
+} from "../plan/plan.ts";
+import { renumbered, renumberedMove, withRenumberedWords } from "./renumber.ts";
+import { earlierEnd, GROUPINGS, isByRound, lowerHeights } from "./rounds.ts";
+import { fewerCarried, plainerCarried } from "./scripted.ts";
+import { endsInViews, fewerViews, type viewStartsOf } from "./views.ts";
 
 type Change = Partial<Plan>;
 /**

@@ -1,7 +1,7 @@
 import { isObject, mapFields } from "@bft/core";
-import type { Move } from "../plan/moves.js";
-import type { Action, Ids } from "../plan/plan.js";
-import { NAME, nameIn, type Wording } from "../plan/wording.js";
+import type { Move } from "../plan/moves.ts";
+import type { Action, Ids } from "../plan/plan.ts";
+import { NAME, nameIn, type Wording } from "../plan/wording.ts";
 
 // When replicas leave a plan, each one that stays gets its position in `stay` as its id. The words of a script name
 // replicas, too: the senders of messages, and the voters in certificates. A number in one of the protocol's own fields

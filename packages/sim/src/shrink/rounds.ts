@@ -1,5 +1,5 @@
 import { distinct } from "@bft/core";
-import type { Action, Plan } from "../plan/plan.js";
+import type { Action, Plan } from "../plan/plan.ts";
 
 // A program's run is slow, and its script can have a thousand lines. These changes remove many of them at once.
 

@@ -1,7 +1,7 @@
 import { groupBy } from "@bft/core";
-import { type Action, type Carry, NO_FAULTS, type Plan } from "../plan/plan.js";
-import { simulate } from "../run/simulate.js";
-import type { Drawn } from "../world/passages.js";
+import { type Action, type Carry, NO_FAULTS, type Plan } from "../plan/plan.ts";
+import { simulate } from "../run/simulate.ts";
+import type { Drawn } from "../world/passages.ts";
 
 /** More lines than this would use up the runs of any search. */
 const LINES_MAX = 4_000;

@@ -1,11 +1,11 @@
 import { sha256 } from "@bft/lies";
 import type { Violation } from "@bft/observe";
-import { shortLimitMs, withShortLimit } from "../plan/brief-limit.js";
-import { outlastsFaults, type Plan } from "../plan/plan.js";
-import { isStallOfProgram } from "../protocols/registry.js";
-import { allPasses, isWithinFaults } from "./passes.js";
-import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.js";
-import { viewStartsOf } from "./views.js";
+import { shortLimitMs, withShortLimit } from "../plan/brief-limit.ts";
+import { outlastsFaults, type Plan } from "../plan/plan.ts";
+import { isStallOfProgram } from "../protocols/registry.ts";
+import { allPasses, isWithinFaults } from "./passes.ts";
+import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.ts";
+import { viewStartsOf } from "./views.ts";
 
 export interface ShrinkStep {
   readonly candidate: Plan;

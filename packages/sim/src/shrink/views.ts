@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
-import { type Action, lyingReplicas, type Plan } from "../plan/plan.js";
-import { viewIn } from "../run/fruitless-views.js";
-import { simulate } from "../run/simulate.js";
-import { endingAt, isByRound } from "./rounds.js";
+import { type Action, lyingReplicas, type Plan } from "../plan/plan.ts";
+import { viewIn } from "../run/fruitless-views.ts";
+import { simulate } from "../run/simulate.ts";
+import { endingAt, isByRound } from "./rounds.ts";
 
 // A script names times, views and sequence numbers. So whole views can only go if all three move together.
 

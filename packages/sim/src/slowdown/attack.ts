@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS } from "@bft/lies";
-import { ask, at, kill, lie, restart } from "../plan/actions.js";
-import { type Action, NO_FAULTS, type Plan, quietPlan } from "../plan/plan.js";
-import { simProtocolNamed } from "../protocols/registry.js";
+import { ask, at, kill, lie, restart } from "../plan/actions.ts";
+import { type Action, NO_FAULTS, type Plan, quietPlan } from "../plan/plan.ts";
+import { simProtocolNamed } from "../protocols/registry.ts";
 
 /** Who tries to slow the cluster: one replica, or one client. */
 export type Culprit = "liar" | "client";

@@ -1,7 +1,7 @@
 import { checkerOf, type Violation } from "@bft/observe";
-import type { Plan } from "../plan/plan.js";
-import { type SimulationStats, simulate } from "../run/simulate.js";
-import { type Attack, CLIENTS } from "./attack.js";
+import type { Plan } from "../plan/plan.ts";
+import { type SimulationStats, simulate } from "../run/simulate.ts";
+import { type Attack, CLIENTS } from "./attack.ts";
 
 /**
  * Shorter waits count as this long. It is one status interval, which any lost message can cost.

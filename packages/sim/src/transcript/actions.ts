@@ -1,10 +1,10 @@
 import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "@bft/basics/faults";
 import { idList, quoted, truthy } from "@bft/core";
-import { actionsOfFault } from "../plan/actions.js";
-import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.js";
-import { Partitions } from "./partitions.js";
-import { readIds, readNumber, readOperations, readValue, readWhole, refuse, Unreadable } from "./text.js";
-import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.js";
+import { actionsOfFault } from "../plan/actions.ts";
+import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.ts";
+import { Partitions } from "./partitions.ts";
+import { readIds, readNumber, readOperations, readValue, readWhole, refuse, Unreadable } from "./text.ts";
+import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.ts";
 
 /** These templates both write and read actions. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, string>> = {

@@ -1,12 +1,12 @@
 import { distinct, messageIdOf, principalName } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import type { Plan } from "../plan/plan.js";
-import { ON_CUE } from "../program/lie-effects.js";
-import type { Watcher } from "../run/simulate.js";
-import type { Step } from "../world/environment.js";
-import { kindOf } from "../world/limits.js";
-import type { World } from "../world/world.js";
-import { readNumber, refuse } from "./text.js";
+import type { Plan } from "../plan/plan.ts";
+import { ON_CUE } from "../program/lie-effects.ts";
+import type { Watcher } from "../run/simulate.ts";
+import type { Step } from "../world/environment.ts";
+import { kindOf } from "../world/limits.ts";
+import type { World } from "../world/world.ts";
+import { readNumber, refuse } from "./text.ts";
 
 /** The checksum of the first `inputs` inputs of all replicas, which have come until the time `at`. */
 export type Mark = Readonly<{ at: number; inputs: number; checksum: string }>;

@@ -1,9 +1,9 @@
 import { isRuntimeTimer } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { outlastsFaults, withoutDeadline } from "../plan/plan.js";
-import type { World } from "../world/world.js";
-import { misfitIn, missedLines, type Observed } from "./misfit.js";
-import type { Transcript } from "./transcript.js";
+import { outlastsFaults, withoutDeadline } from "../plan/plan.ts";
+import type { World } from "../world/world.ts";
+import { misfitIn, missedLines, type Observed } from "./misfit.ts";
+import type { Transcript } from "./transcript.ts";
 
 // A deadline that a person has written keeps its meaning. One that a search has written only stood for "for ever".
 

@@ -1,6 +1,6 @@
 import { type TraceEvent, type UntimedEvent, untimedEventText } from "@bft/core";
 import { protocolNamed, usesRuntime, wordsOf } from "@bft/core/protocols";
-import { simProtocolNamed } from "../protocols/registry.js";
+import { simProtocolNamed } from "../protocols/registry.ts";
 
 /** The line has no control characters. */
 export function formatEvent(event: TraceEvent, text = untimedEventText(event)): string {

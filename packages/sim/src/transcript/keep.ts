@@ -1,12 +1,12 @@
 import type { Violation } from "@bft/observe";
-import { withShortLimit } from "../plan/brief-limit.js";
-import type { Action, Plan } from "../plan/plan.js";
-import { isStallOfProgram } from "../protocols/registry.js";
-import { simulate } from "../run/simulate.js";
-import { recover } from "../world/recovery.js";
-import { World } from "../world/world.js";
-import { CourseWatcher, endOfAttack, endOfScript } from "./course.js";
-import { type Transcript, tracedRun } from "./transcript.js";
+import { withShortLimit } from "../plan/brief-limit.ts";
+import type { Action, Plan } from "../plan/plan.ts";
+import { isStallOfProgram } from "../protocols/registry.ts";
+import { simulate } from "../run/simulate.ts";
+import { recover } from "../world/recovery.ts";
+import { World } from "../world/world.ts";
+import { CourseWatcher, endOfAttack, endOfScript } from "./course.ts";
+import { type Transcript, tracedRun } from "./transcript.ts";
 
 /** The transcript of a finding, in the form that outlasts changes to the protocol. This repeats the run. */
 export function keptTranscript(purpose: string, found: Plan, violation: Violation): Transcript {

@@ -1,16 +1,16 @@
 import { messageIdOf } from "@bft/core";
 import { invariantIn } from "@bft/observe";
-import type { UntimedAction } from "../plan/plan.js";
-import { HASH } from "../plan/wording.js";
-import { isInvented } from "../program/invention.js";
-import { invariantsOf } from "../run/invariants.js";
-import type { SimulationReport } from "../run/simulate.js";
-import { contentOf } from "../world/script/content.js";
-import { isHash, leavesIn } from "../world/script/names.js";
-import type { World } from "../world/world.js";
-import { type Course, type CourseWatcher, endOfScript } from "./course.js";
-import { clipped } from "./text.js";
-import type { Transcript } from "./transcript.js";
+import type { UntimedAction } from "../plan/plan.ts";
+import { HASH } from "../plan/wording.ts";
+import { isInvented } from "../program/invention.ts";
+import { invariantsOf } from "../run/invariants.ts";
+import type { SimulationReport } from "../run/simulate.ts";
+import { contentOf } from "../world/script/content.ts";
+import { isHash, leavesIn } from "../world/script/names.ts";
+import type { World } from "../world/world.ts";
+import { type Course, type CourseWatcher, endOfScript } from "./course.ts";
+import { clipped } from "./text.ts";
+import type { Transcript } from "./transcript.ts";
 
 /** Why a script no longer applies. `action` is an index in the plan; the end of faults and its moves follow. */
 export type Misfit = Readonly<{ action: number; reason: string }>;

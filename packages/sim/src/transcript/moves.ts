@@ -1,8 +1,8 @@
 import { idList } from "@bft/core";
-import { type Move, type Occasion, RISING, RISING_TEXT, type Rising, risingText } from "../plan/moves.js";
-import { KIND } from "../plan/wording.js";
-import { readIds, readNumber, refuse, Unreadable } from "./text.js";
-import { readWording, WORDING, writeWording } from "./wording.js";
+import { type Move, type Occasion, RISING, RISING_TEXT, type Rising, risingText } from "../plan/moves.ts";
+import { KIND } from "../plan/wording.ts";
+import { readIds, readNumber, refuse, Unreadable } from "./text.ts";
+import { readWording, WORDING, writeWording } from "./wording.ts";
 
 // The lines after the end of faults (plan/moves.ts). They stand in the blocks "once:" and "repeat …:".
 

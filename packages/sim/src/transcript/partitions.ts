@@ -1,6 +1,6 @@
 import type { Fault } from "@bft/basics/faults";
-import { actionsOfFault } from "../plan/actions.js";
-import type { Ids, UntimedAction } from "../plan/plan.js";
+import { actionsOfFault } from "../plan/actions.ts";
+import type { Ids, UntimedAction } from "../plan/plan.ts";
 
 type Cut = UntimedAction & { kind: "cut" };
 

@@ -1,15 +1,15 @@
 import { clamp, messageIdOf } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import { outlastsFaults, type Plan, withoutDeadline } from "../plan/plan.js";
-import { whyNoMessage } from "../protocols/registry.js";
-import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
-import { type SimulationReport, simulate } from "../run/simulate.js";
-import type { Step } from "../world/environment.js";
-import { NEEDS_DROP } from "../world/script/messages.js";
-import { CourseWatcher } from "./course.js";
-import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.js";
-import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
-import { mightBeHandwritten, type Transcript } from "./transcript.js";
+import { outlastsFaults, type Plan, withoutDeadline } from "../plan/plan.ts";
+import { whyNoMessage } from "../protocols/registry.ts";
+import { HEALED_WITHIN_MS } from "../random-plans/random-plan.ts";
+import { type SimulationReport, simulate } from "../run/simulate.ts";
+import type { Step } from "../world/environment.ts";
+import { NEEDS_DROP } from "../world/script/messages.ts";
+import { CourseWatcher } from "./course.ts";
+import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.ts";
+import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.ts";
+import { mightBeHandwritten, type Transcript } from "./transcript.ts";
 
 /** What a transcript shows about today's code. It has passed if it has a verdict, no violation and no misfit. */
 export interface Replay {

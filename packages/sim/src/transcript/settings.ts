@@ -1,8 +1,8 @@
 import { areUneven, faultyStake, idList, isCustomModule, readStakes } from "@bft/core";
 import { faultyStakeFor, protocolNamed } from "@bft/core/protocols";
-import { classicPlan } from "../plan/classic.js";
-import type { Plan } from "../plan/plan.js";
-import { clipped, readIds, readNumber, readValue, readWhole, refuse, Unreadable } from "./text.js";
+import { classicPlan } from "../plan/classic.ts";
+import type { Plan } from "../plan/plan.ts";
+import { clipped, readIds, readNumber, readValue, readWhole, refuse, Unreadable } from "./text.ts";
 
 export type Head = Plan & { readonly purpose: string };
 

@@ -1,15 +1,15 @@
 import { areUneven, faultyStake, isCustomModule, range, type TraceEvent, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import type { Move } from "../plan/moves.js";
-import { type Action, lyingReplicas, type Plan, type Trial, type UntimedAction } from "../plan/plan.js";
-import { drawPlan } from "../random-plans/draw.js";
-import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
-import type { SimulationReport } from "../run/simulate.js";
-import { END_OF_RUN, readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.js";
-import { type Course, readCourse, writeCourse } from "./course.js";
-import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.js";
-import { readBlock, readMove, replicasIn, writeMoves } from "./moves.js";
-import { Partitions } from "./partitions.js";
+import type { Move } from "../plan/moves.ts";
+import { type Action, lyingReplicas, type Plan, type Trial, type UntimedAction } from "../plan/plan.ts";
+import { drawPlan } from "../random-plans/draw.ts";
+import { HEALED_WITHIN_MS } from "../random-plans/random-plan.ts";
+import type { SimulationReport } from "../run/simulate.ts";
+import { END_OF_RUN, readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.ts";
+import { type Course, readCourse, writeCourse } from "./course.ts";
+import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.ts";
+import { readBlock, readMove, replicasIn, writeMoves } from "./moves.ts";
+import { Partitions } from "./partitions.ts";
 import {
   ALWAYS_WRITTEN,
   COUNT_MAX,
@@ -21,8 +21,8 @@ import {
   SETTINGS,
   whyUnloadable,
   wordForViewIn,
-} from "./settings.js";
-import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.js";
+} from "./settings.ts";
+import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.ts";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
 export interface Transcript {

@@ -1,7 +1,7 @@
 import { type ClientId, clientPrincipal, isObject, jsonIn, quoted, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { RISING, risingIn, risingText } from "../plan/moves.js";
-import { KIND, NAME, nameIn, type SentWording, type Wording } from "../plan/wording.js";
-import { refuse } from "./text.js";
+import { RISING, risingIn, risingText } from "../plan/moves.ts";
+import { KIND, NAME, nameIn, type SentWording, type Wording } from "../plan/wording.ts";
+import { refuse } from "./text.ts";
 
 // A message is written as its kind and its fields: vote {view: 0, digest: <digest of set x a>}.
 // That is JSON, but fields need no quotes, and names stand in angle brackets.

@@ -1,9 +1,9 @@
 import { getOrCreate, type Signed, viewInEpoch } from "@bft/core";
-import { type Delay, inTurn, type Move, type Occasion, type TimedLie, turnAt } from "../plan/moves.js";
-import type { Telling } from "../plan/plan.js";
-import type { Step } from "./environment.js";
-import type { Scheduler } from "./scheduler.js";
-import type { SimReplica } from "./sim-replica.js";
+import { type Delay, inTurn, type Move, type Occasion, type TimedLie, turnAt } from "../plan/moves.ts";
+import type { Telling } from "../plan/plan.ts";
+import type { Step } from "./environment.ts";
+import type { Scheduler } from "./scheduler.ts";
+import type { SimReplica } from "./sim-replica.ts";
 
 /** How far a line has got. `missed` is the first reason for which one of its lies could not be made. */
 export interface LineState {

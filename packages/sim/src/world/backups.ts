@@ -1,5 +1,5 @@
 import { type Effect, type Machine, NO_OPERATION } from "@bft/core";
-import type { Breach } from "./limits.js";
+import type { Breach } from "./limits.ts";
 
 /** A backup takes the state after its no-op. So a replica must hold that state, whatever other clients send. */
 export class Backups {

@@ -1,6 +1,6 @@
 import type { NamedFault } from "@bft/basics/pass/faults";
-import type { UntimedAction } from "../plan/plan.js";
-import type { MessageEffect } from "./network.js";
+import type { UntimedAction } from "../plan/plan.ts";
+import type { MessageEffect } from "./network.ts";
 
 /** How often each fault of the simulator's options has taken effect in a run. */
 export type CausedFaults = Partial<Record<NamedFault, number>>;

@@ -22,8 +22,8 @@ import {
   without,
 } from "@bft/core";
 import { replicaIds } from "@bft/lies";
-import type { Change, Plan } from "../plan/plan.js";
-import { serviceOf } from "../plan/service.js";
+import type { Change, Plan } from "../plan/plan.ts";
+import { serviceOf } from "../plan/service.ts";
 
 export interface Member {
   readonly id: ReplicaId;

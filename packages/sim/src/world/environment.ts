@@ -1,10 +1,10 @@
 import type { Effect, Input, Machine, Ports, Principal, Signed, UntimedEvent } from "@bft/core";
-import type { Plan } from "../plan/plan.js";
-import type { ProgramRun } from "../program/run.js";
-import type { SimProtocol } from "../protocols/sim-protocol.js";
-import type { Cluster, Clusters, Following, Member, Succeeded } from "./clusters.js";
-import type { Breach } from "./limits.js";
-import type { Scheduler } from "./scheduler.js";
+import type { Plan } from "../plan/plan.ts";
+import type { ProgramRun } from "../program/run.ts";
+import type { SimProtocol } from "../protocols/sim-protocol.ts";
+import type { Cluster, Clusters, Following, Member, Succeeded } from "./clusters.ts";
+import type { Breach } from "./limits.ts";
+import type { Scheduler } from "./scheduler.ts";
 
 /** What replicas and clients know of the `World` in which they run. */
 export interface Environment {

@@ -1,8 +1,8 @@
 import { getOrCreate, type Signed, without } from "@bft/core";
-import type { Place } from "../plan/holds.js";
-import type { Action, Gated } from "../plan/plan.js";
-import { idIn } from "../program/lines.js";
-import type { Fate } from "./network.js";
+import type { Place } from "../plan/holds.ts";
+import type { Action, Gated } from "../plan/plan.ts";
+import { idIn } from "../program/lines.ts";
+import type { Fate } from "./network.ts";
 
 /** One message on one link, with all its repetitions. It is the `nth` different one about its topic on that link. */
 export interface Crossing {

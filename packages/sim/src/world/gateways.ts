@@ -1,6 +1,6 @@
 import { Random } from "@bft/basics/random";
 import { estimatedTime, range, stakeIn, stakeOfOne } from "@bft/core";
-import type { World } from "./world.js";
+import type { World } from "./world.ts";
 
 const GATEWAYS = 8;
 const DAY_MS = 86_400_000;

@@ -8,7 +8,7 @@ import {
   type UntimedEvent,
   withLossInLog,
 } from "@bft/core";
-import type { SimDisk } from "./sim-disk.js";
+import type { SimDisk } from "./sim-disk.ts";
 
 /** Buffers a replica's writes until they are on its disk. The trace events that follow those writes wait too. */
 export class Journal {

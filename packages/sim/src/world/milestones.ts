@@ -1,5 +1,5 @@
 import { type ExecutedRequest, isCodeOperation, type UntimedEvent } from "@bft/core";
-import type { Milestone } from "../plan/plan.js";
+import type { Milestone } from "../plan/plan.ts";
 
 /** Notices when a change takes effect on the first correct replica. The other replicas are then still before it. */
 export class Milestones {

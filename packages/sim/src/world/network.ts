@@ -1,9 +1,9 @@
 import { affectsKind, type LinkImpairment, SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
-import { Holds, type Place } from "../plan/holds.js";
-import { type Ids, type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
-import { Passages } from "./passages.js";
-import type { Scheduler } from "./scheduler.js";
+import { Holds, type Place } from "../plan/holds.ts";
+import { type Ids, type NetworkPlan, NO_FAULTS } from "../plan/plan.ts";
+import { Passages } from "./passages.ts";
+import type { Scheduler } from "./scheduler.ts";
 
 /** When a message's first copy arrives (infinity if the link is clogged), or why the message is lost. */
 export type Fate = number | string;

@@ -1,5 +1,5 @@
 import { type Outcome, Pace, type SentRequest } from "@bft/core";
-import type { Work } from "../plan/workload.js";
+import type { Work } from "../plan/workload.ts";
 
 /**
  * The pace of a simulated program. It also notes since when the pace alone has held each call back, so that checkers

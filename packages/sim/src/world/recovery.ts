@@ -1,9 +1,9 @@
 import { clamp, range, without } from "@bft/core";
 import { lagMsOf } from "@bft/observe";
-import { kill, powerCut, restart } from "../plan/actions.js";
-import { lyingReplicas, type Trial } from "../plan/plan.js";
-import { freshWork } from "../plan/workload.js";
-import type { World } from "./world.js";
+import { kill, powerCut, restart } from "../plan/actions.ts";
+import { lyingReplicas, type Trial } from "../plan/plan.ts";
+import { freshWork } from "../plan/workload.ts";
+import type { World } from "./world.ts";
 
 /** The first pause between two looks at the cluster. Later pauses grow, because a stuck cluster can run for minutes. */
 const LOOK_AFTER_MS = 50;

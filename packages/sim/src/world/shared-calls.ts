@@ -1,7 +1,7 @@
 import { Random } from "@bft/basics/random";
 import { CallQueue, type CallRequest, lacksRoom, type OperationResult, sameResults } from "@bft/core";
-import type { Plan } from "../plan/plan.js";
-import type { Work } from "../plan/workload.js";
+import type { Plan } from "../plan/plan.ts";
+import type { Work } from "../plan/workload.ts";
 
 /** With each new call, the program gives up one of its earlier calls with this probability. */
 const GIVE_UP_CHANCE = 0.1;

@@ -14,12 +14,12 @@ import {
   type Timestamp,
 } from "@bft/core";
 import { type ClientBehaviour, createClientBehaviour } from "@bft/lies";
-import type { Work } from "../plan/workload.js";
-import type { Cluster, Succeeded } from "./clusters.js";
-import type { Environment, Sender } from "./environment.js";
-import { ProgramPace } from "./program-pace.js";
-import { type Timers, timersOf } from "./scheduler.js";
-import { SharedCalls, type Submission } from "./shared-calls.js";
+import type { Work } from "../plan/workload.ts";
+import type { Cluster, Succeeded } from "./clusters.ts";
+import type { Environment, Sender } from "./environment.ts";
+import { ProgramPace } from "./program-pace.ts";
+import { type Timers, timersOf } from "./scheduler.ts";
+import { SharedCalls, type Submission } from "./shared-calls.ts";
 
 export class SimClient {
   readonly process: number;

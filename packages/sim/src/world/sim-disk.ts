@@ -11,7 +11,7 @@ import {
   type SavedState,
   type Superblock,
 } from "@bft/core";
-import type { Part } from "../plan/plan.js";
+import type { Part } from "../plan/plan.ts";
 
 /** A power cut also destroys data that is not synced. */
 export type Loss = "process" | "power";

@@ -8,9 +8,9 @@ import {
   type Snapshot,
   verdictOn,
 } from "@bft/core";
-import type { Mislaid, Part } from "../plan/plan.js";
-import type { Cluster, Following, Member } from "./clusters.js";
-import { SimReplica } from "./sim-replica.js";
+import type { Mislaid, Part } from "../plan/plan.ts";
+import type { Cluster, Following, Member } from "./clusters.ts";
+import { SimReplica } from "./sim-replica.ts";
 
 const ASK_EVERY_MS = 250;
 

@@ -25,17 +25,17 @@ import {
 } from "@bft/core";
 import type { LiarContext } from "@bft/lies";
 import { type Behaviour, simulatedLiar } from "@bft/lies";
-import { countWork, throwIfCut } from "../base/work.js";
-import type { Ids, Plan } from "../plan/plan.js";
-import { OPERATION_BYTES_MAX } from "../plan/workload.js";
-import { breakdownOf } from "../program/program.js";
-import { Backups } from "./backups.js";
-import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.js";
-import type { Environment, Sender } from "./environment.js";
-import { Journal } from "./journal.js";
-import { Work } from "./limits.js";
-import { type Timers, timersOf } from "./scheduler.js";
-import { type Loss, type Saved, SimDisk } from "./sim-disk.js";
+import { countWork, throwIfCut } from "../base/work.ts";
+import type { Ids, Plan } from "../plan/plan.ts";
+import { OPERATION_BYTES_MAX } from "../plan/workload.ts";
+import { breakdownOf } from "../program/program.ts";
+import { Backups } from "./backups.ts";
+import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.ts";
+import type { Environment, Sender } from "./environment.ts";
+import { Journal } from "./journal.ts";
+import { Work } from "./limits.ts";
+import { type Timers, timersOf } from "./scheduler.ts";
+import { type Loss, type Saved, SimDisk } from "./sim-disk.ts";
 
 const RETAINED_EVERY_MS = 1_000;
 /** After this share of its inputs, a replica tests whether it could restart from its disk. */

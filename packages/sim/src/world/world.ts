@@ -22,9 +22,9 @@ import {
 import { requireLog } from "@bft/core/protocols";
 import { asReceived, falseCopy, type MacRule, simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
-import { finished, type Pausable } from "../base/pausable.js";
-import { countWork } from "../base/work.js";
-import { kill, powerCut, restart } from "../plan/actions.js";
+import { finished, type Pausable } from "../base/pausable.ts";
+import { countWork } from "../base/work.ts";
+import { kill, powerCut, restart } from "../plan/actions.ts";
 import {
   type Action,
   type Change,
@@ -35,24 +35,24 @@ import {
   type Strike,
   type Telling,
   type UntimedAction,
-} from "../plan/plan.js";
-import type { ProgramRun } from "../program/run.js";
-import { simProtocolNamed, whyNoMessage } from "../protocols/registry.js";
-import type { SimProtocol } from "../protocols/sim-protocol.js";
-import { Adversary } from "./adversary.js";
-import { FaultCounter } from "./caused.js";
-import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
-import type { Environment, Sender, Step } from "./environment.js";
-import { Gates } from "./gates.js";
-import { LastMessages } from "./last-messages.js";
-import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.js";
-import { Milestones } from "./milestones.js";
-import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
-import { Scheduler } from "./scheduler.js";
-import { ClassicScript } from "./script/classic.js";
-import { ScriptedMessages } from "./script/messages.js";
-import { SimClient } from "./sim-client.js";
-import { SimMember } from "./sim-member.js";
+} from "../plan/plan.ts";
+import type { ProgramRun } from "../program/run.ts";
+import { simProtocolNamed, whyNoMessage } from "../protocols/registry.ts";
+import type { SimProtocol } from "../protocols/sim-protocol.ts";
+import { Adversary } from "./adversary.ts";
+import { FaultCounter } from "./caused.ts";
+import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.ts";
+import type { Environment, Sender, Step } from "./environment.ts";
+import { Gates } from "./gates.ts";
+import { LastMessages } from "./last-messages.ts";
+import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.ts";
+import { Milestones } from "./milestones.ts";
+import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.ts";
+import { Scheduler } from "./scheduler.ts";
+import { ClassicScript } from "./script/classic.ts";
+import { ScriptedMessages } from "./script/messages.ts";
+import { SimClient } from "./sim-client.ts";
+import { SimMember } from "./sim-member.ts";
 
 /** These take some milliseconds. */
 const TASKS_PER_PAUSE = 256;

@@ -1,7 +1,7 @@
 import { FLAWED } from "@bft/core/flaws";
 import { expect } from "chai";
-import { added, planOf, play } from "./play.js";
-import { FORKS, LIVELOCK, type Proof, STALLS } from "./proofs.js";
+import { added, planOf, play } from "./play.ts";
+import { FORKS, LIVELOCK, type Proof, STALLS } from "./proofs.ts";
 
 /** search/test/rounds.test.ts finds their scripts, and plays them against the repairs. */
 const OF_DAGS = ["aleo-commit", "mysticeti-jump"];

@@ -1,11 +1,11 @@
 import { range, type TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
-import { readLiesWith } from "../../../lies/src/custom-lie.js";
-import type { Plan } from "../../src/plan/plan.js";
-import { simulate } from "../../src/run/simulate.js";
-import { parseTranscript } from "../../src/transcript/transcript.js";
-import type { Proof } from "./proofs.js";
+import { readLiesWith } from "../../../lies/src/custom-lie.ts";
+import type { Plan } from "../../src/plan/plan.ts";
+import { simulate } from "../../src/run/simulate.ts";
+import { parseTranscript } from "../../src/transcript/transcript.ts";
+import type { Proof } from "./proofs.ts";
 
 /** Registers a protocol of the collection, and returns its name in plans. */
 export function added(name: string, isRepaired: boolean): string {

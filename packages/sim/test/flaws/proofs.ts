@@ -1,4 +1,4 @@
-import type { Lie, Message } from "../../../lies/src/lie-interface.js";
+import type { Lie, Message } from "../../../lies/src/lie-interface.ts";
 
 /** A run that shows a flaw. It is a fixed script, so it doesn't depend on any search. */
 export interface Proof {

@@ -1,12 +1,12 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { check, executes, FACTS, votes } from "../../../observe/test/checkers/support/trace.js";
-import { drawPlan } from "../../src/random-plans/draw.js";
-import { checkClusterSizes } from "../../src/random-plans/options.js";
-import { simulate } from "../../src/run/simulate.js";
-import { differenceFrom, tracedRun } from "../../src/transcript/transcript.js";
-import { added, planOf, play } from "./play.js";
-import { FORKS, type Proof } from "./proofs.js";
+import { check, executes, FACTS, votes } from "../../../observe/test/checkers/support/trace.ts";
+import { drawPlan } from "../../src/random-plans/draw.ts";
+import { checkClusterSizes } from "../../src/random-plans/options.ts";
+import { simulate } from "../../src/run/simulate.ts";
+import { differenceFrom, tracedRun } from "../../src/transcript/transcript.ts";
+import { added, planOf, play } from "./play.ts";
+import { FORKS, type Proof } from "./proofs.ts";
 
 const REQUEST = `
   0 ms  client 0 submits "set x a"

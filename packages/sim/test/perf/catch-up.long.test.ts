@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { matrix } from "../../../../test/support/profile.js";
-import { measured } from "./support.js";
+import { matrix } from "../../../../test/support/profile.ts";
+import { measured } from "./support.ts";
 
 const DOWN_MS = 15_000;
 const ALL_MS = 30_000;

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { accept, refuse } from "@bft/basics/parsed";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
-import { timeOf } from "../../src/perf/faults.js";
+import { inProject } from "../../../../test/support/project.ts";
+import { timeOf } from "../../src/perf/faults.ts";
 import {
   COST_PROFILES,
   type Experiment,
@@ -11,7 +11,7 @@ import {
   type Run,
   settingOf,
   visitRuns,
-} from "../../src/perf/index.js";
+} from "../../src/perf/index.ts";
 
 const GEO = `
 name: geo-scaling

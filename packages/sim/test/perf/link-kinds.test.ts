@@ -1,8 +1,8 @@
 import { type LinkImpairment, SOUND } from "@bft/basics/faults";
 import { refuse } from "@bft/basics/parsed";
 import { expect } from "chai";
-import { parseExperiment } from "../../src/perf/index.js";
-import { wire } from "./wire.js";
+import { parseExperiment } from "../../src/perf/index.ts";
+import { wire } from "./wire.ts";
 
 /** Sends one message of each kind, and returns the kinds in the order of their arrival. */
 function arrivalsWith(impairment: Partial<LinkImpairment>): readonly string[] {

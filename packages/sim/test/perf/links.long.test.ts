@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { measured } from "./support.js";
-import { wire } from "./wire.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { measured } from "./support.ts";
+import { wire } from "./wire.ts";
 
 /** Packets per millisecond (Padhye et al. '98), with b = 1 and a timeout of four round trips, as in RFC 5348 §3.1. */
 function rateOf(p: number, roundTripMs = 100): number {

@@ -2,9 +2,9 @@ import { Random } from "@bft/basics/random";
 import { range, truthy } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { crossed, matrix, SEED, scaled } from "../../../../test/support/profile.js";
-import { meanOf } from "../../src/perf/index.js";
-import { Programs, type Trial } from "./programs.js";
+import { crossed, matrix, SEED, scaled } from "../../../../test/support/profile.ts";
+import { meanOf } from "../../src/perf/index.ts";
+import { Programs, type Trial } from "./programs.ts";
 
 /** A closed loop with `open` calls shows the capacity. */
 const LOADS = {

@@ -2,7 +2,7 @@ import { Random } from "@bft/basics/random";
 import { CallQueue, PacedQueue, range, sum } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { addLies, behaviourOf, type Lie } from "@bft/lies";
-import { MeasuredCluster } from "../../src/perf/cluster.js";
+import { MeasuredCluster } from "../../src/perf/cluster.ts";
 
 // Programs that call a simulated cluster as `connect()` does, on a slow host with the settings of `bft up`.
 // They run the real clients' queue in the experiments' model of CPUs and links. That model has no limit on a link's

@@ -1,6 +1,6 @@
 import { accept } from "@bft/basics/parsed";
 import { expect } from "chai";
-import { parseExperiment } from "../../src/perf/index.js";
+import { parseExperiment } from "../../src/perf/index.ts";
 
 function read(field: string, load = "rate: 5", table = "") {
   return parseExperiment(`name: x\nreplicas: 4\nload: { ${load} }\n${field}`, () => accept(table));

@@ -1,8 +1,8 @@
 import { type ClientId, clientPrincipal, type Input, type MessageBase, type ReplicaConfig, type Signed } from "@bft/core";
 import { expect } from "chai";
-import { COST_PROFILES, Computer, Cores } from "../../src/perf/computer.js";
-import { type Environment, measuredReplica } from "../../src/perf/replica.js";
-import { Scheduler } from "../../src/world/scheduler.js";
+import { COST_PROFILES, Computer, Cores } from "../../src/perf/computer.ts";
+import { type Environment, measuredReplica } from "../../src/perf/replica.ts";
+import { Scheduler } from "../../src/world/scheduler.ts";
 
 /** A replica with three helpers, whose machine only notes which messages it gets, and when. */
 function recordingReplica() {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { COST_PROFILES, type Figures } from "../../src/perf/index.js";
-import { measured } from "./support.js";
+import { COST_PROFILES, type Figures } from "../../src/perf/index.ts";
+import { measured } from "./support.ts";
 
 describe("The performance simulator", () => {
   it("needs five message delays for a request in PBFT (§4), and four in Raft", () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { AWS_LATENCIES, parseLatencies } from "../../src/perf/regions.js";
-import { estimateOf, slopeAtLeast, warmUpOf } from "../../src/perf/statistics.js";
+import { AWS_LATENCIES, parseLatencies } from "../../src/perf/regions.ts";
+import { estimateOf, slopeAtLeast, warmUpOf } from "../../src/perf/statistics.ts";
 
 describe("The statistics of experiments", () => {
   it("leave out the beginning of a run, but never more than half", () => {

@@ -1,4 +1,4 @@
-import { COST_PROFILES, measure, type Setting } from "../../src/perf/index.js";
+import { COST_PROFILES, measure, type Setting } from "../../src/perf/index.ts";
 
 /** Four replicas and one client, 100 ms apart, with nothing that costs time except the network. */
 const IDEAL: Setting = {

@@ -1,6 +1,6 @@
-import { Computer, Cores } from "../../src/perf/computer.js";
-import { linksOf } from "../../src/perf/links.js";
-import { Scheduler } from "../../src/world/scheduler.js";
+import { Computer, Cores } from "../../src/perf/computer.ts";
+import { linksOf } from "../../src/perf/links.ts";
+import { Scheduler } from "../../src/world/scheduler.ts";
 
 /** Computer 0 sends to computer 1. Only the network takes time. */
 export function wire({ loss = 0, roundTripMs = 100, megabitsPerSecond = Number.POSITIVE_INFINITY }) {

@@ -1,7 +1,7 @@
 import { drawPlan, type Pins, PLAN_OPTIONS, type Plan, twinsPlan, twinsScenarios } from "@bft/sim";
 import { expect } from "chai";
-import { CALM } from "../../src/random-plans/options.js";
-import { factsOf } from "../../src/run/facts.js";
+import { CALM } from "../../src/random-plans/options.ts";
+import { factsOf } from "../../src/run/facts.ts";
 
 const many = (count: number, pins: Pins = {}): Plan[] => Array.from({ length: count }, (_, seed) => drawPlan(seed, pins));
 const kinds = (plan: Plan) => new Set(plan.actions.map(({ kind }) => kind));

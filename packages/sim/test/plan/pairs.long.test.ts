@@ -1,15 +1,15 @@
 import { range, stakeOf, type TraceEvent, truthy, without } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { matrix, SEEDS, seeds } from "../../../../test/support/profile.js";
-import { canCombine, FEATURES, type Feature } from "../../src/plan/features.js";
-import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.js";
-import { drawPlan } from "../../src/random-plans/draw.js";
-import { drawLoads, LOADS } from "../../src/random-plans/mixed.js";
-import { simulate } from "../../src/run/simulate.js";
-import type { Step } from "../../src/world/environment.js";
-import type { World } from "../../src/world/world.js";
-import { fromRelease060 } from "../releases/releases.js";
+import { matrix, SEEDS, seeds } from "../../../../test/support/profile.ts";
+import { canCombine, FEATURES, type Feature } from "../../src/plan/features.ts";
+import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.ts";
+import { drawPlan } from "../../src/random-plans/draw.ts";
+import { drawLoads, LOADS } from "../../src/random-plans/mixed.ts";
+import { simulate } from "../../src/run/simulate.ts";
+import type { Step } from "../../src/world/environment.ts";
+import type { World } from "../../src/world/world.ts";
+import { fromRelease060 } from "../releases/releases.ts";
 
 const SEEDS_MAX = 1_500;
 

@@ -1,6 +1,6 @@
 import { drawPlan, Steering } from "@bft/sim";
 import { expect } from "chai";
-import { lyingReplicas } from "../../src/plan/plan.js";
+import { lyingReplicas } from "../../src/plan/plan.ts";
 
 describe("a steered hunt", () => {
   /** For each seed up to `count`, returns the earlier seed that it copies, or null. Only seed 5 reaches a rare situation. */

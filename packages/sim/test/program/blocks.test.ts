@@ -1,7 +1,7 @@
 import { simulate } from "@bft/sim";
 import { at, clog, cut, kill, pause, restart, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { protocolOf } from "./support.js";
+import { protocolOf } from "./support.ts";
 
 const DECIDE = { do: "decide", height: 1, value: "v" };
 const TICK = { do: "timer", name: "tick", ms: 100 };

@@ -1,8 +1,8 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { Knowledge } from "../../../observe/src/checkers/knowledge.js";
-import { flood, tooEarly } from "../../../observe/src/checkers/program.js";
-import { executes, FACTS, invokes, request } from "../../../observe/test/checkers/support/trace.js";
+import { Knowledge } from "../../../observe/src/checkers/knowledge.ts";
+import { flood, tooEarly } from "../../../observe/src/checkers/program.ts";
+import { executes, FACTS, invokes, request } from "../../../observe/test/checkers/support/trace.ts";
 
 const says = (replica: number, id: string): UntimedEvent => {
   return { kind: "sent", id, replica, to: [1, 2, 3], statement: { kind: "other", message: id } };

@@ -1,7 +1,7 @@
 import { replayOf, simulate, whyDifferent } from "@bft/sim";
 import { at, kill, restart, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { ticking } from "./ticking.js";
+import { ticking } from "./ticking.ts";
 
 const planOf = ({ core }, trouble = {}) => worldOf(core.name, 1, { withinMs: 110_000, retryMs: 1_200, requests: 1, ...trouble });
 

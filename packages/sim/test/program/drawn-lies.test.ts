@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { liesFor } from "../../src/program-lies/index.js";
+import { liesFor } from "../../src/program-lies/index.ts";
 
 describe("the lies that random plans draw for a program", () => {
   it("are all except those that a search or a scenario must set up", () => {

@@ -1,8 +1,8 @@
 import { planOf, STAGES, type StageTest } from "@bft/grader";
 import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
-import type { RequestLine } from "../../src/program/lines.js";
-import { protocolOf } from "./support.js";
+import type { RequestLine } from "../../src/program/lines.ts";
+import { protocolOf } from "./support.ts";
 
 /** Executes what `isNew` allows, as soon as it arrives. */
 function replica(isNew: (id: string, done: Set<string>) => boolean, request = (line: RequestLine): object => line): Program {

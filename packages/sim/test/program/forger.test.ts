@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { LiarMemory } from "../../src/program/invention.js";
-import { Forger } from "../../src/program-lies/invented/forger.js";
-import { wrappingText } from "../../src/program-lies/invented/wording.js";
+import { LiarMemory } from "../../src/program/invention.ts";
+import { Forger } from "../../src/program-lies/invented/forger.ts";
+import { wrappingText } from "../../src/program-lies/invented/wording.ts";
 
 type Parsed = ReturnType<typeof JSON.parse>;
 

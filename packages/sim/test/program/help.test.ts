@@ -1,9 +1,9 @@
 import { type Action, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { ask, at, kill, restart } from "../../src/plan/actions.js";
-import { readActions } from "../../src/program/program.js";
-import { type Trouble, worldOf } from "../../src/program-runs/worlds.js";
-import { protocolOf } from "./support.js";
+import { ask, at, kill, restart } from "../../src/plan/actions.ts";
+import { readActions } from "../../src/program/program.ts";
+import { type Trouble, worldOf } from "../../src/program-runs/worlds.ts";
+import { protocolOf } from "./support.ts";
 
 type Read = Readonly<Record<string, unknown> & { type: string; by: number }>;
 

@@ -1,10 +1,10 @@
 import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
-import { ask, at } from "../../src/plan/actions.js";
-import type { Action } from "../../src/plan/plan.js";
-import { withoutRequestsOf } from "../../src/program/json.js";
-import { worldOf } from "../../src/program-runs/worlds.js";
-import { protocolOf } from "./support.js";
+import { ask, at } from "../../src/plan/actions.ts";
+import type { Action } from "../../src/plan/plan.ts";
+import { withoutRequestsOf } from "../../src/program/json.ts";
+import { worldOf } from "../../src/program-runs/worlds.ts";
+import { protocolOf } from "./support.ts";
 
 type Body = Readonly<{ type?: string; view?: number; shown?: readonly Read[] }>;
 type Read = Readonly<{ type: string; id: number; from: number; body: Body; valid?: boolean }>;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { canonical, signatureOf, summaryOf, withMarks } from "../../src/program/lines.js";
+import { canonical, signatureOf, summaryOf, withMarks } from "../../src/program/lines.ts";
 
 describe("what programs read about evidence", () => {
   const said = { type: "message", from: 1, body: { vote: 3 } };

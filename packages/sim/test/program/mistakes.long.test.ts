@@ -1,7 +1,7 @@
 import { planOf, STAGES } from "@bft/grader";
 import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
-import { PbftProgram, protocolOf } from "./support.js";
+import { PbftProgram, protocolOf } from "./support.ts";
 
 type Action = Readonly<{ do: string; body?: { readonly type: string } }>;
 

@@ -1,5 +1,5 @@
 import type { Program } from "@bft/sim/program";
-import { protocolOf } from "./support.js";
+import { protocolOf } from "./support.ts";
 
 type Body = Readonly<{ type: string; round: number; vote?: string; parent?: string; data?: string | null }>;
 type ToyLine = Readonly<{ type: string; name?: string; from?: number; body?: Body }>;

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { gapsIn } from "../../src/program-lies/invented/self-check.js";
+import { gapsIn } from "../../src/program-lies/invented/self-check.ts";
 
 const TREE = { view: 1, votes: [{ signer: 0 }, { signer: 2 }], seal: "0x07" };
 const pack = (tree) => ({ type: "vote", data: btoa(JSON.stringify(tree)) });

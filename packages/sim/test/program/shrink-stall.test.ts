@@ -1,7 +1,7 @@
 import { endingSoonAfter, PROBES, shrinkSteps, simulate } from "@bft/sim";
 import { ask, at, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { ticking } from "./ticking.js";
+import { ticking } from "./ticking.ts";
 
 const FULL_MS = 384_000;
 const STALL = { checker: "liveness", at: FULL_MS, what: "", replicas: [], seq: null };

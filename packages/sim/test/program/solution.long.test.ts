@@ -1,8 +1,8 @@
 import { planOf, STAGES } from "@bft/grader";
 import { judge } from "@bft/sim/program";
 import { expect } from "chai";
-import { SEED, scaled } from "../../../../test/support/profile.js";
-import { PbftProgram, protocolOf } from "./support.js";
+import { SEED, scaled } from "../../../../test/support/profile.ts";
+import { PbftProgram, protocolOf } from "./support.ts";
 
 /** `bft grade --stage 8` has time for all of them. */
 const RANDOM_WORLDS = 3;

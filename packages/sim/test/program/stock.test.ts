@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import type { Json } from "../../src/program/lines.js";
-import { Stock } from "../../src/program-lies/stock.js";
+import type { Json } from "../../src/program/lines.ts";
+import { Stock } from "../../src/program-lies/stock.ts";
 
 const line = (from: number, body: Json) => ({ type: "message", from, body, sig: `${from} ${JSON.stringify(body)}` });
 const votes = (view: number, digest = "a") => [0, 1, 2].map((from) => line(from, { type: "prepare", view, digest }));

@@ -16,7 +16,7 @@ import {
 } from "@bft/core";
 import { PBFT, type PbftMessage } from "@bft/core/pbft";
 import { addSimProtocol, type Line, type Program, type ProgramProtocol, programProtocol } from "@bft/sim/program";
-import { simPorts } from "../../../lies/src/base/keys.js";
+import { simPorts } from "../../../lies/src/base/keys.ts";
 
 type Saved = { readonly lives: number; readonly records: readonly string[] };
 type Carried = Readonly<Record<"type" | "payload" | "signature" | "attachment", string>> & { readonly signer: Principal };

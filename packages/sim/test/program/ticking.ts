@@ -1,5 +1,5 @@
 import { ProgramError } from "@bft/sim/program";
-import { protocolOf } from "./support.js";
+import { protocolOf } from "./support.ts";
 
 let count = 0;
 

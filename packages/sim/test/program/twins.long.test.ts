@@ -2,10 +2,10 @@ import type { TraceEvent } from "@bft/core";
 import { drawPlan, formatterFor, type Pins, type Plan, parseTranscript, simulate, whyDifferent, writeTranscript } from "@bft/sim";
 import { UNFIT } from "@bft/sim/program";
 import { expect } from "chai";
-import { behavioursOf } from "../../../lies/src/protocols/registry.js";
-import { habitsOf } from "../../src/program-runs/rounds/habits.js";
-import { type Mistake, type Options, SmallEngine } from "./small-engine.js";
-import { protocolOf } from "./support.js";
+import { behavioursOf } from "../../../lies/src/protocols/registry.ts";
+import { habitsOf } from "../../src/program-runs/rounds/habits.ts";
+import { type Mistake, type Options, SmallEngine } from "./small-engine.ts";
+import { protocolOf } from "./support.ts";
 
 function engine(name: string, options: Options = {}): string {
   protocolOf(name, () => new SmallEngine(options));

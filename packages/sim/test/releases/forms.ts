@@ -1,9 +1,9 @@
 import { bytesEqual, objectOf, PAYLOAD_BYTES_MAX, type PackedCertificate, type ProtocolMessage, type Signed } from "@bft/core";
 import { type Batch, makeBatch } from "@bft/core/pbft";
-import { both, costlyBatch, fillerBatch, PADDED_MAX } from "../../../lies/src/excess.js";
-import { type Behaviour, inGroup, type Liar, type Lie } from "../../../lies/src/lie.js";
-import { batchOf, fieldsWith, isOwn, read, say, write } from "../../../lies/src/one-file/said.js";
-import { Speaker } from "../../../lies/src/one-file/speaker.js";
+import { both, costlyBatch, fillerBatch, PADDED_MAX } from "../../../lies/src/excess.ts";
+import { type Behaviour, inGroup, type Liar, type Lie } from "../../../lies/src/lie.ts";
+import { batchOf, fieldsWith, isOwn, read, say, write } from "../../../lies/src/one-file/said.ts";
+import { Speaker } from "../../../lies/src/one-file/speaker.ts";
 
 // These lies change the form of a message, but not its meaning. So a release that accepts them goes on, and stores them.
 

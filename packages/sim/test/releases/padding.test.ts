@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages.js";
-import { metersWithoutPadding } from "./padding.js";
+import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages.ts";
+import { metersWithoutPadding } from "./padding.ts";
 
 const MEGABYTE = 1 << 20;
 

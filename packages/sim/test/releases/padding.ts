@@ -1,5 +1,5 @@
 import { getOrCreate, type Machine, type PackedCertificate } from "@bft/core";
-import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages.js";
+import { recordCodec } from "../../../core/src/runtime/one-file/replica/messages.ts";
 
 /** No vote of a correct replica is longer. */
 const VOTE_BYTES_MAX = 1_024;

@@ -1,9 +1,9 @@
 import { range, type TraceEvent, without } from "@bft/core";
 import { expect } from "chai";
-import { ask, at, killAll, lag, restart } from "../../src/plan/actions.js";
-import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
-import { simulate } from "../../src/run/simulate.js";
-import { fromRelease060 } from "./releases.js";
+import { ask, at, killAll, lag, restart } from "../../src/plan/actions.ts";
+import { type Action, type Plan, quietPlan } from "../../src/plan/plan.ts";
+import { simulate } from "../../src/run/simulate.ts";
+import { fromRelease060 } from "./releases.ts";
 
 const ALL = range(4);
 

@@ -5,9 +5,9 @@ import { gunzipSync } from "node:zlib";
 import * as todaysCore from "@bft/core";
 import { type Effect, getOrCreate, type Machine, type Protocol, type Signed } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
-import { inProject } from "../../../../test/support/project.js";
-import type { Plan } from "../../src/plan/plan.js";
-import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
+import { inProject } from "../../../../test/support/project.ts";
+import type { Plan } from "../../src/plan/plan.ts";
+import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.ts";
 
 /** The protocols of one release. `modules` are those that `bft new protocol` copies. */
 interface Core {

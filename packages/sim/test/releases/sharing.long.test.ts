@@ -1,10 +1,10 @@
 import type { ExecutedRequest } from "@bft/core";
 import { expect } from "chai";
-import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
-import { drawPlan } from "../../src/random-plans/draw.js";
-import { CALM } from "../../src/random-plans/options.js";
-import { simulate } from "../../src/run/simulate.js";
-import { adapted, LAST_RELEASE, protocolIn } from "./releases.js";
+import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.ts";
+import { drawPlan } from "../../src/random-plans/draw.ts";
+import { CALM } from "../../src/random-plans/options.ts";
+import { simulate } from "../../src/run/simulate.ts";
+import { adapted, LAST_RELEASE, protocolIn } from "./releases.ts";
 
 describe("shared requests in a cluster that is half upgraded", () => {
   const release = LAST_RELEASE;

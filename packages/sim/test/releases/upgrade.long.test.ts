@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import { matrix, scaled, seeds } from "../../../../test/support/profile.js";
-import { FORM_LIES, HUGE_PADDING } from "./forms.js";
-import { modulesOf, RELEASES, TODAY } from "./releases.js";
-import { liesOf, simulateUpgrade, type Upgrade } from "./upgrade.js";
+import { matrix, scaled, seeds } from "../../../../test/support/profile.ts";
+import { FORM_LIES, HUGE_PADDING } from "./forms.ts";
+import { modulesOf, RELEASES, TODAY } from "./releases.ts";
+import { liesOf, simulateUpgrade, type Upgrade } from "./upgrade.ts";
 
 const TRIES_ALL_LIES = scaled(false, true);
 

@@ -1,14 +1,14 @@
 import { Random } from "@bft/basics/random";
 import { range, type Signed, type TraceEvent, without } from "@bft/core";
-import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
-import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
-import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
-import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
-import { type SimulationReport, simulate } from "../../src/run/simulate.js";
-import type { Breach } from "../../src/world/limits.js";
-import { FORM_LIES } from "./forms.js";
-import { metersWithoutPadding, paddingOf } from "./padding.js";
-import { adapted, protocolIn, RELEASES, TODAY } from "./releases.js";
+import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.ts";
+import { type Action, type Plan, quietPlan } from "../../src/plan/plan.ts";
+import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.ts";
+import type { SimProtocol } from "../../src/protocols/sim-protocol.ts";
+import { type SimulationReport, simulate } from "../../src/run/simulate.ts";
+import type { Breach } from "../../src/world/limits.ts";
+import { FORM_LIES } from "./forms.ts";
+import { metersWithoutPadding, paddingOf } from "./padding.ts";
+import { adapted, protocolIn, RELEASES, TODAY } from "./releases.ts";
 
 /** A cluster with a liar, under one release after the other. */
 export interface Upgrade {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { request } from "../../../observe/test/checkers/support/trace.js";
-import { clientOrder } from "../../src/run/simulate.js";
+import { request } from "../../../observe/test/checkers/support/trace.ts";
+import { clientOrder } from "../../src/run/simulate.ts";
 
 describe("the check of the order of a client's requests", () => {
   const clients = [{ id: 0, isLying: false, inOrder: new Set([1, 2, 4]) }] as unknown as Parameters<typeof clientOrder>[1];

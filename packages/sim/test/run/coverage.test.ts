@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { drawPlan, type Plan, reasonIn, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { coverageOf } from "../../src/run/simulate.js";
+import { coverageOf } from "../../src/run/simulate.ts";
 
 describe("the coverage of a run", () => {
   const plan: Plan = {

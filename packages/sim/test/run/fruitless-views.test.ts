@@ -1,6 +1,6 @@
 import { drawPlan, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { type Habits, planWith } from "./turning.js";
+import { type Habits, planWith } from "./turning.ts";
 
 const turning = (habits: Habits) => planWith({ msIn: () => 1, ...habits }, "", "", " within 100000000 ms");
 

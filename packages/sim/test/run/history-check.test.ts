@@ -1,7 +1,7 @@
 import { codeOperations } from "@bft/core";
 import { expect } from "chai";
-import { drawPlan } from "../../src/random-plans/draw.js";
-import { historyCheck } from "../../src/run/simulate.js";
+import { drawPlan } from "../../src/random-plans/draw.ts";
+import { historyCheck } from "../../src/run/simulate.ts";
 
 /** The violated checker, if the only request of a run gets an answer that its history doesn't explain. */
 function verdictOn(operation: string) {

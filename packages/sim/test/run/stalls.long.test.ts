@@ -1,6 +1,6 @@
 import { replayOf, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { type Habits, planWith } from "./turning.js";
+import { type Habits, planWith } from "./turning.ts";
 
 const HOUR_MS = 3_600_000;
 const HINTS = `repeat for k = 0, 1, 2, ...:

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { CALM, drawPlan, simulateVariation } from "../../src/index.js";
+import { CALM, drawPlan, simulateVariation } from "../../src/index.ts";
 
 describe("a variation of a run", () => {
   it("is given up if it is far longer than its original, and otherwise runs to its end", () => {

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { parseScenario } from "../../src/scenario/parse/scenario.js";
+import { parseScenario } from "../../src/scenario/parse/scenario.ts";
 
 const EPISODE = `  - kill: 3 --only engine --at-log "finalized block" --skip 2 --within 4000ms --anyway
   - restart: 3 --only engine --no-wait

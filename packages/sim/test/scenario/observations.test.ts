@@ -1,8 +1,8 @@
 import type { TraceEvent } from "@bft/core";
 import { parseScenario, runScenario, type Stage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { judgeProperty } from "../../src/scenario/play/observations.js";
-import { TinyStage } from "./support/tiny-stage.js";
+import { judgeProperty } from "../../src/scenario/play/observations.ts";
+import { TinyStage } from "./support/tiny-stage.ts";
 
 describe("the judgement of a scenario's expectations", () => {
   it("claims nothing about nodes that could not be read", async () => {

@@ -1,6 +1,6 @@
 import { type Entry, type Outcome, parseScenario, runScenario, type Scenario } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { TinyStage } from "./support/tiny-stage.js";
+import { TinyStage } from "./support/tiny-stage.ts";
 
 function scenarioOf(steps: string): Scenario {
   const result = parseScenario(`name: mine\nabout: A test.\nprotocols: [pbft]\nsteps:\n${steps}`);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type Entry, parseScenario, runScenario, SimStage } from "../../src/scenario/index.js";
+import { type Entry, parseScenario, runScenario, SimStage } from "../../src/scenario/index.ts";
 
 function sourceOf(steps: readonly string[], head: string): string {
   return `name: mine\nabout: x\nprotocols: [pbft]\n${head}\nsteps:\n${steps.map((step) => `  - ${step}\n`).join("")}`;

@@ -1,7 +1,7 @@
 import type { UntimedEvent } from "@bft/core";
 import { expect } from "chai";
-import { quietPlan } from "../../src/plan/plan.js";
-import { World } from "../../src/world/world.js";
+import { quietPlan } from "../../src/plan/plan.ts";
+import { World } from "../../src/world/world.ts";
 
 describe("a simulated world that runs step by step", () => {
   it("drops a liar's unreadable messages", () => {

@@ -2,8 +2,8 @@ import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { hasRandomNetwork, type Plan, PROBES, scriptedPlans, shrinkSteps, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { isCarry } from "../../src/shrink/scripted.js";
-import { added, planOf } from "../flaws/play.js";
+import { isCarry } from "../../src/shrink/scripted.ts";
+import { added, planOf } from "../flaws/play.ts";
 
 /** dBFT 2.0 is stuck if just one of three running replicas gets all responses before its timer fires. */
 function stuckByChance(): { readonly plan: Plan; readonly violation: Violation } {

@@ -1,9 +1,9 @@
 import type { Violation } from "@bft/observe";
 import { type Action, endingSoonAfter, type Plan, parseTranscript, smallerClustersOf, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { type Shrunk, shrinkSteps } from "../../src/shrink/shrink.js";
-import { settingsFault } from "../../src/transcript/transcript.js";
-import { SAMPLE } from "../transcript/plans.js";
+import { type Shrunk, shrinkSteps } from "../../src/shrink/shrink.ts";
+import { settingsFault } from "../../src/transcript/transcript.ts";
+import { SAMPLE } from "../transcript/plans.ts";
 
 function violationBy(checker: string, at = 1e9): Violation {
   return { checker, at, what: "it is wrong", replicas: [0], seq: null };

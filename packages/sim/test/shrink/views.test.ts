@@ -2,8 +2,8 @@ import { range } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { type Plan, PROBES, shrinkSteps, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { fewerViews, viewStartsOf } from "../../src/shrink/views.js";
-import { added, planOf } from "../flaws/play.js";
+import { fewerViews, viewStartsOf } from "../../src/shrink/views.ts";
+import { added, planOf } from "../flaws/play.ts";
 
 /** The fork of Fast-HotStuff needs eight views. Here, `idle` views without any block come first. */
 function lateFork(idle: number): Plan {

@@ -2,8 +2,8 @@
 import { type Fault, SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import { SimulatedCluster } from "../../src/interactive/simulated-cluster.js";
-import { quietPlan } from "../../src/plan/plan.js";
+import { SimulatedCluster } from "../../src/interactive/simulated-cluster.ts";
+import { quietPlan } from "../../src/plan/plan.ts";
 
 const STEP_MS = 50;
 /** No protocol's timeout grows beyond this. */

@@ -3,9 +3,9 @@ import { addProtocol } from "@bft/core/protocols";
 import { RunRecording } from "@bft/counterexamples";
 import { type Plan, simulate, type World } from "@bft/sim";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.js";
-import { contentOf } from "../../src/world/script/content.js";
-import { planOf } from "../flaws/play.js";
+import { inManual } from "../../../../test/support/project.ts";
+import { contentOf } from "../../src/world/script/content.ts";
+import { planOf } from "../flaws/play.ts";
 
 /** The snippets of docs/protocols/idioms.md, by their headings. */
 export const IDIOMS = new Map(

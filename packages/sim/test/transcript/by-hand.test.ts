@@ -1,6 +1,6 @@
 import { parseTranscript, replayOf, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { kindOf } from "../../src/world/limits.js";
+import { kindOf } from "../../src/world/limits.ts";
 
 function parsed(lines: readonly string[], head = "protocol: tendermint") {
   const script = lines.map((line, index) => `${index} ms  ${line}`);

@@ -2,9 +2,9 @@ import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import type { Plan, SimulationReport } from "@bft/sim";
 import { expect } from "chai";
-import { formatEvent } from "../../src/transcript/event.js";
-import { differenceFrom, type TracedRun, tracedRun } from "../../src/transcript/transcript.js";
-import { SAMPLE } from "./plans.js";
+import { formatEvent } from "../../src/transcript/event.ts";
+import { differenceFrom, type TracedRun, tracedRun } from "../../src/transcript/transcript.ts";
+import { SAMPLE } from "./plans.ts";
 
 const violation: Violation = { checker: "agreement", at: 5, what: "two batches at 1", replicas: [0, 2], seq: 1 };
 const stats = {

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { formatEvent, isImportant } from "../../src/transcript/event.js";
+import { formatEvent, isImportant } from "../../src/transcript/event.ts";
 
 const digest = "8a1f03c2".padEnd(64, "0") as never;
 const ok = { ok: true, value: "ok" };

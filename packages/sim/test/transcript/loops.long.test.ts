@@ -1,8 +1,8 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { keptTranscript, parseTranscript, replayOf, simulate, type Transcript, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { moduleOf } from "../../../../bench/search/cases.js";
-import type { Flight } from "../../src/world/world.js";
+import { moduleOf } from "../../../../bench/search/cases.ts";
+import type { Flight } from "../../src/world/world.ts";
 
 const JOINING = "power(replica.heard({ height, round: other.round })) > faults";
 

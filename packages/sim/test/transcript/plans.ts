@@ -1,6 +1,6 @@
 import type { Action, Plan, UntimedAction } from "@bft/sim";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../../test/support/characters.js";
+import { anyCharacter } from "../../../../test/support/characters.ts";
 
 /** A small plan with every kind of action. */
 export const SAMPLE: Plan = {

@@ -13,10 +13,10 @@ import {
   writeTranscript,
 } from "@bft/sim";
 import { expect } from "chai";
-import { failing } from "../../../search/src/driver/finding.js";
-import { planFor } from "../../../search/src/driver/plan.js";
-import { SmallEngine } from "../program/small-engine.js";
-import { protocolOf } from "../program/support.js";
+import { failing } from "../../../search/src/driver/finding.ts";
+import { planFor } from "../../../search/src/driver/plan.ts";
+import { SmallEngine } from "../program/small-engine.ts";
+import { protocolOf } from "../program/support.ts";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
 

@@ -1,8 +1,8 @@
 import { range } from "@bft/core";
 import { replayOf } from "@bft/sim";
 import { expect } from "chai";
-import { EXAMPLES, readHeal, readUntimedActions } from "../../src/transcript/actions.js";
-import { idiomPlan, played, type Script, snippetPlan } from "../support/scripts.js";
+import { EXAMPLES, readHeal, readUntimedActions } from "../../src/transcript/actions.ts";
+import { idiomPlan, played, type Script, snippetPlan } from "../support/scripts.ts";
 
 const REQUEST = 'client 0 submits "set x a"';
 const TWO_VOTES = "A certificate of two kinds of votes";

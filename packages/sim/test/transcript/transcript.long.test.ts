@@ -3,11 +3,11 @@ import type { TraceEvent } from "@bft/core";
 import { simulate } from "@bft/sim";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { anyCharacter } from "../../../../test/support/characters.js";
-import { inManual } from "../../../../test/support/project.js";
-import { formatEvent } from "../../src/transcript/event.js";
-import { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "../../src/transcript/transcript.js";
-import { plans, SAMPLE } from "./plans.js";
+import { anyCharacter } from "../../../../test/support/characters.ts";
+import { inManual } from "../../../../test/support/project.ts";
+import { formatEvent } from "../../src/transcript/event.ts";
+import { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "../../src/transcript/transcript.ts";
+import { plans, SAMPLE } from "./plans.ts";
 
 const TRACE = [
   "        0 ms  replica 0   starts: view 0, executed 0, stable 0",

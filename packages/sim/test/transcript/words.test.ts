@@ -1,8 +1,8 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { drawPlan, simulate } from "../../src/index.js";
-import { formatEvent, isImportant } from "../../src/transcript/event.js";
-import { differenceFrom, tracedRun } from "../../src/transcript/transcript.js";
+import { drawPlan, simulate } from "../../src/index.ts";
+import { formatEvent, isImportant } from "../../src/transcript/event.ts";
+import { differenceFrom, tracedRun } from "../../src/transcript/transcript.ts";
 
 describe("the transcript of a protocol that is written as a module", () => {
   const plan = drawPlan(1, { protocol: "tendermint", f: 1, liars: 0 });

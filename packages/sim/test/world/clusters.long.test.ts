@@ -2,9 +2,9 @@ import { type Service, StepBudget, type TraceEvent } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { type Action, addService, CALM, drawPlan, simulate, type UntimedAction } from "@bft/sim";
 import { expect } from "chai";
-import { matrix } from "../../../../test/support/profile.js";
-import { quietPlan } from "../../src/plan/plan.js";
-import { operated } from "../../src/world/clusters.js";
+import { matrix } from "../../../../test/support/profile.ts";
+import { quietPlan } from "../../src/plan/plan.ts";
+import { operated } from "../../src/world/clusters.ts";
 
 type Entered = Extract<TraceEvent, { kind: "cluster-entered" }>;
 

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { type Hold, Holds } from "../../src/plan/holds.js";
+import { type Hold, Holds } from "../../src/plan/holds.ts";
 
 const LOST = Number.POSITIVE_INFINITY;
 

@@ -1,9 +1,9 @@
 import { CUT } from "@bft/basics/faults";
 import { expect } from "chai";
-import { actionsOfFault } from "../../src/plan/actions.js";
-import { networkOf } from "../../src/world/network.js";
-import { Scheduler } from "../../src/world/scheduler.js";
-import { WHOLE } from "../support/network.js";
+import { actionsOfFault } from "../../src/plan/actions.ts";
+import { networkOf } from "../../src/world/network.ts";
+import { Scheduler } from "../../src/world/scheduler.ts";
+import { WHOLE } from "../support/network.ts";
 
 describe("the simulated network", () => {
   it("an impairment of a link replaces an earlier one, even one that lost everything, but does not end a partition", () => {

@@ -1,11 +1,11 @@
 import { Random } from "@bft/basics/random";
 import { changesFor, changesToSave, type Digest, Identity, type ReplicaId, replicaPrincipal, type SeqNum } from "@bft/core";
 import { expect } from "chai";
-import { simPorts } from "../../../lies/src/base/keys.js";
-import { type Network, networkOf } from "../../src/world/network.js";
-import { Scheduler, timersOf } from "../../src/world/scheduler.js";
-import { SimDisk, SimLog } from "../../src/world/sim-disk.js";
-import { WHOLE } from "../support/network.js";
+import { simPorts } from "../../../lies/src/base/keys.ts";
+import { type Network, networkOf } from "../../src/world/network.ts";
+import { Scheduler, timersOf } from "../../src/world/scheduler.ts";
+import { SimDisk, SimLog } from "../../src/world/sim-disk.ts";
+import { WHOLE } from "../support/network.ts";
 
 const record = (n: number) => new Uint8Array([n]);
 

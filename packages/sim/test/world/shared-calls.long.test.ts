@@ -1,7 +1,7 @@
 import { isCrowdedOut, range } from "@bft/core";
 import { expect } from "chai";
-import { drawPlan } from "../../src/random-plans/draw.js";
-import { simulate } from "../../src/run/simulate.js";
+import { drawPlan } from "../../src/random-plans/draw.ts";
+import { simulate } from "../../src/run/simulate.ts";
 
 const LOAD = { calls: "shared", f: 1, requests: 40, bursts: 4, batch: 16, steps: 400_000, "lying-clients": 0 } as const;
 

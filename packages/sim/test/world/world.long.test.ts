@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import type { TraceEvent } from "@bft/core";
 import { CALM, drawPlan, type Plan, simulate, type UntimedAction } from "@bft/sim";
 import { expect } from "chai";
-import { recover } from "../../src/world/recovery.js";
-import { type Flight, World } from "../../src/world/world.js";
+import { recover } from "../../src/world/recovery.ts";
+import { type Flight, World } from "../../src/world/world.ts";
 
 /** With these seeds, all replicas run on one machine, or each on a machine of its own. */
 const ONE_MACHINE = 1;

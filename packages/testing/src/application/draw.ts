@@ -8,9 +8,9 @@ import {
   KILL_MICROS_MAX,
   type LieWish,
 } from "@bft/nodes/simulation";
-import type { SimulatedFault } from "./faults.js";
-import type { LieChoice } from "./lie-choice.js";
-import { CHAIN_RATES as RATES } from "./rates.js";
+import type { SimulatedFault } from "./faults.ts";
+import type { LieChoice } from "./lie-choice.ts";
+import { CHAIN_RATES as RATES } from "./rates.ts";
 
 type Behaviour = keyof typeof RATES.chances | "evidence";
 

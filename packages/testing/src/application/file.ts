@@ -2,8 +2,8 @@ import { natural } from "@bft/basics/decode";
 import { faultyStake, stakesField } from "@bft/core";
 import { conditionsSchema, heightStepSchema, readGenesis } from "@bft/nodes/simulation";
 import * as v from "valibot";
-import type { LiveSize } from "../live/system.js";
-import type { ChainFinding } from "./finding.js";
+import type { LiveSize } from "../live/system.ts";
+import type { ChainFinding } from "./finding.ts";
 
 const STEPS_MAX = 100_000;
 const KEY_BYTES = 32;

@@ -2,10 +2,10 @@ import { symptomOf } from "@bft/cluster/loop/symptom";
 import { withoutDetails } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
 import { type Diagnosis, diagnose, type HeightStep } from "@bft/nodes/simulation";
-import { idOf } from "../folder/ids.js";
-import type { Luck } from "../pipeline/luck.js";
-import type { TestFinding } from "../pipeline/subject.js";
-import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.js";
+import { idOf } from "../folder/ids.ts";
+import type { Luck } from "../pipeline/luck.ts";
+import type { TestFinding } from "../pipeline/subject.ts";
+import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.ts";
 
 const SYMPTOM_MAX = 200;
 

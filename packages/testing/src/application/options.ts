@@ -2,8 +2,8 @@ import { resolve } from "node:path";
 import { isCustomModule } from "@bft/core";
 import { APP_LIES, loadOwnLie } from "@bft/nodes/faults";
 import type { AppLie } from "@bft/nodes/simulation";
-import type { ClusterSetup, NodeSystemChoice } from "../live/system.js";
-import type { SimulatedFault } from "./faults.js";
+import type { ClusterSetup, NodeSystemChoice } from "../live/system.ts";
+import type { SimulatedFault } from "./faults.ts";
 
 /** What the user asks of the simulation of CometBFT. */
 export interface ApplicationOptions {

@@ -1,7 +1,7 @@
 import { truthy } from "@bft/core";
 import type { HeightStep } from "@bft/nodes/simulation";
-import type { SavedChain } from "./file.js";
-import type { ChainOutcome } from "./run.js";
+import type { SavedChain } from "./file.ts";
+import type { ChainOutcome } from "./run.ts";
 
 const REFUSED = "CheckTx now refuses each of its transactions, so none was executed; if that is the fix, delete the file";
 

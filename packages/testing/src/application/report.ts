@@ -10,8 +10,8 @@ import {
   type HeightStep,
   type LoggedEffect,
 } from "@bft/nodes/simulation";
-import type { CounterexampleLines } from "../report/report.js";
-import type { ChainFinding } from "./finding.js";
+import type { CounterexampleLines } from "../report/report.ts";
+import type { ChainFinding } from "./finding.ts";
 
 const SHOWN = { calls: 8, steps: 5, lies: 3, txs: 3, frames: 4, columns: 400 };
 

@@ -18,10 +18,10 @@ import {
   type SimulatedChain,
   type Testbed,
 } from "@bft/nodes/simulation";
-import { isAboutToStop } from "../base/signals.js";
-import { readLog, readLogFrom } from "../live/logs.js";
-import { placesOf } from "./load.js";
-import type { ApplicationOptions } from "./options.js";
+import { isAboutToStop } from "../base/signals.ts";
+import { readLog, readLogFrom } from "../live/logs.ts";
+import { placesOf } from "./load.ts";
+import type { ApplicationOptions } from "./options.ts";
 
 const LAST_WORDS_MAX = 300;
 

@@ -1,12 +1,12 @@
 import { Random } from "@bft/basics/random";
 import { stakeOfOne } from "@bft/core";
 import { type HeightStep, readGenesis } from "@bft/nodes/simulation";
-import { stopwatch } from "../runner/clock.js";
-import { ChainDraw, type ChainView } from "./draw.js";
-import { ChainLoad } from "./load.js";
-import { CHAIN_RATES } from "./rates.js";
-import { type ChainOutcome, type ChainPlayer, type ChainRig, runChain, whyUnknown } from "./run.js";
-import type { ChainTally } from "./tally.js";
+import { stopwatch } from "../runner/clock.ts";
+import { ChainDraw, type ChainView } from "./draw.ts";
+import { ChainLoad } from "./load.ts";
+import { CHAIN_RATES } from "./rates.ts";
+import { type ChainOutcome, type ChainPlayer, type ChainRig, runChain, whyUnknown } from "./run.ts";
+import type { ChainTally } from "./tally.ts";
 
 /** A chain ends before its steps are too large for a finding's file. */
 const STEP_BYTES_MAX = 16 << 20;

@@ -1,7 +1,7 @@
 import { distinct, range } from "@bft/core";
 import type { HeightStep } from "@bft/nodes/simulation";
-import { type ChainFinding, chainFinding, endAlike, identify, mightNeedTiming, withoutFields } from "./finding.js";
-import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.js";
+import { type ChainFinding, chainFinding, endAlike, identify, mightNeedTiming, withoutFields } from "./finding.ts";
+import { type BrokenChain, type ChainRig, type ChainScript, replayChain } from "./run.ts";
 
 /** A run that fails only by luck gets so many chances, and its shrunk form must then fail so often in a row. */
 const LUCK = { chances: 2, confirmations: 2 };

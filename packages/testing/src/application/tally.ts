@@ -4,13 +4,13 @@ import { missesFor } from "@bft/basics/pass/judge";
 import type { Count, Observed } from "@bft/basics/pass/requirements";
 import { objectOf, truthy } from "@bft/core";
 import { type AppLie, bytesOfOperation, type HeightResult, type HeightStep, type SimulatedChain } from "@bft/nodes/simulation";
-import type { ApplicationCoverage } from "../report/application-coverage.js";
-import { anyFaultIn, requestedCounts } from "../report/live-coverage.js";
-import type { Largest } from "./draw.js";
-import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.js";
-import { LieChoice } from "./lie-choice.js";
-import type { ChainLoad } from "./load.js";
-import type { ApplicationOptions } from "./options.js";
+import type { ApplicationCoverage } from "../report/application-coverage.ts";
+import { anyFaultIn, requestedCounts } from "../report/live-coverage.ts";
+import type { Largest } from "./draw.ts";
+import { SIMULATED_FAULTS, type SimulatedFault } from "./faults.ts";
+import { LieChoice } from "./lie-choice.ts";
+import type { ChainLoad } from "./load.ts";
+import type { ApplicationOptions } from "./options.ts";
 
 const CUT_ADVICE = "change the genesis or the load so that this doesn't happen, or test real nodes with --node";
 /** A lie waits for a height with transactions, so in a short test the liar can get nearly all of them. */

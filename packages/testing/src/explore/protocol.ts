@@ -2,15 +2,15 @@ import { CliError } from "@bft/basics/cli-error";
 import { range, truthy } from "@bft/core";
 import { type Finding, type Harmful, planFor, type SearchOptions, type Survey } from "@bft/search";
 import { type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
-import { cpuTimeMs } from "../base/cpu-time.js";
-import { isAboutToStop } from "../base/signals.js";
-import { type NeverRan, neverRanIn } from "../report/never-ran.js";
-import type { ThreadActivities } from "../runner/activity-text.js";
-import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import { runSearch, STUCK } from "../runner/search.js";
-import { Timetable } from "../runner/timetable.js";
-import type { UnconfirmedRun } from "../runner/unconfirmed.js";
-import { hasDecided } from "../simulated/observed.js";
+import { cpuTimeMs } from "../base/cpu-time.ts";
+import { isAboutToStop } from "../base/signals.ts";
+import { type NeverRan, neverRanIn } from "../report/never-ran.ts";
+import type { ThreadActivities } from "../runner/activity-text.ts";
+import { type SearchBudget, stopwatch } from "../runner/clock.ts";
+import { runSearch, STUCK } from "../runner/search.ts";
+import { Timetable } from "../runner/timetable.ts";
+import type { UnconfirmedRun } from "../runner/unconfirmed.ts";
+import { hasDecided } from "../simulated/observed.ts";
 import {
   type ExplorationProgress,
   type FaultLimits,
@@ -18,9 +18,9 @@ import {
   statisticsOf,
   type ThreadOrder,
   USUAL_BOUND,
-} from "../simulated/searches.js";
-import { transcriptInTime } from "../simulated/transcripts.js";
-import { programNamed, renewPrograms } from "../user-code/custom-code.js";
+} from "../simulated/searches.ts";
+import { transcriptInTime } from "../simulated/transcripts.ts";
+import { programNamed, renewPrograms } from "../user-code/custom-code.ts";
 
 /** With a bound: the share of the time for the exhaustive search. If that is not enough, the rest goes to samples. */
 const FOR_THE_BOUND = 0.7;

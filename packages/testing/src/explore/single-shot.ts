@@ -1,7 +1,7 @@
 import type { Finding } from "@bft/search";
-import { cpuTimeMs } from "../base/cpu-time.js";
-import type { SingleShotOptions } from "../single-shot/options.js";
-import { type SearchControl, type SingleShotResult, searchSingleShot } from "../single-shot/search.js";
+import { cpuTimeMs } from "../base/cpu-time.ts";
+import type { SingleShotOptions } from "../single-shot/options.ts";
+import { type SearchControl, type SingleShotResult, searchSingleShot } from "../single-shot/search.ts";
 
 /** A search that has ended at its first finding. */
 export interface FirstAttack extends SingleShotResult {

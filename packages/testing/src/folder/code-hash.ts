@@ -4,7 +4,7 @@ import { orNull } from "@bft/basics/errors";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
 import { portableCode } from "@bft/modules";
-import { namesFile, wordsIn } from "./places.js";
+import { namesFile, wordsIn } from "./places.ts";
 
 const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;
 const isModule = (protocol: string) => namesFile(protocol) && /\.[cm]?[jt]s$/.test(protocol);

@@ -6,7 +6,7 @@ import { decodeText } from "@bft/basics/decode";
 import { orNull } from "@bft/basics/errors";
 import { ensureFolder, namesIn, unfinishedFor } from "@bft/basics/files";
 import { beginsLike, isPresent } from "@bft/basics/own-files";
-import type { Doubt } from "../runner/unconfirmed.js";
+import type { Doubt } from "../runner/unconfirmed.ts";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
   const at = (name: string) => path.join(folder, name);

@@ -4,8 +4,8 @@ import { CliError, whyUnreadable } from "@bft/basics/cli-error";
 import { possibleNeeds } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
 import { uncheckedIn } from "@bft/sim";
-import { pathsIn, readBounded } from "./files.js";
-import { type FindingSignature, idOf } from "./ids.js";
+import { pathsIn, readBounded } from "./files.ts";
+import { type FindingSignature, idOf } from "./ids.ts";
 
 const BYTES_MAX = 1 << 20;
 const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}(?:-\d{1,6})?\*?)(?:\.txt|\.yaml|\.json)?(?:[\s:,;#]+(.*))?$/is;

@@ -3,7 +3,7 @@ import path from "node:path";
 import { orNull } from "@bft/basics/errors";
 import { isLitter } from "@bft/basics/files";
 import { without } from "@bft/core";
-import { pathsIn, readBounded } from "./files.js";
+import { pathsIn, readBounded } from "./files.ts";
 
 /** The simulator replays transcripts, real clusters play scenarios, and the simulation of CometBFT plays chains. */
 export const ENDINGS = { transcript: ".txt", scenario: ".yaml", chain: ".json" } as const;

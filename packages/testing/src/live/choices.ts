@@ -2,8 +2,8 @@ import { whyNever } from "@bft/cluster/loop/choices";
 import type { Choices } from "@bft/cluster/loop/draw";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import { whyUnwanted } from "./on-request.js";
-import { type ClusterSetup, liesOf } from "./system.js";
+import { whyUnwanted } from "./on-request.ts";
+import { type ClusterSetup, liesOf } from "./system.ts";
 
 /** What the user asks of a test on real processes. */
 export interface LiveOptions {

@@ -1,7 +1,7 @@
 import { smallerPlans } from "@bft/cluster/loop/shrink";
 import type { Plan } from "@bft/cluster/loop/steps";
-import { type Examination, type LiveFinding, liveFinding } from "./finding.js";
-import type { FailedRun, LiveRun } from "./one-run.js";
+import { type Examination, type LiveFinding, liveFinding } from "./finding.ts";
+import type { FailedRun, LiveRun } from "./one-run.ts";
 
 const REPETITIONS = 3;
 /** The rest of a finding's time is for its repetitions. */

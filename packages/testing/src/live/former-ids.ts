@@ -3,10 +3,10 @@ import { orNull } from "@bft/basics/errors";
 import { causeOf, hidesCause } from "@bft/cluster/loop/cause";
 import { failureIn, symptomOf } from "@bft/cluster/loop/symptom";
 import { withoutDetails } from "@bft/counterexamples";
-import { pathsIn } from "../folder/files.js";
-import { SYMPTOM_MARK } from "../folder/saved.js";
-import { readLog } from "./logs.js";
-import type { FailedRun } from "./one-run.js";
+import { pathsIn } from "../folder/files.ts";
+import { SYMPTOM_MARK } from "../folder/saved.ts";
+import { readLog } from "./logs.ts";
+import type { FailedRun } from "./one-run.ts";
 
 /** A crash that release 0.8.0 has saved. Its id says nothing about the cause. */
 export interface FormerCrash {

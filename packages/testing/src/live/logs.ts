@@ -2,8 +2,8 @@ import { readSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/basics/cli-error";
 import { openFile, sizeOfFile } from "@bft/basics/files";
-import { ignoreIfOwn, ignoreLogs, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
-import { type ReplicaData, writeData } from "./data.js";
+import { ignoreIfOwn, ignoreLogs, pathsIn, removeLogs, writeWhole } from "../folder/files.ts";
+import { type ReplicaData, writeData } from "./data.ts";
 
 const BYTES_MAX = 8 << 20;
 

@@ -1,7 +1,7 @@
 import type { FaultName } from "@bft/cluster/loop/rates";
 import { isCustomModule } from "@bft/core";
 import { loadSystem } from "@bft/nodes";
-import type { LiveSystem } from "./system.js";
+import type { LiveSystem } from "./system.ts";
 
 const onRequest = (flag: string) => `it comes only on request; add --${flag}`;
 

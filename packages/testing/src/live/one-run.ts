@@ -9,12 +9,12 @@ import { killAll } from "@bft/cluster/running/stop";
 import { range, truthy } from "@bft/core";
 import { askNodes, createNodes, oneLine, type ToldLie, withoutEscapes } from "@bft/nodes";
 import { createCluster } from "@bft/replica";
-import { isAboutToStop } from "../base/signals.js";
-import { idOf } from "../folder/ids.js";
-import { serviceToReplicate } from "../user-code/differences.js";
-import { DATA_BYTES_MAX, type ReplicaData, readData } from "./data.js";
-import { readLog, withoutFolder } from "./logs.js";
-import type { ClusterSetup } from "./system.js";
+import { isAboutToStop } from "../base/signals.ts";
+import { idOf } from "../folder/ids.ts";
+import { serviceToReplicate } from "../user-code/differences.ts";
+import { DATA_BYTES_MAX, type ReplicaData, readData } from "./data.ts";
+import { readLog, withoutFolder } from "./logs.ts";
+import type { ClusterSetup } from "./system.ts";
 
 /** Another program can take a port between its choice and its use. */
 const STARTS_MAX = 2;

@@ -4,9 +4,9 @@ import { isCustomModule, stakesField, truthy } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { loadSystem } from "@bft/nodes";
 import { parseScenario, type ScenarioStep, withIds } from "@bft/sim/scenario";
-import { LUCK_MARK } from "../folder/saved.js";
-import { ASSUMED_LUCK, type Luck } from "../pipeline/luck.js";
-import type { ClusterSetup, LiveSize } from "./system.js";
+import { LUCK_MARK } from "../folder/saved.ts";
+import { ASSUMED_LUCK, type Luck } from "../pipeline/luck.ts";
+import type { ClusterSetup, LiveSize } from "./system.ts";
 
 /** Without the user's command, the replay of such a finding would look as if the bug had gone. */
 const INVARIANT_ID = /^invariant-[0-9a-f]{8}$/;

@@ -6,7 +6,7 @@ import { type Staked, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
 import { type GenesisChoices, loadSystem } from "@bft/nodes";
-import { HOME, protocolFromHere, wordsIn } from "../folder/places.js";
+import { HOME, protocolFromHere, wordsIn } from "../folder/places.ts";
 
 const NAME_LENGTH_MAX = 100;
 

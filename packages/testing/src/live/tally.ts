@@ -3,9 +3,9 @@ import { sparedText } from "@bft/cluster/folder/spared-text";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { objectOf, truthy } from "@bft/core";
 import { UNUSED_RELAYS } from "@bft/nodes";
-import { addedUp, type LiveCounts } from "../report/live-coverage.js";
-import { versionHintFor, withoutFolder } from "./logs.js";
-import type { ClusterRig } from "./one-run.js";
+import { addedUp, type LiveCounts } from "../report/live-coverage.ts";
+import { versionHintFor, withoutFolder } from "./logs.ts";
+import type { ClusterRig } from "./one-run.ts";
 
 const OTHER_VERSION = "the cometbft in the PATH might have another version than your chain's go.mod names";
 

@@ -2,9 +2,9 @@ import { getOrCreate } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { viewSearchFor, Walks } from "@bft/search";
 import type { Pins } from "@bft/sim";
-import { stopwatch } from "../runner/clock.js";
-import type { FaultLimits } from "../simulated/searches.js";
-import type { Mutant } from "./mutant.js";
+import { stopwatch } from "../runner/clock.ts";
+import type { FaultLimits } from "../simulated/searches.ts";
+import type { Mutant } from "./mutant.ts";
 
 /** The work that a comparison takes if it sees no difference. */
 const WORK_MS = 1_500;

@@ -4,13 +4,13 @@ import { CliError, whyUnreadable, writingTo } from "@bft/basics/cli-error";
 import { ensureFolder } from "@bft/basics/files";
 import { refuseUnlessOwn } from "@bft/basics/own-files";
 import type { Plan } from "@bft/sim";
-import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
-import { knownIn, lapsedMarks, marksInForce } from "../folder/known.js";
-import { readSaved, savedFilesIn } from "../folder/saved.js";
-import { outcomeOf, reasonOfReplay, replayed } from "../simulated/replay.js";
-import { parseSaved } from "../simulated/transcripts.js";
-import type { MutationReport } from "./report.js";
-import type { BaselineFinding } from "./trial.js";
+import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.ts";
+import { knownIn, lapsedMarks, marksInForce } from "../folder/known.ts";
+import { readSaved, savedFilesIn } from "../folder/saved.ts";
+import { outcomeOf, reasonOfReplay, replayed } from "../simulated/replay.ts";
+import { parseSaved } from "../simulated/transcripts.ts";
+import type { MutationReport } from "./report.ts";
+import type { BaselineFinding } from "./trial.ts";
 
 /** `--mutants` writes only to this part of a protocol's folder. */
 export function resultsIn(folder: string): string {

@@ -3,10 +3,10 @@ import { possibleNeeds } from "@bft/counterexamples";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
 import type { Finding } from "@bft/search";
 import { changeablePlan, keptTranscript, outlastsFaults, type Plan, replayOf, type SimulationReport, simulate } from "@bft/sim";
-import { idOf } from "../folder/ids.js";
-import { ANY_FAULTS } from "../folder/known.js";
-import { identified } from "../simulated/finding.js";
-import type { MutantFate } from "./report.js";
+import { idOf } from "../folder/ids.ts";
+import { ANY_FAULTS } from "../folder/known.ts";
+import { identified } from "../simulated/finding.ts";
+import type { MutantFate } from "./report.ts";
 
 /**
  * Whether a known finding might be behind this one. The faults that it needs don't count, because a mutant can reach

@@ -5,9 +5,9 @@ import { shellWord } from "@bft/basics/errors";
 import { isCustomModule } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { bundleOf } from "@bft/modules";
-import { isProgram, loadOwnProtocol } from "../user-code/custom-code.js";
-import type { Recipes } from "./changes/recipes.js";
-import { KINDS, type Recipe } from "./mutant.js";
+import { isProgram, loadOwnProtocol } from "../user-code/custom-code.ts";
+import type { Recipes } from "./changes/recipes.ts";
+import { KINDS, type Recipe } from "./mutant.ts";
 
 /** The user's file, as it was when the command began. Its `source` has no byte order mark. */
 export type OriginalFile = Recipes & Readonly<{ protocol: string; source: string }>;
@@ -39,7 +39,7 @@ export async function originalOf(protocol: string): Promise<OriginalFile> {
 
 async function recipesIn(protocol: string, source: string): Promise<Recipes> {
   // The parser is large, and only --mutants needs it.
-  const { recipesFor } = await import("./changes/recipes.js");
+  const { recipesFor } = await import("./changes/recipes.ts");
   try {
     return recipesFor(source, {
       isTypeScript: isTypeScript(protocol),

@@ -2,12 +2,12 @@ import { CliError } from "@bft/basics/cli-error";
 import { range } from "@bft/core";
 import { seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import { USUAL_BOUND } from "../simulated/searches.js";
-import { TrialProcess } from "./process.js";
-import { combined, isBrief, isOpen, type MutantFate, UNTESTED } from "./report.js";
-import { extraPassMs, fillingJobs, laterPassMs, type MutationSchedule } from "./schedule.js";
-import type { BaselineFinding, TrialOrder } from "./trial.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.ts";
+import { USUAL_BOUND } from "../simulated/searches.ts";
+import { TrialProcess } from "./process.ts";
+import { combined, isBrief, isOpen, type MutantFate, UNTESTED } from "./report.ts";
+import { extraPassMs, fillingJobs, laterPassMs, type MutationSchedule } from "./schedule.ts";
+import type { BaselineFinding, TrialOrder } from "./trial.ts";
 
 /** A mutant or the unchanged file, with what its searches have shown so far. */
 export interface MutantCandidate {

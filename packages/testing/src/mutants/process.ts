@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { timeSpan } from "@bft/basics/format";
 import type { SupervisorMessage } from "@bft/modules/supervised";
 import type { Plan } from "@bft/sim";
-import { bundled } from "../base/bundled.js";
-import { stopwatch } from "../runner/clock.js";
-import { GRACE_MS } from "../runner/search.js";
-import { type MutantFate, UNTESTED } from "./report.js";
-import type { BaselineFinding, TrialMessage, TrialOrder } from "./trial.js";
+import { bundled } from "../base/bundled.ts";
+import { stopwatch } from "../runner/clock.ts";
+import { GRACE_MS } from "../runner/search.ts";
+import { type MutantFate, UNTESTED } from "./report.ts";
+import type { BaselineFinding, TrialMessage, TrialOrder } from "./trial.ts";
 
 const TICK_MS = 100;
 /** A loop in the mutant's own code ends after 4 s. This limit is for code that blocks in a library or a system call. */

@@ -1,9 +1,9 @@
 import { natural } from "@bft/basics/decode";
 import { distinct, objectOf, sum } from "@bft/core";
 import * as v from "valibot";
-import { SHARDS_MAX } from "../base/shard.js";
-import { shortfallOf } from "../report/effort.js";
-import { MUTANT } from "./mutant.js";
+import { SHARDS_MAX } from "../base/shard.ts";
+import { shortfallOf } from "../report/effort.ts";
+import { MUTANT } from "./mutant.ts";
 
 /** Only the first three count for the score. `faultless` is a mutant that fails without any fault. */
 export const STATES = ["caught", "survived", "never-ran", "faultless", "throws", "hangs", "skipped", "untested"] as const;

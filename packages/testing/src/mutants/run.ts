@@ -2,17 +2,17 @@ import path from "node:path";
 import { bundleWith } from "@bft/modules";
 import { wallNow } from "@bft/replica";
 import { seedFor } from "@bft/search";
-import { type Shard, shardOf } from "../base/shard.js";
-import { codeOf } from "../folder/code-hash.js";
-import { budgetFields, drawSeed } from "../report/matching.js";
-import type { SearchBudget } from "../runner/clock.js";
-import type { SearchedCluster } from "../simulated/searches.js";
-import { prepareResults, saveBaselineFinding, savedFindingsIn } from "./files.js";
-import { edited, type Recipe, withProbe } from "./mutant.js";
-import type { OriginalFile } from "./original.js";
-import { type MutantCandidate, MutationPasses } from "./passes.js";
-import { type MutantFate, type MutationReport, UNTESTED } from "./report.js";
-import { type MutationSchedule, scheduleFor } from "./schedule.js";
+import { type Shard, shardOf } from "../base/shard.ts";
+import { codeOf } from "../folder/code-hash.ts";
+import { budgetFields, drawSeed } from "../report/matching.ts";
+import type { SearchBudget } from "../runner/clock.ts";
+import type { SearchedCluster } from "../simulated/searches.ts";
+import { prepareResults, saveBaselineFinding, savedFindingsIn } from "./files.ts";
+import { edited, type Recipe, withProbe } from "./mutant.ts";
+import type { OriginalFile } from "./original.ts";
+import { type MutantCandidate, MutationPasses } from "./passes.ts";
+import { type MutantFate, type MutationReport, UNTESTED } from "./report.ts";
+import { type MutationSchedule, scheduleFor } from "./schedule.ts";
 
 /** What the user asks of `bft test --mutants`. */
 export interface MutantsOrder extends Pick<MutationReport, "flags"> {

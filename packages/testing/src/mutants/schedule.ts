@@ -1,5 +1,5 @@
 import { clamp } from "@bft/core";
-import { defaultBudget } from "../runner/clock.js";
+import { defaultBudget } from "../runner/clock.ts";
 
 /** Without `--budget`, each mutant adds this much time of one job. Caught mutants leave most of it to the survivors. */
 const USUAL_SHARE_MS = 20_000;

@@ -1,11 +1,11 @@
 import { CliError } from "@bft/basics/cli-error";
 import { distinct } from "@bft/core";
-import { codeOf } from "../folder/code-hash.js";
-import { matchShards } from "../report/matching.js";
-import { reportsIn } from "../report/shard-files.js";
-import { resultsIn } from "./files.js";
-import { combined, MUTATION_REPORT, type MutationReport, totalOf, UNTESTED } from "./report.js";
-import type { GatheredMutants } from "./verdict.js";
+import { codeOf } from "../folder/code-hash.ts";
+import { matchShards } from "../report/matching.ts";
+import { reportsIn } from "../report/shard-files.ts";
+import { resultsIn } from "./files.ts";
+import { combined, MUTATION_REPORT, type MutationReport, totalOf, UNTESTED } from "./report.ts";
+import type { GatheredMutants } from "./verdict.ts";
 
 /** The newest report says which test is meant. @throws CliError if there is none, or if the code has changed since */
 export function gatherMutants(folders: readonly string[], warn: (text: string) => void, typed?: string): GatheredMutants {

@@ -1,19 +1,19 @@
 import type { Bundle } from "@bft/modules";
 import type { Finding, SearchOptions } from "@bft/search";
 import { type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
-import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import type { SearchThread } from "../runner/loop.js";
-import { runSearch } from "../runner/search.js";
-import { Timetable } from "../runner/timetable.js";
-import { faultlessPlans } from "../simulated/faultless.js";
-import { identifiedInTime } from "../simulated/finding.js";
-import { type CampaignProgress, campaignOf, countsOf, setUpInTime } from "../simulated/searches.js";
-import { transcriptInTime } from "../simulated/transcripts.js";
-import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
-import { MutantComparison } from "./comparison.js";
-import { endingOf, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
-import { type Mutant, PROBE } from "./mutant.js";
-import type { MutantFate } from "./report.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.ts";
+import type { SearchThread } from "../runner/loop.ts";
+import { runSearch } from "../runner/search.ts";
+import { Timetable } from "../runner/timetable.ts";
+import { faultlessPlans } from "../simulated/faultless.ts";
+import { identifiedInTime } from "../simulated/finding.ts";
+import { type CampaignProgress, campaignOf, countsOf, setUpInTime } from "../simulated/searches.ts";
+import { transcriptInTime } from "../simulated/transcripts.ts";
+import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.ts";
+import { MutantComparison } from "./comparison.ts";
+import { endingOf, mightBeKnown, planToShare, sameFailureOf } from "./judge.ts";
+import { type Mutant, PROBE } from "./mutant.ts";
+import type { MutantFate } from "./report.ts";
 
 /** A module that is ready to run under this name. */
 export type BuiltProtocol = Readonly<{ name: string; bundle: Bundle }>;

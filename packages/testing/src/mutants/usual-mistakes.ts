@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { invariant } from "@bft/core";
 import type { Attack, ClassicName, ClassicPromise } from "@bft/core/classics";
-import { bundled } from "../base/bundled.js";
+import { bundled } from "../base/bundled.ts";
 
 /** A usual mistake in a single-shot protocol: one edit of its template. docs/learn/flaws.md lists them too. */
 export interface UsualMistake {

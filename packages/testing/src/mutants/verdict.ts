@@ -2,8 +2,8 @@ import { counted } from "@bft/basics/format";
 import { missesFor, outcomeFrom, type UnmetJson, unexcused, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import { TOO_SHORT } from "@bft/basics/pass/requirements";
 import { objectOf, truthy } from "@bft/core";
-import { shardOf } from "../base/shard.js";
-import { isBrief, isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.js";
+import { shardOf } from "../base/shard.ts";
+import { isBrief, isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.ts";
 
 /** The report of one command, or those of all shards as one. */
 export interface GatheredMutants {

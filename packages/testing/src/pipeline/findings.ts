@@ -3,13 +3,13 @@ import { orNull } from "@bft/basics/errors";
 import { isPresent } from "@bft/basics/own-files";
 import { distinct } from "@bft/core";
 import { harmOf, riskOf } from "@bft/observe";
-import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.js";
-import { ANY_FAULTS, lapsedMarks, marksInForce, whyKnown } from "../folder/known.js";
-import { ENDINGS, fileNameFor, readSaved } from "../folder/saved.js";
-import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
-import { firstOfEachKind, inListedOrder } from "../report/verdict.js";
-import { hasRoomFor } from "../runner/unconfirmed.js";
-import type { FindingGroup, FindingSink, SavingContext, SubjectReplay, TestFinding, TestSubject } from "./subject.js";
+import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.ts";
+import { ANY_FAULTS, lapsedMarks, marksInForce, whyKnown } from "../folder/known.ts";
+import { ENDINGS, fileNameFor, readSaved } from "../folder/saved.ts";
+import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.ts";
+import { firstOfEachKind, inListedOrder } from "../report/verdict.ts";
+import { hasRoomFor } from "../runner/unconfirmed.ts";
+import type { FindingGroup, FindingSink, SavingContext, SubjectReplay, TestFinding, TestSubject } from "./subject.ts";
 
 /** All runs with one id, and their file. */
 interface Group<F> extends FindingGroup<F> {

@@ -1,6 +1,6 @@
 import { counted, timeSpan } from "@bft/basics/format";
-import { type SearchBudget, stopwatch } from "../runner/clock.js";
-import type { SubjectReplay } from "./subject.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.ts";
+import type { SubjectReplay } from "./subject.ts";
 
 // Real processes don't repeat a run, and neither does an application that iterates over a map. So one replay without a
 // failure doesn't show that such a finding is fixed. Its file therefore says how often it showed when it was repeated,

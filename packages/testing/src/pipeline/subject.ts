@@ -1,13 +1,13 @@
 import type { Observed } from "@bft/basics/pass/requirements";
-import type { FailedParts } from "../base/failed-parts.js";
-import type { UnconfirmedFile } from "../folder/files.js";
-import type { FindingSignature } from "../folder/ids.js";
-import type { SavedFormat } from "../folder/saved.js";
-import type { TestCoverage } from "../report/coverage.js";
-import type { SearchEffort } from "../report/effort.js";
-import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.js";
-import type { SearchBudget } from "../runner/clock.js";
-import type { Timetable } from "../runner/timetable.js";
+import type { FailedParts } from "../base/failed-parts.ts";
+import type { UnconfirmedFile } from "../folder/files.ts";
+import type { FindingSignature } from "../folder/ids.ts";
+import type { SavedFormat } from "../folder/saved.ts";
+import type { TestCoverage } from "../report/coverage.ts";
+import type { SearchEffort } from "../report/effort.ts";
+import type { FindingDescription, ReplayResult, ReportedFinding } from "../report/report.ts";
+import type { SearchBudget } from "../runner/clock.ts";
+import type { Timetable } from "../runner/timetable.ts";
 
 /**
  * Something that `bft test` can test. The pipeline (run-test.ts) knows a subject only through this interface, and calls

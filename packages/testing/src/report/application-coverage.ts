@@ -1,5 +1,5 @@
 import { sum } from "@bft/core";
-import { liesAddedUp, sumsOf, type Tallies } from "./live-coverage.js";
+import { liesAddedUp, sumsOf, type Tallies } from "./live-coverage.ts";
 
 export const APPLICATION_COUNTS = ["chains", "blocks", "sent", "succeeded", "invariants"] as const;
 

@@ -2,11 +2,11 @@ import { compact, counted } from "@bft/basics/format";
 import type { StoredObserved } from "@bft/basics/pass/judge";
 import { distinct, sum, truthy } from "@bft/core";
 import { type FieldCount, mergedFields } from "@bft/search/field-counts";
-import type { UnusedCode } from "../user-code/simulated-module.js";
-import { type ApplicationCoverage, combinedApplication } from "./application-coverage.js";
-import type { SearchEffort } from "./effort.js";
-import { combinedLive, type LiveCoverage } from "./live-coverage.js";
-import { combinedSingleShot, type SingleShotCoverage } from "./single-shot-coverage.js";
+import type { UnusedCode } from "../user-code/simulated-module.ts";
+import { type ApplicationCoverage, combinedApplication } from "./application-coverage.ts";
+import type { SearchEffort } from "./effort.ts";
+import { combinedLive, type LiveCoverage } from "./live-coverage.ts";
+import { combinedSingleShot, type SingleShotCoverage } from "./single-shot-coverage.ts";
 
 /** A protocol with a log gets views and whole runs, and a single-shot protocol states and samples. */
 const UNITS = ["views", "runs", "states", "samples", "clusters", "blocks"] as const;

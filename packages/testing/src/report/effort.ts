@@ -1,7 +1,7 @@
 import { exact } from "@bft/basics/format";
 import { type Count, TOO_SHORT } from "@bft/basics/pass/requirements";
-import { flagOf } from "../runner/budget-text.js";
-import type { SearchBudget } from "../runner/clock.js";
+import { flagOf } from "../runner/budget-text.ts";
+import type { SearchBudget } from "../runner/clock.ts";
 
 /**
  * A search below these counts is too short to mean anything. More is no proof, so they only mark what is surely thin.

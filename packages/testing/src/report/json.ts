@@ -1,7 +1,7 @@
 import { unmetJson } from "@bft/basics/pass/judge";
-import type { CounterexampleLines } from "./report.js";
-import { storedCounts } from "./stored.js";
-import type { TestVerdict } from "./verdict.js";
+import type { CounterexampleLines } from "./report.ts";
+import { storedCounts } from "./stored.ts";
+import type { TestVerdict } from "./verdict.ts";
 
 /** What `bft test --json` prints. Programs rely on these names, so they must not change. */
 export type VerdictJson = ReturnType<typeof verdictJson>;

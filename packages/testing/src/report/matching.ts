@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { groupBy, range } from "@bft/core";
-import type { SearchBudget } from "../runner/clock.js";
+import type { SearchBudget } from "../runner/clock.ts";
 
 /** What shards must have in common. `seed` is null if each has drawn its own. */
 interface Test {

@@ -3,15 +3,15 @@ import { CliError } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
 import { isPresent } from "@bft/basics/own-files";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { codeToCompare } from "../folder/code-hash.js";
-import { pathsIn, saveUnconfirmed, writeWhole } from "../folder/files.js";
-import { fileBeside } from "../folder/places.js";
-import { fileNameFor, formatOf, readSaved, savedFilesIn } from "../folder/saved.js";
-import type { ReportedFinding, TestReport } from "./report.js";
-import { reportsIn } from "./shard-files.js";
-import { isOfSameProtocol, sortReports } from "./sorting.js";
-import { fromStored, STORED_REPORT } from "./stored.js";
-import { findingsOf, type GatheredReports, unconfirmedIn } from "./verdict.js";
+import { codeToCompare } from "../folder/code-hash.ts";
+import { pathsIn, saveUnconfirmed, writeWhole } from "../folder/files.ts";
+import { fileBeside } from "../folder/places.ts";
+import { fileNameFor, formatOf, readSaved, savedFilesIn } from "../folder/saved.ts";
+import type { ReportedFinding, TestReport } from "./report.ts";
+import { reportsIn } from "./shard-files.ts";
+import { isOfSameProtocol, sortReports } from "./sorting.ts";
+import { fromStored, STORED_REPORT } from "./stored.ts";
+import { findingsOf, type GatheredReports, unconfirmedIn } from "./verdict.ts";
 
 /**
  * Reads the reports of shards, and saves their findings in the first folder.

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { ascending, groupBy, range, runsOf } from "@bft/core";
-import type { UnusedCode } from "../user-code/simulated-module.js";
+import type { UnusedCode } from "../user-code/simulated-module.ts";
 
 /** The parts of a user's protocol that no thread of a search has used. */
 export interface NeverRan {

@@ -1,9 +1,9 @@
 import type { Suspect } from "@bft/counterexamples";
-import type { Shard } from "../base/shard.js";
-import type { UnconfirmedFile } from "../folder/files.js";
-import type { FindingSignature } from "../folder/ids.js";
-import type { SavedFormat } from "../folder/saved.js";
-import type { TestCoverage } from "./coverage.js";
+import type { Shard } from "../base/shard.ts";
+import type { UnconfirmedFile } from "../folder/files.ts";
+import type { FindingSignature } from "../folder/ids.ts";
+import type { SavedFormat } from "../folder/saved.ts";
+import type { TestCoverage } from "./coverage.ts";
 
 /** A counterexample for people, line by line. A `tone` such as "bad" lets the screen choose a colour. */
 export type CounterexampleLines = readonly (readonly Readonly<{ text: string; tone: string }>[])[];

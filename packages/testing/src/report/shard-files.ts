@@ -7,8 +7,8 @@ import { namesIn } from "@bft/basics/files";
 import { refuseUnlessOwn } from "@bft/basics/own-files";
 import { truthy } from "@bft/core";
 import type { GenericSchema } from "valibot";
-import type { Shard } from "../base/shard.js";
-import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.js";
+import type { Shard } from "../base/shard.ts";
+import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.ts";
 
 const REPORT_BYTES_MAX = 256 << 20;
 /** How the report of a test begins, and that of its mutants. */

@@ -1,5 +1,5 @@
-import { type MissingShard, matchShards } from "./matching.js";
-import type { TestIdentity, TestReport } from "./report.js";
+import { type MissingShard, matchShards } from "./matching.ts";
+import type { TestIdentity, TestReport } from "./report.ts";
 
 /** What each report means for a merge. */
 export interface SortedReports {

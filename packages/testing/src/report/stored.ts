@@ -3,12 +3,12 @@ import type { NamedFault } from "@bft/basics/pass/faults";
 import { type Observed, SUBJECTS, type Subject } from "@bft/basics/pass/requirements";
 import { truthy } from "@bft/core";
 import * as v from "valibot";
-import { SHARDS_MAX } from "../base/shard.js";
-import { UNCONFIRMED_NAME } from "../folder/files.js";
-import { APPLICATION_COUNTS } from "./application-coverage.js";
-import type { TestCoverage } from "./coverage.js";
-import { requestedCounts } from "./live-coverage.js";
-import type { ReportedFinding, TestReport } from "./report.js";
+import { SHARDS_MAX } from "../base/shard.ts";
+import { UNCONFIRMED_NAME } from "../folder/files.ts";
+import { APPLICATION_COUNTS } from "./application-coverage.ts";
+import type { TestCoverage } from "./coverage.ts";
+import { requestedCounts } from "./live-coverage.ts";
+import type { ReportedFinding, TestReport } from "./report.ts";
 
 // The file of a shard names its counts as a protocol with a log has them. Other subjects use those fields for their own
 // counts, and add a section such as `live`. Only this file knows that: all others work with a `TestReport`.

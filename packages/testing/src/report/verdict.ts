@@ -5,16 +5,16 @@ import type { Count, Observed } from "@bft/basics/pass/requirements";
 import { distinct, groupBy, runsOf, sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { uncheckedIn } from "@bft/sim";
-import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
-import { ANY_FAULTS, lapsedMarks, marksInForce, marksOf, plainMark, whyKnown } from "../folder/known.js";
-import { ENDINGS } from "../folder/saved.js";
-import { firstDoubts, unjudgedText } from "../runner/unconfirmed.js";
-import type { UnusedCode } from "../user-code/simulated-module.js";
-import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.js";
-import { effortCounts, type Shortfall, shortfallOf } from "./effort.js";
-import type { MissingShard } from "./matching.js";
-import { type NeverRan, neverRanIn } from "./never-ran.js";
-import type { ReplayResult, ReportedFinding, TestIdentity, TestReport } from "./report.js";
+import { pathsIn, type UnconfirmedFile } from "../folder/files.ts";
+import { ANY_FAULTS, lapsedMarks, marksInForce, marksOf, plainMark, whyKnown } from "../folder/known.ts";
+import { ENDINGS } from "../folder/saved.ts";
+import { firstDoubts, unjudgedText } from "../runner/unconfirmed.ts";
+import type { UnusedCode } from "../user-code/simulated-module.ts";
+import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.ts";
+import { effortCounts, type Shortfall, shortfallOf } from "./effort.ts";
+import type { MissingShard } from "./matching.ts";
+import { type NeverRan, neverRanIn } from "./never-ran.ts";
+import type { ReplayResult, ReportedFinding, TestIdentity, TestReport } from "./report.ts";
 
 /** The reports that belong together, and why each other shard doesn't count. */
 export interface GatheredReports {

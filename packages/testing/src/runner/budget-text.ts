@@ -1,5 +1,5 @@
 import { timeSpan } from "@bft/basics/format";
-import type { SearchBudget } from "./clock.js";
+import type { SearchBudget } from "./clock.ts";
 
 export const MS_PER_UNIT = 1_000;
 

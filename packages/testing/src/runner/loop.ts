@@ -1,10 +1,10 @@
 import { refereed, type UnjudgedRun } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import type { SearchBudget } from "./clock.js";
-import { memoryLimit } from "./memory.js";
-import { type BudgetWatcher, Timetable } from "./timetable.js";
-import { doubtAbout, hasRoomFor, UNFINISHED_STALL, type UnconfirmedRun } from "./unconfirmed.js";
+import type { SearchBudget } from "./clock.ts";
+import { memoryLimit } from "./memory.ts";
+import { type BudgetWatcher, Timetable } from "./timetable.ts";
+import { doubtAbout, hasRoomFor, UNFINISHED_STALL, type UnconfirmedRun } from "./unconfirmed.ts";
 
 /** The search of one thread. */
 export interface SteppedSearch<Progress> {

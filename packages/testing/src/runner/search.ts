@@ -1,10 +1,10 @@
 import { tellSupervisor } from "@bft/modules/supervised";
-import { bundled } from "../base/bundled.js";
-import { isAboutToStop } from "../base/signals.js";
-import type { ThreadActivities } from "./activity-text.js";
-import type { SearchBudget } from "./clock.js";
-import type { SearchFactory } from "./loop.js";
-import { type RunnerOptions, type RunnerOutcome, runThreads } from "./threads.js";
+import { bundled } from "../base/bundled.ts";
+import { isAboutToStop } from "../base/signals.ts";
+import type { ThreadActivities } from "./activity-text.ts";
+import type { SearchBudget } from "./clock.ts";
+import type { SearchFactory } from "./loop.ts";
+import { type RunnerOptions, type RunnerOutcome, runThreads } from "./threads.ts";
 
 /** Work that has no end on the clock, such as a replay, gets this long until the supervisor wants to see progress. */
 export const GRACE_MS = 300_000;

@@ -1,10 +1,10 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { parentPort, Worker, workerData } from "node:worker_threads";
 import { currentActivity, type SearchActivity } from "@bft/search";
-import type { ThreadActivities } from "./activity-text.js";
-import { type SearchBudget, wakingMs } from "./clock.js";
-import { type SearchFactory, SearchLoop, type SearchSlice } from "./loop.js";
-import type { UnconfirmedRun } from "./unconfirmed.js";
+import type { ThreadActivities } from "./activity-text.ts";
+import { type SearchBudget, wakingMs } from "./clock.ts";
+import { type SearchFactory, SearchLoop, type SearchSlice } from "./loop.ts";
+import type { UnconfirmedRun } from "./unconfirmed.ts";
 
 /** What to search. This thread gets the first order, and a worker each further one. */
 export interface ThreadedSearch<Order, Found, Progress> {

@@ -1,8 +1,8 @@
 import { clamp } from "@bft/core";
 import { tellSupervisor } from "@bft/modules/supervised";
 import { apartFromLimits, CutShort, limited, unlessCut, type WorkLimit } from "@bft/sim/work";
-import { type SearchBudget, stopwatch } from "./clock.js";
-import { memoryLimit } from "./memory.js";
+import { type SearchBudget, stopwatch } from "./clock.ts";
+import { memoryLimit } from "./memory.ts";
 
 // The rule of the budget (docs/reference/bft-test.md). The simulator is synchronous, and nobody knows in advance how
 // long a run of a user's protocol takes. So a command does each piece of simulated work through `Timetable.within`,

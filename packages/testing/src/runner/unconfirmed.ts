@@ -3,7 +3,7 @@ import { truthy } from "@bft/core";
 import type { UnjudgedRun } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import type { CutShort } from "@bft/sim/work";
-import { RUN_MEGABYTES_MAX } from "./memory.js";
+import { RUN_MEGABYTES_MAX } from "./memory.ts";
 
 /** Why a run is saved although it is no finding. */
 export interface Doubt {

@@ -2,11 +2,11 @@ import { possibleNeeds, signatureOf, type ViolationSignature } from "@bft/counte
 import { harmOf, isLead, riskOf } from "@bft/observe";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
-import { idOf } from "../folder/ids.js";
-import { placesShortener } from "../folder/places.js";
-import type { TestFinding } from "../pipeline/subject.js";
-import type { Timetable } from "../runner/timetable.js";
-import { latestCrashIn, renewPrograms } from "../user-code/custom-code.js";
+import { idOf } from "../folder/ids.ts";
+import { placesShortener } from "../folder/places.ts";
+import type { TestFinding } from "../pipeline/subject.ts";
+import type { Timetable } from "../runner/timetable.ts";
+import { latestCrashIn, renewPrograms } from "../user-code/custom-code.ts";
 
 /** A finding of the simulator, with its id. It is plain data, so a worker can send it. */
 export interface SimulatedFinding extends TestFinding, Finding {

@@ -5,9 +5,9 @@ import { listed, sum, truthy } from "@bft/core";
 import type { Freedom, Survey } from "@bft/search";
 import { ANY, type Pins, simulate } from "@bft/sim";
 import { familyOf, type ProgramProtocol } from "@bft/sim/program";
-import type { Timetable } from "../runner/timetable.js";
-import { faultlessPlans } from "./faultless.js";
-import type { FaultLimits, ThreadProgress } from "./searches.js";
+import type { Timetable } from "../runner/timetable.ts";
+import { faultlessPlans } from "./faultless.ts";
+import type { FaultLimits, ThreadProgress } from "./searches.ts";
 
 // What a search of a protocol or an engine has seen. `bft test` and `bft sim explore` count alike.
 

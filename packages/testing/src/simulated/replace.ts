@@ -4,13 +4,13 @@ import { CliError } from "@bft/basics/cli-error";
 import { orNull } from "@bft/basics/errors";
 import type { Finding } from "@bft/search";
 import type { Transcript } from "@bft/sim";
-import { readBounded, writeWhole } from "../folder/files.js";
-import { idOf } from "../folder/ids.js";
-import { FILE_BYTES_MAX, SYMPTOM_MARK } from "../folder/saved.js";
-import { clockBudget } from "../runner/clock.js";
-import { Timetable } from "../runner/timetable.js";
-import { AFTER_ERROR, identified, NOT_EXAMINED, type SimulatedFinding } from "./finding.js";
-import { ROUTE_MARK, routeIn, savedTranscriptOf } from "./transcripts.js";
+import { readBounded, writeWhole } from "../folder/files.ts";
+import { idOf } from "../folder/ids.ts";
+import { FILE_BYTES_MAX, SYMPTOM_MARK } from "../folder/saved.ts";
+import { clockBudget } from "../runner/clock.ts";
+import { Timetable } from "../runner/timetable.ts";
+import { AFTER_ERROR, identified, NOT_EXAMINED, type SimulatedFinding } from "./finding.ts";
+import { ROUTE_MARK, routeIn, savedTranscriptOf } from "./transcripts.ts";
 
 const ID_IN_NAME = /^[\w-]+?-[\da-f]{8}(?=(-\d+)?\.txt$)/;
 

@@ -16,12 +16,12 @@ import {
   type Survey,
 } from "@bft/search";
 import { type Pins, type Plan, simulate, type World } from "@bft/sim";
-import { FailedParts } from "../base/failed-parts.js";
-import type { SearchEffort } from "../report/effort.js";
-import type { SearchThread, SteppedSearch } from "../runner/loop.js";
-import { loadUserCode, programNamed, unusedIn } from "../user-code/custom-code.js";
-import type { UnusedCode } from "../user-code/simulated-module.js";
-import { AFTER_ERROR, identifiedInTime, type SimulatedFinding, unexamined } from "./finding.js";
+import { FailedParts } from "../base/failed-parts.ts";
+import type { SearchEffort } from "../report/effort.ts";
+import type { SearchThread, SteppedSearch } from "../runner/loop.ts";
+import { loadUserCode, programNamed, unusedIn } from "../user-code/custom-code.ts";
+import type { UnusedCode } from "../user-code/simulated-module.ts";
+import { AFTER_ERROR, identifiedInTime, type SimulatedFinding, unexamined } from "./finding.ts";
 
 // The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
 // search's benchmark all make theirs here, so the benchmark measures what users get.

@@ -17,8 +17,8 @@ import {
   withBriefLimit,
   withLimitOf,
 } from "@bft/sim";
-import { latestCrashIn } from "../user-code/custom-code.js";
-import { identified, type SimulatedFinding } from "./finding.js";
+import { latestCrashIn } from "../user-code/custom-code.ts";
+import { identified, type SimulatedFinding } from "./finding.ts";
 
 /** The smallest plan that shrinking has reached. */
 export interface ShrunkPlan {

@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import type { Finding } from "@bft/search";
 import { hasRandomNetwork, type Plan } from "@bft/sim";
-import { nameInTranscript, placesShortener, titleOf } from "../folder/places.js";
+import { nameInTranscript, placesShortener, titleOf } from "../folder/places.ts";
 import type {
   SavingContext,
   SubjectCoverage,
@@ -9,14 +9,14 @@ import type {
   TestContext,
   TestSubject,
   TimeToDescribe,
-} from "../pipeline/subject.js";
-import type { FindingDescription, ReportedFinding } from "../report/report.js";
-import type { UnconfirmedRun } from "../runner/unconfirmed.js";
-import { allowService } from "../user-code/custom-code.js";
-import type { SimulatedFinding } from "./finding.js";
-import { isUnconfirmedStall, outcomeOf, reasonOfReplay, replayed } from "./replay.js";
-import type { StaleFinding } from "./searches.js";
-import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.js";
+} from "../pipeline/subject.ts";
+import type { FindingDescription, ReportedFinding } from "../report/report.ts";
+import type { UnconfirmedRun } from "../runner/unconfirmed.ts";
+import { allowService } from "../user-code/custom-code.ts";
+import type { SimulatedFinding } from "./finding.ts";
+import { isUnconfirmedStall, outcomeOf, reasonOfReplay, replayed } from "./replay.ts";
+import type { StaleFinding } from "./searches.ts";
+import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.ts";
 
 /** Explains a run to people. The command line supplies this, because it depends on the screen. */
 export type CounterexampleWriter = (finding: Finding, options: Readonly<{ hasSuspects: boolean }>) => FindingDescription;

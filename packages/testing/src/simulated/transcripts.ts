@@ -7,13 +7,13 @@ import { harmOf } from "@bft/observe";
 import { type Finding, type Route, unlessBroken } from "@bft/search";
 import { keptTranscript, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
 import * as v from "valibot";
-import type { FailedParts } from "../base/failed-parts.js";
-import type { UnconfirmedFile } from "../folder/files.js";
-import { idOf } from "../folder/ids.js";
-import { SYMPTOM_MARK } from "../folder/saved.js";
-import type { Timetable } from "../runner/timetable.js";
-import type { UnconfirmedRun } from "../runner/unconfirmed.js";
-import type { SimulatedFinding } from "./finding.js";
+import type { FailedParts } from "../base/failed-parts.ts";
+import type { UnconfirmedFile } from "../folder/files.ts";
+import { idOf } from "../folder/ids.ts";
+import { SYMPTOM_MARK } from "../folder/saved.ts";
+import type { Timetable } from "../runner/timetable.ts";
+import type { UnconfirmedRun } from "../runner/unconfirmed.ts";
+import type { SimulatedFinding } from "./finding.ts";
 
 /** A comment in a transcript. */
 export const ROUTE_MARK = "# route of the search: ";

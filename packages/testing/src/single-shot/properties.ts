@@ -4,9 +4,9 @@ import type { Observed } from "@bft/basics/pass/requirements";
 import { listed, without } from "@bft/core";
 import { promisesOf, replicasFor } from "@bft/core/classics";
 import { type Coverage, gapsOf } from "@bft/search/classics";
-import { shortfallOf } from "../report/effort.js";
-import type { SingleShotOptions } from "./options.js";
-import { singleShotEffort, UNCONFIRMED_ATTACK } from "./search.js";
+import { shortfallOf } from "../report/effort.ts";
+import type { SingleShotOptions } from "./options.ts";
+import { singleShotEffort, UNCONFIRMED_ATTACK } from "./search.ts";
 
 /** The properties that a search can show to hold. */
 function wantedProperties({ classic, without: leftOut }: SingleShotOptions, { phases }: Coverage): readonly string[] {

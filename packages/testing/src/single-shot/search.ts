@@ -5,13 +5,13 @@ import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { countWork, planOfAttack, simulate } from "@bft/sim";
-import type { SearchEffort } from "../report/effort.js";
-import type { SearchBudget } from "../runner/clock.js";
-import type { SteppedSearch } from "../runner/loop.js";
-import { deadlineFor, runSearch } from "../runner/search.js";
-import { type BudgetWatcher, Timetable } from "../runner/timetable.js";
-import type { UnconfirmedRun } from "../runner/unconfirmed.js";
-import type { SingleShotOptions } from "./options.js";
+import type { SearchEffort } from "../report/effort.ts";
+import type { SearchBudget } from "../runner/clock.ts";
+import type { SteppedSearch } from "../runner/loop.ts";
+import { deadlineFor, runSearch } from "../runner/search.ts";
+import { type BudgetWatcher, Timetable } from "../runner/timetable.ts";
+import type { UnconfirmedRun } from "../runner/unconfirmed.ts";
+import type { SingleShotOptions } from "./options.ts";
 
 /** How long to search, and who follows. */
 export interface SearchControl extends BudgetWatcher {

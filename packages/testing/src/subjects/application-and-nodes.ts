@@ -1,13 +1,13 @@
 import { unmetIn } from "@bft/basics/pass/judge";
 import { distinct } from "@bft/core";
-import { ONLY_SIMULATED_FAULTS } from "../application/faults.js";
-import type { ChainFinding } from "../application/finding.js";
-import { ENDINGS } from "../folder/saved.js";
-import type { LiveFinding } from "../live/finding.js";
-import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
-import { clockBudget, stopwatch } from "../runner/clock.js";
-import type { ApplicationSubject } from "./application.js";
-import type { RealClusterSubject } from "./real-cluster.js";
+import { ONLY_SIMULATED_FAULTS } from "../application/faults.ts";
+import type { ChainFinding } from "../application/finding.ts";
+import { ENDINGS } from "../folder/saved.ts";
+import type { LiveFinding } from "../live/finding.ts";
+import type { FindingGroup, SubjectCoverage, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.ts";
+import { clockBudget, stopwatch } from "../runner/clock.ts";
+import type { ApplicationSubject } from "./application.ts";
+import type { RealClusterSubject } from "./real-cluster.ts";
 
 const SIMULATED_SHARE = 0.2;
 

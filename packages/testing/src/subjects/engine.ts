@@ -2,17 +2,17 @@ import { missesFor } from "@bft/basics/pass/judge";
 import { DOES_NOT_REPEAT } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
 import type { ProgramProtocol } from "@bft/sim/program";
-import { isAboutToStop } from "../base/signals.js";
-import type { FindingGroup, SubjectCoverage, TestContext } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
-import type { ReportedFinding } from "../report/report.js";
-import { identified, type SimulatedFinding } from "../simulated/finding.js";
-import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "../simulated/gaps.js";
-import { engineCounts } from "../simulated/observed.js";
-import { type SearchedCluster, statisticsOf } from "../simulated/searches.js";
-import type { CounterexampleWriter } from "../simulated/subject.js";
-import { renewPrograms } from "../user-code/custom-code.js";
-import { ProtocolSubject } from "./protocol.js";
+import { isAboutToStop } from "../base/signals.ts";
+import type { FindingGroup, SubjectCoverage, TestContext } from "../pipeline/subject.ts";
+import type { TestCoverage } from "../report/coverage.ts";
+import type { ReportedFinding } from "../report/report.ts";
+import { identified, type SimulatedFinding } from "../simulated/finding.ts";
+import { fieldGapsIn, limitsOf, UNLISTED, unusedLiesIn, voteGapsIn } from "../simulated/gaps.ts";
+import { engineCounts } from "../simulated/observed.ts";
+import { type SearchedCluster, statisticsOf } from "../simulated/searches.ts";
+import type { CounterexampleWriter } from "../simulated/subject.ts";
+import { renewPrograms } from "../user-code/custom-code.ts";
+import { ProtocolSubject } from "./protocol.ts";
 
 const UNREPEATED_CRASH =
   "the program has crashed, but not when its run was repeated; something has killed it, or it doesn't always do the same";

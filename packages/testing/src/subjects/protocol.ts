@@ -7,20 +7,20 @@ import { withinBudget } from "@bft/modules/supervised";
 import { harmOf } from "@bft/observe";
 import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import { isAboutToStop } from "../base/signals.js";
-import type { FindingGroup, SubjectCoverage, TestContext, TimeToDescribe } from "../pipeline/subject.js";
-import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
-import { relativeToProtocol } from "../report/never-ran.js";
-import type { FindingDescription, ReportedFinding } from "../report/report.js";
-import { inListedOrder } from "../report/verdict.js";
-import { activityTexts } from "../runner/activity-text.js";
-import { usedText } from "../runner/budget-text.js";
-import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
-import { deadlineAfter } from "../runner/timetable.js";
-import { UNFINISHED_STALL } from "../runner/unconfirmed.js";
-import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.js";
-import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
-import { hasDecided, protocolCounts } from "../simulated/observed.js";
+import { isAboutToStop } from "../base/signals.ts";
+import type { FindingGroup, SubjectCoverage, TestContext, TimeToDescribe } from "../pipeline/subject.ts";
+import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.ts";
+import { relativeToProtocol } from "../report/never-ran.ts";
+import type { FindingDescription, ReportedFinding } from "../report/report.ts";
+import { inListedOrder } from "../report/verdict.ts";
+import { activityTexts } from "../runner/activity-text.ts";
+import { usedText } from "../runner/budget-text.ts";
+import { deadlineFor, GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.ts";
+import { deadlineAfter } from "../runner/timetable.ts";
+import { UNFINISHED_STALL } from "../runner/unconfirmed.ts";
+import { identified, NOT_EXAMINED, type SimulatedFinding } from "../simulated/finding.ts";
+import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.ts";
+import { hasDecided, protocolCounts } from "../simulated/observed.ts";
 import {
   type CampaignProgress,
   countsOf,
@@ -30,9 +30,9 @@ import {
   statisticsOf,
   type ThreadOrder,
   USUAL_BOUND,
-} from "../simulated/searches.js";
-import { shrunkFinding } from "../simulated/shrink.js";
-import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
+} from "../simulated/searches.ts";
+import { shrunkFinding } from "../simulated/shrink.ts";
+import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.ts";
 
 /**
  * The time for shrinking, in shares of the budget. People read the first new finding, so it gets most: `duringSearch`

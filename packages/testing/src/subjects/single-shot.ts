@@ -4,15 +4,15 @@ import { signatureOf } from "@bft/counterexamples";
 import type { Finding } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
-import type { SubjectCoverage, TestContext } from "../pipeline/subject.js";
-import { relativeToProtocol } from "../report/never-ran.js";
-import type { ReportedFinding } from "../report/report.js";
-import { type SimulatedFinding, simulatedFinding } from "../simulated/finding.js";
-import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
-import type { SingleShotOptions } from "../single-shot/options.js";
-import { checkedProperties, notTestedOf, observedAttacks, tooFewText, untestedText } from "../single-shot/properties.js";
-import { type SingleShotResult, searchSingleShot, singleShotEffort } from "../single-shot/search.js";
-import { latestCrashIn, unusedIn } from "../user-code/custom-code.js";
+import type { SubjectCoverage, TestContext } from "../pipeline/subject.ts";
+import { relativeToProtocol } from "../report/never-ran.ts";
+import type { ReportedFinding } from "../report/report.ts";
+import { type SimulatedFinding, simulatedFinding } from "../simulated/finding.ts";
+import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.ts";
+import type { SingleShotOptions } from "../single-shot/options.ts";
+import { checkedProperties, notTestedOf, observedAttacks, tooFewText, untestedText } from "../single-shot/properties.ts";
+import { type SingleShotResult, searchSingleShot, singleShotEffort } from "../single-shot/search.ts";
+import { latestCrashIn, unusedIn } from "../user-code/custom-code.ts";
 
 /**
  * A protocol that decides once, such as phase king. One thread tries every attack, or samples if there are too many.

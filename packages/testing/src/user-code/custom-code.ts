@@ -10,11 +10,11 @@ import { tellSupervisor } from "@bft/modules/supervised";
 import { openUserService } from "@bft/replica";
 import { addService, type Pins } from "@bft/sim";
 import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
-import { bundled } from "../base/bundled.js";
-import { inspectedService } from "./differences.js";
-import { commandFor, directCommand } from "./program-command.js";
-import { SimulatedModule, type UnusedCode } from "./simulated-module.js";
-import { openReports, warn, warnOrAbandon } from "./warnings.js";
+import { bundled } from "../base/bundled.ts";
+import { inspectedService } from "./differences.ts";
+import { commandFor, directCommand } from "./program-command.ts";
+import { SimulatedModule, type UnusedCode } from "./simulated-module.ts";
+import { openReports, warn, warnOrAbandon } from "./warnings.ts";
 
 const modules = new Map<string, SimulatedModule>();
 

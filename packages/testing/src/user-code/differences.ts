@@ -4,9 +4,9 @@ import { ClusterError, orNull } from "@bft/basics/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { type BuiltService, type Bundle, bundleOf, UserModule } from "@bft/modules";
 import { buildUserService } from "@bft/replica";
-import { BUILT_INS, SimulatedGlobals } from "./globals.js";
-import { parser } from "./parser.js";
-import { type OnWarning, warn } from "./warnings.js";
+import { BUILT_INS, SimulatedGlobals } from "./globals.ts";
+import { parser } from "./parser.ts";
+import { type OnWarning, warn } from "./warnings.ts";
 
 type Options = Readonly<{ isService?: boolean; report?: OnWarning; bundle?: Bundle }>;
 

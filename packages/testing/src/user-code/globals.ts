@@ -1,7 +1,7 @@
 import { isBuiltin } from "node:module";
 import { objectOf } from "@bft/core";
 import { unlistedAmong, unlistedText } from "@bft/modules";
-import { abandon, type OnWarning } from "./warnings.js";
+import { abandon, type OnWarning } from "./warnings.ts";
 
 const TIMERS = ["setTimeout", "setInterval", "setImmediate"];
 

@@ -2,8 +2,8 @@ import { mapFields } from "@bft/core";
 import type { Classic, ClassicReplica, Inspectable } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { type BuiltIns, Roots } from "@bft/modules";
-import { UnsavedChanges } from "./unsaved.js";
-import type { CallWatch } from "./watch.js";
+import { UnsavedChanges } from "./unsaved.ts";
+import type { CallWatch } from "./watch.ts";
 
 /** What lies outside the copies of a module: the first use that its code shows, and the built-in objects. */
 export type OutsideState = Readonly<{ use: string | null; builtIns: BuiltIns }>;

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import type { Bundle, Exposed, Inspector, Instrumented, NamedFunction, Probed } from "@bft/modules";
-import { bundled } from "../base/bundled.js";
+import { bundled } from "../base/bundled.ts";
 
 interface Parser extends Inspector {
   instrumented(built: string): Instrumented;

@@ -17,13 +17,13 @@ import {
 } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
 import type { HasVariables, Interruptible } from "@bft/search";
-import { warnOfDifferences } from "./differences.js";
-import { REPLACED, SimulatedGlobals, timerText } from "./globals.js";
-import { inspectable, type OutsideState, startWithRoots } from "./inspectable.js";
-import { parser } from "./parser.js";
-import { Slicer } from "./slicer.js";
-import { abandon, type OnWarning, warnOrAbandon } from "./warnings.js";
-import { CallWatch } from "./watch.js";
+import { warnOfDifferences } from "./differences.ts";
+import { REPLACED, SimulatedGlobals, timerText } from "./globals.ts";
+import { inspectable, type OutsideState, startWithRoots } from "./inspectable.ts";
+import { parser } from "./parser.ts";
+import { Slicer } from "./slicer.ts";
+import { abandon, type OnWarning, warnOrAbandon } from "./warnings.ts";
+import { CallWatch } from "./watch.ts";
 
 /** The kinds of messages that no replica has sent, and the statements that have not run. */
 export interface UnusedCode {

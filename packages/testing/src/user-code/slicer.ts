@@ -5,9 +5,9 @@ import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import type { Comparison, Evaluation, RuleCall } from "@bft/counterexamples";
 import type { Statement } from "@bft/modules";
-import { classOf, isErasure, relationOf } from "./outcomes.js";
-import { Shortages } from "./shortages.js";
-import { TimerAges } from "./timer-ages.js";
+import { classOf, isErasure, relationOf } from "./outcomes.ts";
+import { Shortages } from "./shortages.ts";
+import { TimerAges } from "./timer-ages.ts";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
 /** An evaluation that is still being noted. */

@@ -3,7 +3,7 @@ import { distinct } from "@bft/core";
 import type { Roots } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
 import { noteWork } from "@bft/sim/work";
-import { abandon } from "./warnings.js";
+import { abandon } from "./warnings.ts";
 
 /** A rule usually takes microseconds. */
 const CALL_MS_MAX = 4_000;

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { causeOf, placeOf, programIn } from "@bft/cluster/loop/cause";
 import { headlineOf, symptomOf } from "@bft/cluster/loop/symptom";
 import { expect } from "chai";
-import { readData, writeData } from "../../src/live/data.js";
-import { isSameCrash } from "../../src/live/former-ids.js";
+import { readData, writeData } from "../../src/live/data.ts";
+import { isSameCrash } from "../../src/live/former-ids.ts";
 
 const LOST = "Consensus connection terminated. Did the application crash? Please restart CometBFT";
 const ofEngine = (text: string) => `E[2026-01-02|03:04:05.678] ${text}`;

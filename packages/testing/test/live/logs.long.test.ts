@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { removeLogs, writeWhole } from "../../src/folder/files.js";
-import { saveLogs } from "../../src/live/logs.js";
+import { removeLogs, writeWhole } from "../../src/folder/files.ts";
+import { saveLogs } from "../../src/live/logs.ts";
 
 describe("the logs of a finding, in a folder that the user shares", () => {
   const id = "crash-0123abcd";

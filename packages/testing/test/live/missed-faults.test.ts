@@ -1,7 +1,7 @@
 import type { NamedFault } from "@bft/basics/pass/faults";
 import { unexcused, unmetIn } from "@bft/basics/pass/judge";
 import { expect } from "chai";
-import { requestedCounts } from "../../src/report/live-coverage.js";
+import { requestedCounts } from "../../src/report/live-coverage.ts";
 
 function shard(requested: NamedFault, faults: Record<string, number>, whyNot = {}) {
   const fault = requestedCounts([requested], { faults: { kill: 9, ...faults }, whyNot });

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { whyUnwanted } from "../../src/live/on-request.js";
+import { whyUnwanted } from "../../src/live/on-request.ts";
 
 describe("power failures in a test on real processes", () => {
   it("come by themselves only for etcd and the built-in protocols", () => {

@@ -1,9 +1,9 @@
 import type { Plan } from "@bft/cluster/loop/steps";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { examine } from "../../src/live/examine.js";
-import { liveFinding } from "../../src/live/finding.js";
-import type { FailedRun } from "../../src/live/one-run.js";
+import { examine } from "../../src/live/examine.ts";
+import { liveFinding } from "../../src/live/finding.ts";
+import type { FailedRun } from "../../src/live/one-run.ts";
 
 const MOVES = [0, 1, 2].map((replica) => [{ kind: "restart", replicas: [replica] }] as const);
 

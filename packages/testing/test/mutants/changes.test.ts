@@ -1,7 +1,7 @@
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
-import { recipesFor } from "../../src/mutants/changes/recipes.js";
-import { edited, type Mutant } from "../../src/mutants/mutant.js";
+import { recipesFor } from "../../src/mutants/changes/recipes.ts";
+import { edited, type Mutant } from "../../src/mutants/mutant.ts";
 
 const read = (source: string, hasStakes = false) => recipesFor(source, { isTypeScript: true, hasStakes });
 const mutantsOf = (source: string) => read(source).recipes.map(({ mutant }) => mutant);

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { recipesFor } from "../../src/mutants/changes/recipes.js";
+import { recipesFor } from "../../src/mutants/changes/recipes.ts";
 
 const read = (source: string) => recipesFor(source, { isTypeScript: true, hasStakes: false });
 const skippedIn = (source: string) => read(source).recipes.flatMap(({ mutant, skipped }) => (skipped === null ? [] : mutant));

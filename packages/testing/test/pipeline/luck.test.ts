@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { lapsedMarks } from "../../src/folder/known.js";
-import { ASSUMED_LUCK, type Luck, type LuckyRun, replayUntilSure, runsNeeded } from "../../src/pipeline/luck.js";
+import { lapsedMarks } from "../../src/folder/known.ts";
+import { ASSUMED_LUCK, type Luck, type LuckyRun, replayUntilSure, runsNeeded } from "../../src/pipeline/luck.ts";
 
 async function replayed(luck: Luck, resultOf: (run: number) => LuckyRun<string>, withinMs = Number.POSITIVE_INFINITY) {
   let runs = 0;

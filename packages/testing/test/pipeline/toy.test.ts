@@ -4,12 +4,12 @@ import path from "node:path";
 import { misuse } from "@bft/basics/cli-error";
 import { countWork } from "@bft/sim/work";
 import { expect } from "chai";
-import { idOf } from "../../src/folder/ids.js";
-import type { FindingGroup, SubjectReplay, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.js";
-import { verdictJson } from "../../src/report/json.js";
-import { gather } from "../../src/report/merge.js";
-import { type TestVerdict, verdictOf } from "../../src/report/verdict.js";
-import { testIn } from "../subjects/support.js";
+import { idOf } from "../../src/folder/ids.ts";
+import type { FindingGroup, SubjectReplay, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.ts";
+import { verdictJson } from "../../src/report/json.ts";
+import { gather } from "../../src/report/merge.ts";
+import { type TestVerdict, verdictOf } from "../../src/report/verdict.ts";
+import { testIn } from "../subjects/support.ts";
 
 type ToyFinding = TestFinding & { readonly input: number };
 

@@ -1,4 +1,4 @@
-import type { StoredReport } from "../../src/report/stored.js";
+import type { StoredReport } from "../../src/report/stored.ts";
 
 /** A finding as it is in the file of a shard. */
 export type StoredFinding = StoredReport["findings"][number];

@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { knownIn } from "../../src/folder/known.js";
-import { explains } from "../../src/pipeline/findings.js";
-import { gather, saveFindings } from "../../src/report/merge.js";
-import { saveReport } from "../../src/report/shard-files.js";
-import { fromStored, type StoredReport } from "../../src/report/stored.js";
-import { unjudgedIn, verdictOf } from "../../src/report/verdict.js";
-import { CLEAN, ID, STALL } from "./examples.js";
+import { knownIn } from "../../src/folder/known.ts";
+import { explains } from "../../src/pipeline/findings.ts";
+import { gather, saveFindings } from "../../src/report/merge.ts";
+import { saveReport } from "../../src/report/shard-files.ts";
+import { fromStored, type StoredReport } from "../../src/report/stored.ts";
+import { unjudgedIn, verdictOf } from "../../src/report/verdict.ts";
+import { CLEAN, ID, STALL } from "./examples.ts";
 
 describe("the folder of bft test", () => {
   let folder: string;

@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { fromStored, type StoredReport, toStored } from "../../src/report/stored.js";
-import { CLEAN, NOTHING, STALL } from "./examples.js";
+import { fromStored, type StoredReport, toStored } from "../../src/report/stored.ts";
+import { CLEAN, NOTHING, STALL } from "./examples.ts";
 
 const TRIED = { ...NOTHING, views: 7, runs: 3 };
 const SIZES = { replicas: 4, faults: 1, liars: 1, openings: 2, openingsDone: 2, states: 7, choices: 9, samples: 3 };

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { untriedFieldsText } from "../../src/report/untried-fields.js";
+import { untriedFieldsText } from "../../src/report/untried-fields.ts";
 
 const row = (field: string, changed: number, received: number) => ({ kind: "vote", field, changed, received });
 

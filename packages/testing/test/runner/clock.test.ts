@@ -5,7 +5,7 @@ describe("the runner's clock", () => {
   it("counts an hour without a heartbeat as a suspension", () => {
     const program = `import { setTimeout } from "node:timers/promises";
       import { getEnvironmentData } from "node:worker_threads";
-      import { wakingMs } from "${new URL("../../src/runner/clock.js", import.meta.url)}";
+      import { wakingMs } from "${new URL("../../src/runner/clock.ts", import.meta.url)}";
       wakingMs();
       const times = getEnvironmentData("bft: heartbeat");
       while (Atomics.load(times, 1) < 1_800_000n) {

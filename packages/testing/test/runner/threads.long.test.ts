@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import { type RunnerOptions, runThreads } from "../../src/runner/threads.js";
-import { UNFINISHED_STALL } from "../../src/runner/unconfirmed.js";
-import { startToy, type ToyOrder } from "./toy.js";
+import { type RunnerOptions, runThreads } from "../../src/runner/threads.ts";
+import { UNFINISHED_STALL } from "../../src/runner/unconfirmed.ts";
+import { startToy, type ToyOrder } from "./toy.ts";
 
 const ENDLESS = { unit: "clock", ms: Number.POSITIVE_INFINITY } as const;
 
@@ -9,7 +9,7 @@ async function search(orders: readonly ToyOrder[], options: Partial<RunnerOption
   const found: number[] = [];
   const unconfirmed: string[] = [];
   const outcome = await runThreads(
-    { start: startToy, orders, workerFile: new URL("toy.js", import.meta.url) },
+    { start: startToy, orders, workerFile: new URL("toy.ts", import.meta.url) },
     {
       budget: { unit: "work", ms: 60_000 },
       until: "budget",

@@ -1,8 +1,8 @@
 import { drawPlan, simulate } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
 import { expect } from "chai";
-import { clockBudget } from "../../src/runner/clock.js";
-import { Timetable } from "../../src/runner/timetable.js";
+import { clockBudget } from "../../src/runner/clock.ts";
+import { Timetable } from "../../src/runner/timetable.ts";
 
 const NOBODY = { stopped: () => false };
 const ofWork = (ms: number) => new Timetable({ unit: "work", ms }, NOBODY);

@@ -2,8 +2,8 @@ import { isMainThread } from "node:worker_threads";
 import { workingOn } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import type { SearchThread, SteppedSearch } from "../../src/runner/loop.js";
-import { serveThread } from "../../src/runner/threads.js";
+import type { SearchThread, SteppedSearch } from "../../src/runner/loop.ts";
+import { serveThread } from "../../src/runner/threads.ts";
 
 type ToyEvent =
   "findsAt" | "throwsAt" | "blocksAt" | "exitsAt" | "endsAt" | "floodsAt" | "leaksAt" | "stallsFrom" | "stallsUntil";

@@ -1,7 +1,7 @@
 import { expect } from "chai";
-import type { ApplicationSubject } from "../../src/subjects/application.js";
-import { ApplicationAndNodesSubject } from "../../src/subjects/application-and-nodes.js";
-import type { RealClusterSubject } from "../../src/subjects/real-cluster.js";
+import type { ApplicationSubject } from "../../src/subjects/application.ts";
+import { ApplicationAndNodesSubject } from "../../src/subjects/application-and-nodes.ts";
+import type { RealClusterSubject } from "../../src/subjects/real-cluster.ts";
 
 function coverageFor(...requested: string[]) {
   const observed = [{ subject: "application", counts: { fault: requested.map((name) => ({ name, seen: 0 })) } }];

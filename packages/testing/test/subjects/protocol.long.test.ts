@@ -6,11 +6,11 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { simulate } from "@bft/sim";
 import { worldOf } from "@bft/sim/program";
 import { expect } from "chai";
-import { scripted, timer } from "../../../sim/test/program/scripted.js";
-import { identified, type SimulatedFinding } from "../../src/simulated/finding.js";
-import { campaignOf } from "../../src/simulated/searches.js";
-import { ProtocolSubject } from "../../src/subjects/protocol.js";
-import { GivenFindings, testIn } from "./support.js";
+import { scripted, timer } from "../../../sim/test/program/scripted.ts";
+import { identified, type SimulatedFinding } from "../../src/simulated/finding.ts";
+import { campaignOf } from "../../src/simulated/searches.ts";
+import { ProtocolSubject } from "../../src/subjects/protocol.ts";
+import { GivenFindings, testIn } from "./support.ts";
 
 function forkOf(name: string): SimulatedFinding {
   const { core } = scripted(name, ({ type }, id) =>

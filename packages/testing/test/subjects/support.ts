@@ -1,7 +1,7 @@
-import { openFolder, runTest, type TestOptions } from "../../src/pipeline/run-test.js";
-import type { FindingGroup, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.js";
-import type { SimulatedFinding } from "../../src/simulated/finding.js";
-import { ProtocolSubject } from "../../src/subjects/protocol.js";
+import { openFolder, runTest, type TestOptions } from "../../src/pipeline/run-test.ts";
+import type { FindingGroup, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.ts";
+import type { SimulatedFinding } from "../../src/simulated/finding.ts";
+import { ProtocolSubject } from "../../src/subjects/protocol.ts";
 
 /** Runs the pipeline in this folder, for one second of work unless `more` says otherwise. */
 export function testIn<F extends TestFinding>(folder: string, subject: TestSubject<F>, more: Partial<TestOptions> = {}) {

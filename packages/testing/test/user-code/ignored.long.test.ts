@@ -4,7 +4,7 @@ import path from "node:path";
 import { builtModule, whyIgnoredRules } from "@bft/modules";
 import { buildUserService } from "@bft/replica";
 import { expect } from "chai";
-import { SimulatedModule } from "../../src/user-code/simulated-module.js";
+import { SimulatedModule } from "../../src/user-code/simulated-module.ts";
 
 describe("what bft would ignore in a module", () => {
   let folder: string;

@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { constants, createContext, runInContext } from "node:vm";
 import { builtModule, defaultExportOf } from "@bft/modules";
 import { expect } from "chai";
-import { inspectedService, warnOfDifferences } from "../../src/user-code/differences.js";
-import { SimulatedModule } from "../../src/user-code/simulated-module.js";
-import { DIFFERENT, type Files, NO_SERVICES, ONLY_IN_RULES, returning, SAME, UNREPEATABLE } from "./small-modules.js";
+import { inspectedService, warnOfDifferences } from "../../src/user-code/differences.ts";
+import { SimulatedModule } from "../../src/user-code/simulated-module.ts";
+import { DIFFERENT, type Files, NO_SERVICES, ONLY_IN_RULES, returning, SAME, UNREPEATABLE } from "./small-modules.ts";
 
 /** The result of the module's function as JSON, or "throws", and the warnings. */
 type Outcome = Readonly<{ result: string; warnings: readonly string[] }>;

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { commandFor, commandToType } from "../../src/user-code/program-command.js";
+import { commandFor, commandToType } from "../../src/user-code/program-command.ts";
 
 describe("the command that runs a student's program", () => {
   const dir = mkdtempSync(join(tmpdir(), "bft-grade-"));

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
-import { inspectProtocol } from "../../src/user-code/differences.js";
-import { SimulatedModule } from "../../src/user-code/simulated-module.js";
+import { inspectProtocol } from "../../src/user-code/differences.ts";
+import { SimulatedModule } from "../../src/user-code/simulated-module.ts";
 
 describe("A protocol or a lie", () => {
   let root: string;

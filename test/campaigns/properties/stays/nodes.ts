@@ -1,9 +1,9 @@
 import { judgeNodes } from "@bft/cluster/check/nodes/check";
 import type { CheckReport } from "@bft/cluster/check/report";
 import { byzantineQuorums, range } from "@bft/core";
-import { viewOf } from "../../../../packages/cluster/test/support/node-views.js";
-import type { Answers } from "../../../../packages/nodes/src/answers.js";
-import { digestOf, type Fact, History } from "../../../../packages/nodes/src/history.js";
+import { viewOf } from "../../../../packages/cluster/test/support/node-views.ts";
+import type { Answers } from "../../../../packages/nodes/src/answers.ts";
+import { digestOf, type Fact, History } from "../../../../packages/nodes/src/history.ts";
 
 const ALL = range(4);
 const QUORUMS = byzantineQuorums(4, 1);

@@ -8,7 +8,7 @@ import { factsOf } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
 import { range } from "@bft/core";
 import { ClusterPaths, ClusterTrace } from "@bft/replica";
-import { bootId } from "../../../../packages/replica/src/disk/host-clock.js";
+import { bootId } from "../../../../packages/replica/src/disk/host-clock.ts";
 
 const ALL = range(4);
 

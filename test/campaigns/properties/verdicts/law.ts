@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import type * as Protocols from "@bft/core/protocols";
 import type * as Sim from "@bft/sim";
-import type { Edit } from "../../../regression/mutants/mutant.js";
-import { protocolOf, SUBJECTS, type Subject, transcriptOf } from "./subjects.js";
-import { CHANGES, type Variant } from "./variants.js";
+import type { Edit } from "../../../regression/mutants/mutant.ts";
+import { protocolOf, SUBJECTS, type Subject, transcriptOf } from "./subjects.ts";
+import { CHANGES, type Variant } from "./variants.ts";
 
 /** The simulator of this checkout, or of another one. */
 export type Simulator = Pick<typeof Sim, "simulate" | "parseTranscript"> & Pick<typeof Protocols, "addProtocol">;

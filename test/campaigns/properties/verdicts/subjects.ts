@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { edited, evaluated } from "../../../regression/mutants/modules.js";
-import type { Edit } from "../../../regression/mutants/mutant.js";
-import { inProject } from "../../../support/project.js";
-import type { Variant } from "./variants.js";
+import { edited, evaluated } from "../../../regression/mutants/modules.ts";
+import type { Edit } from "../../../regression/mutants/mutant.ts";
+import { inProject } from "../../../support/project.ts";
+import type { Variant } from "./variants.ts";
 
 /** A template, and mistakes that stall it if an early leader fails. */
 export interface Subject {

@@ -1,6 +1,6 @@
 import type { Random } from "@bft/basics/random";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { Edit } from "../../../regression/mutants/mutant.js";
+import type { Edit } from "../../../regression/mutants/mutant.ts";
 
 // Changes to a one-file protocol that make no difference to whether it stalls.
 

@@ -1,6 +1,6 @@
 import { ClusterClient, type ReplicaStatus } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS, until } from "../../../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../../../support/lab.ts";
 
 /** If a liar has not lied after this number of requests, the test fails. */
 const REQUESTS_MAX = 60;

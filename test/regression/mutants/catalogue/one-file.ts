@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { inProject } from "../../../support/project.js";
-import type { Edit, Mutant, OneFileProtocol } from "../mutant.js";
+import { inProject } from "../../../support/project.ts";
+import type { Edit, Mutant, OneFileProtocol } from "../mutant.ts";
 
 type Bug = Omit<Mutant, "protocol" | "breaks" | "edits"> & Edit;
 

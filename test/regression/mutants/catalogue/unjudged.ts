@@ -1,4 +1,4 @@
-import { type Mutant, mutantsOf } from "../mutant.js";
+import { type Mutant, mutantsOf } from "../mutant.ts";
 
 /**
  * Bugs that wait for a judgement, because no seed is known that catches them. docs/maintainers/negative-controls.md describes how to write one.

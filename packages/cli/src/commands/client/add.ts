@@ -3,8 +3,8 @@ import { misuse } from "@bft/basics/cli-error";
 import { bft } from "@bft/basics/commands";
 import { dirFlag, ignoring } from "@bft/basics/errors";
 import { clientFile, PROGRAM_NAME } from "@bft/replica";
-import { folderCommand } from "../../command-line/command.js";
-import { requiredArg } from "../../command-line/flags.js";
+import { folderCommand } from "../../command-line/command.ts";
+import { requiredArg } from "../../command-line/flags.ts";
 
 export default folderCommand({
   summary: "give a program on another host an identity of its own",

@@ -1,7 +1,7 @@
 import { bft } from "@bft/basics/commands";
 import { programsElsewhere } from "@bft/replica";
-import { clusterCommand } from "../../command-line/command.js";
-import { span } from "../../terminal/line.js";
+import { clusterCommand } from "../../command-line/command.ts";
+import { span } from "../../terminal/line.ts";
 
 export default clusterCommand({
   summary: "list the programs that have an identity of their own",

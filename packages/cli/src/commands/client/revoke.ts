@@ -1,6 +1,6 @@
-import { clusterCommand } from "../../command-line/command.js";
-import { requiredArg } from "../../command-line/flags.js";
-import { revokeClient } from "../../members/change.js";
+import { clusterCommand } from "../../command-line/command.ts";
+import { requiredArg } from "../../command-line/flags.ts";
+import { revokeClient } from "../../members/change.ts";
 
 export default clusterCommand({
   summary: "end the rights of a program, for example because its file was stolen",

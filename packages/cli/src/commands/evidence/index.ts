@@ -3,9 +3,9 @@ import { exitCodeFrom, unmetIn, unmetJson } from "@bft/basics/pass/judge";
 import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { refuseUnsigned } from "@bft/cluster/folder/unsigned";
-import { clusterCommand } from "../../command-line/command.js";
-import { outputWidth } from "../../command-line/output.js";
-import { evidenceLines, gatherEvidence } from "../../evidence/evidence.js";
+import { clusterCommand } from "../../command-line/command.ts";
+import { outputWidth } from "../../command-line/output.ts";
+import { evidenceLines, gatherEvidence } from "../../evidence/evidence.ts";
 
 export default clusterCommand({
   summary: "show which replicas lied, with proof",

@@ -1,7 +1,7 @@
 import path from "node:path";
-import { folderCommand } from "../../command-line/command.js";
-import { fileFlag, requiredArg } from "../../command-line/flags.js";
-import { verdictLines, verifyEvidence } from "../../evidence/evidence.js";
+import { folderCommand } from "../../command-line/command.ts";
+import { fileFlag, requiredArg } from "../../command-line/flags.ts";
+import { verdictLines, verifyEvidence } from "../../evidence/evidence.ts";
 
 export default folderCommand({
   summary: "check a proof, using only the cluster's public keys",

@@ -1,7 +1,7 @@
 import { refuseUnlessOwn } from "@bft/basics/own-files";
-import { command } from "../../command-line/command.js";
-import { fileFlag } from "../../command-line/flags.js";
-import { calibrate } from "../../experiment/calibrate.js";
+import { command } from "../../command-line/command.ts";
+import { fileFlag } from "../../command-line/flags.ts";
+import { calibrate } from "../../experiment/calibrate.ts";
 
 const USUAL_FILE = "./costs.json";
 const OWN_COSTS = /^\{\n {2}"machine": ".*, Node v[\d.]+",\n {2}"costs": \{/;

@@ -1,6 +1,6 @@
-import { command } from "../../command-line/command.js";
-import { requiredArg } from "../../command-line/flags.js";
-import { mergeExperiment } from "../../experiment/run.js";
+import { command } from "../../command-line/command.ts";
+import { requiredArg } from "../../command-line/flags.ts";
+import { mergeExperiment } from "../../experiment/run.ts";
 
 export default command({
   summary: "put the shards of an experiment together",

@@ -1,8 +1,8 @@
-import { command } from "../../command-line/command.js";
-import { requiredArg, switchFlag, textFlag } from "../../command-line/flags.js";
-import { jobsFlag } from "../../experiment/pool.js";
-import { runExperiment } from "../../experiment/run.js";
-import { shardFlag } from "../../experiment/shard.js";
+import { command } from "../../command-line/command.ts";
+import { requiredArg, switchFlag, textFlag } from "../../command-line/flags.ts";
+import { jobsFlag } from "../../experiment/pool.ts";
+import { runExperiment } from "../../experiment/run.ts";
+import { shardFlag } from "../../experiment/shard.ts";
 
 export default command({
   summary: "measure protocols in simulated clusters of up to 256 replicas",

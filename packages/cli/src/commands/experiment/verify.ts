@@ -1,7 +1,7 @@
-import { command } from "../../command-line/command.js";
-import { numberFlag, requiredArg } from "../../command-line/flags.js";
-import { jobsFlag } from "../../experiment/pool.js";
-import { verifyExperiment } from "../../experiment/run.js";
+import { command } from "../../command-line/command.ts";
+import { numberFlag, requiredArg } from "../../command-line/flags.ts";
+import { jobsFlag } from "../../experiment/pool.ts";
+import { verifyExperiment } from "../../experiment/run.ts";
 
 export default command({
   summary: "repeat some runs of an experiment, and compare the results",

@@ -1,8 +1,8 @@
 import { manualPage } from "@bft/basics/manual";
-import { command } from "../../command-line/command.js";
-import { scenarioColumns } from "../../scenario/command.js";
-import { questionListLines, scenarioListJson, scenarioListLines } from "../../scenario/lines.js";
-import { questionScenarios, shippedScenarios } from "../../scenario/load.js";
+import { command } from "../../command-line/command.ts";
+import { scenarioColumns } from "../../scenario/command.ts";
+import { questionListLines, scenarioListJson, scenarioListLines } from "../../scenario/lines.ts";
+import { questionScenarios, shippedScenarios } from "../../scenario/load.ts";
 
 export default command({
   summary: "list the scenarios that come with bft, and the questions about PBFT that they answer",

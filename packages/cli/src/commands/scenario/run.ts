@@ -3,7 +3,7 @@ import { asMisuse, misuse } from "@bft/basics/cli-error";
 import { manualPage } from "@bft/basics/manual";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
-import { command } from "../../command-line/command.js";
+import { command } from "../../command-line/command.ts";
 import {
   fileFlag,
   flagsFor,
@@ -12,11 +12,11 @@ import {
   nodeFlags,
   protocolFlag,
   switchFlag,
-} from "../../command-line/flags.js";
-import { writeRunPage } from "../../play/page.js";
-import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
-import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines, withoutLiesLines } from "../../scenario/lines.js";
-import { loadFlags } from "../../scenario/under-load.js";
+} from "../../command-line/flags.ts";
+import { writeRunPage } from "../../play/page.ts";
+import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.ts";
+import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines, withoutLiesLines } from "../../scenario/lines.ts";
+import { loadFlags } from "../../scenario/under-load.ts";
 
 export default command({
   summary: "run a scenario, and explain what happens",

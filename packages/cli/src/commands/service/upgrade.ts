@@ -4,9 +4,9 @@ import { refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { changeAlone } from "@bft/cluster/lifecycle/lock";
 import { changeServiceCode } from "@bft/replica";
 import { inspectedService } from "@bft/testing/user-code/differences";
-import { clusterCommand } from "../../command-line/command.js";
-import { requiredArg, switchFlag } from "../../command-line/flags.js";
-import { presentIn } from "../../members/present.js";
+import { clusterCommand } from "../../command-line/command.ts";
+import { requiredArg, switchFlag } from "../../command-line/flags.ts";
+import { presentIn } from "../../members/present.ts";
 
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",

@@ -15,13 +15,13 @@ import {
   sizeText,
 } from "@bft/testing/simulated/shrink";
 import { isProgram } from "@bft/testing/user-code/custom-code";
-import { command } from "../../command-line/command.js";
-import { numberFlag, switchFlag } from "../../command-line/flags.js";
-import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
-import { ProgressLine, verdictLine } from "../../sim/lines.js";
-import { ResultsFolder } from "../../sim/results.js";
-import { storyAndVerdict, storyFor } from "../../sim/story.js";
-import { explaining, subjectOf } from "../../sim/subject.js";
+import { command } from "../../command-line/command.ts";
+import { numberFlag, switchFlag } from "../../command-line/flags.ts";
+import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.ts";
+import { ProgressLine, verdictLine } from "../../sim/lines.ts";
+import { ResultsFolder } from "../../sim/results.ts";
+import { storyAndVerdict, storyFor } from "../../sim/story.ts";
+import { explaining, subjectOf } from "../../sim/subject.ts";
 
 const TRACE_LINES_MAX = 400;
 /** In the stall of a program, each run waits for long, and the first ones remove most. */

@@ -9,15 +9,15 @@ import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { usableCores } from "@bft/replica";
 import { type AttackOptions, attackOf, type Culprit, culpritsOf, writeTranscript } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
-import { command } from "../../command-line/command.js";
-import { faultsFlag, numberFlag, protocolFlag, textFlag } from "../../command-line/flags.js";
-import { outputWidth } from "../../command-line/output.js";
-import { behaviourNamed } from "../../faults/simulated-lies.js";
-import { outFlag } from "../../sim/flags.js";
-import { ProgressLine } from "../../sim/lines.js";
-import { ResultsFolder } from "../../sim/results.js";
-import { isFinding, isWorse, type Measured, runAttacks } from "../../slowdown/attacks.js";
-import { closingLines, costText, type Worst, worstLines } from "../../slowdown/lines.js";
+import { command } from "../../command-line/command.ts";
+import { faultsFlag, numberFlag, protocolFlag, textFlag } from "../../command-line/flags.ts";
+import { outputWidth } from "../../command-line/output.ts";
+import { behaviourNamed } from "../../faults/simulated-lies.ts";
+import { outFlag } from "../../sim/flags.ts";
+import { ProgressLine } from "../../sim/lines.ts";
+import { ResultsFolder } from "../../sim/results.ts";
+import { isFinding, isWorse, type Measured, runAttacks } from "../../slowdown/attacks.ts";
+import { closingLines, costText, type Worst, worstLines } from "../../slowdown/lines.ts";
 
 export default command({
   summary: "measure how much one liar or one client can slow a correct client",

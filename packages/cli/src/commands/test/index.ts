@@ -4,13 +4,13 @@ import { manualPage } from "@bft/basics/manual";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
 import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
 import { clockBudget, defaultBudget } from "@bft/testing/runner/clock";
-import { command } from "../../command-line/command.js";
-import { durationFlag, flagsFor, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
-import { shardFlag } from "../../experiment/shard.js";
-import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
-import { clusterFlags, failIfShortFlag } from "../../explore/flags.js";
-import { mutantFlags, testMutants } from "../../mutants/command.js";
-import { junitFlag } from "../../testing/announce.js";
+import { command } from "../../command-line/command.ts";
+import { durationFlag, flagsFor, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.ts";
+import { shardFlag } from "../../experiment/shard.ts";
+import { budgetIn, jobsIn, workFlag } from "../../explore/budget.ts";
+import { clusterFlags, failIfShortFlag } from "../../explore/flags.ts";
+import { mutantFlags, testMutants } from "../../mutants/command.ts";
+import { junitFlag } from "../../testing/announce.ts";
 import {
   faultFlags,
   isOnlySimulated,
@@ -19,9 +19,9 @@ import {
   systemFlags,
   systemIn,
   workloadFlags,
-} from "../../testing/live-flags.js";
-import { testAndAnnounce } from "../../testing/run.js";
-import { simulatedSubject, subjectOfProcesses } from "../../testing/subjects.js";
+} from "../../testing/live-flags.ts";
+import { testAndAnnounce } from "../../testing/run.ts";
+import { simulatedSubject, subjectOfProcesses } from "../../testing/subjects.ts";
 
 const BUDGET_MS = 60_000;
 const LIVE_BUDGET_MS = 300_000;

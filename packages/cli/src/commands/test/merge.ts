@@ -7,14 +7,14 @@ import { folderOfSystem } from "@bft/testing/live/system";
 import { gatherMutants } from "@bft/testing/mutants/shards";
 import { gather } from "@bft/testing/report/merge";
 import { verdictOf } from "@bft/testing/report/verdict";
-import { command } from "../../command-line/command.js";
-import { optionalArg, switchFlag } from "../../command-line/flags.js";
-import { failIfShortFlag } from "../../explore/flags.js";
-import { announceMutants } from "../../mutants/announce.js";
-import { minCaughtFlag } from "../../mutants/command.js";
-import { isFolder } from "../../sim/regression.js";
-import { announce, junitFlag } from "../../testing/announce.js";
-import { systemFlags, systemIn } from "../../testing/live-flags.js";
+import { command } from "../../command-line/command.ts";
+import { optionalArg, switchFlag } from "../../command-line/flags.ts";
+import { failIfShortFlag } from "../../explore/flags.ts";
+import { announceMutants } from "../../mutants/announce.ts";
+import { minCaughtFlag } from "../../mutants/command.ts";
+import { isFolder } from "../../sim/regression.ts";
+import { announce, junitFlag } from "../../testing/announce.ts";
+import { systemFlags, systemIn } from "../../testing/live-flags.ts";
 
 export default command({
   summary: "give one verdict for the shards of bft test",

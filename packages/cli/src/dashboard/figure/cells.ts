@@ -22,7 +22,7 @@ import {
   type Version,
   versionsOf,
 } from "@bft/observe/account";
-import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
+import { type Line, type Span, span, type Tone } from "../../terminal/line.ts";
 
 /** How much room a vote gets: two columns, one, or none, which leaves only the count. */
 export type Density = "spaced" | "tight" | "counts";

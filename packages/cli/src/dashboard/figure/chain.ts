@@ -1,7 +1,7 @@
 import { fit, glyphs, printable } from "@bft/basics/format";
 import { stakeOf, viewName } from "@bft/core";
 import { type Account, type Chain, chainText } from "@bft/observe/account";
-import { fitLine, type Line, lineWidth, paragraph, span } from "../../terminal/line.js";
+import { fitLine, type Line, lineWidth, paragraph, span } from "../../terminal/line.ts";
 
 /** Two for the blocks, and two for the sentence. */
 export const CHAIN_ROWS = 4;

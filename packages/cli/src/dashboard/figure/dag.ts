@@ -3,10 +3,10 @@ import { dagOf } from "@bft/cluster/model/dag";
 import { isLying } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
 import type { DagPicture, Grid, LeaderVerdict } from "@bft/observe/account";
-import { legendLines, TONES } from "../../sim/grid.js";
-import { fitLine, type Line, paragraph, span } from "../../terminal/line.js";
-import { firstShown } from "../sections/parts.js";
-import type { DashboardState, Press } from "../state.js";
+import { legendLines, TONES } from "../../sim/grid.ts";
+import { fitLine, type Line, paragraph, span } from "../../terminal/line.ts";
+import { firstShown } from "../sections/parts.tsx";
+import type { DashboardState, Press } from "../state.ts";
 
 /** Replicas report 16 rounds, and the links of a round need the one before. */
 const ROUNDS_MAX = 14;

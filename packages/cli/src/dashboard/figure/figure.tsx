@@ -13,13 +13,13 @@ import {
   tookMs,
 } from "@bft/observe/account";
 import { Box } from "ink";
-import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
-import { wrapped } from "../../terminal/rows.js";
-import { type Height, Rows, remarks, section } from "../sections/parts.js";
-import type { DashboardState } from "../state.js";
-import { CHAIN_ROWS, chainLines } from "./chain.js";
-import { type DataColumn, type GridOptions, gridLines } from "./grid.js";
-import { newestIn, STEP_MS } from "./replay.js";
+import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.ts";
+import { wrapped } from "../../terminal/rows.ts";
+import { type Height, Rows, remarks, section } from "../sections/parts.tsx";
+import type { DashboardState } from "../state.ts";
+import { CHAIN_ROWS, chainLines } from "./chain.ts";
+import { type DataColumn, type GridOptions, gridLines } from "./grid.ts";
+import { newestIn, STEP_MS } from "./replay.ts";
 
 const TONES: Readonly<Record<AccountStep["mood"], Tone>> = {
   plain: "plain",

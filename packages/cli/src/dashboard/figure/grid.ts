@@ -1,7 +1,7 @@
 import { counted, glyphs, printable, shorten } from "@bft/basics/format";
 import { distinct, range, replicaList, sum, truthy } from "@bft/core";
 import { type Account, type AccountStep, batchName, liesIn } from "@bft/observe/account";
-import { fitLine, type Line, lineWidth, span } from "../../terminal/line.js";
+import { fitLine, type Line, lineWidth, span } from "../../terminal/line.ts";
 import {
   answerCell,
   batchTone,
@@ -14,7 +14,7 @@ import {
   type Scene,
   SIGNS,
   spread,
-} from "./cells.js";
+} from "./cells.ts";
 
 /** One column of the figure. `cells` has one entry for each replica, and then one for the client. */
 interface Column {

@@ -2,10 +2,10 @@ import { printable, replicasNamed } from "@bft/basics/format";
 import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
 import { ascending, capital, distinct, groupBy } from "@bft/core";
-import type { DashboardState } from "../state.js";
-import { type HistoryItem, historyItem } from "./item.js";
-import { credibleReports } from "./reports.js";
-import { showsAnswer } from "./requests.js";
+import type { DashboardState } from "../state.ts";
+import { type HistoryItem, historyItem } from "./item.ts";
+import { credibleReports } from "./reports.ts";
+import { showsAnswer } from "./requests.ts";
 
 /** The entries of the feed that get one row each. */
 export function eventItems(state: DashboardState): readonly HistoryItem[] {

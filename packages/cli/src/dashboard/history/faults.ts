@@ -4,11 +4,11 @@ import { endsTexts } from "@bft/cluster/model/fault-list";
 import { ascending, capital, distinct, groupBy, runsOf, truthy, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { faultWords } from "@bft/observe/fault-words";
-import { lieInWords } from "../../status/known-lies.js";
-import { span } from "../../terminal/line.js";
-import { classicOf, type DashboardState } from "../state.js";
-import { type HistoryItem, historyItem } from "./item.js";
-import { type FaultEvent, FaultsInEffect } from "./timeline.js";
+import { lieInWords } from "../../status/known-lies.ts";
+import { span } from "../../terminal/line.ts";
+import { classicOf, type DashboardState } from "../state.ts";
+import { type HistoryItem, historyItem } from "./item.ts";
+import { type FaultEvent, FaultsInEffect } from "./timeline.ts";
 
 /** One command that hits several replicas causes events within this time, and usually within the shorter one. */
 const TOGETHER_MS = 1500;

@@ -9,17 +9,17 @@
 import { clockTime } from "@bft/basics/format";
 import { wallTimeOf } from "@bft/cluster/model/clock";
 import { distinct, getOrCreate, truthy } from "@bft/core";
-import { type Line, lineText, lineWidth, span } from "../../terminal/line.js";
-import { worthTelling } from "../figure/replay.js";
-import { type Panel, sentenceLines } from "../overview/panel.js";
-import type { DashboardState } from "../state.js";
-import { promptFor } from "../typing.js";
-import { eventItems, proofItems } from "./events.js";
-import { faultItems } from "./faults.js";
-import { type HistoryItem, historyItem } from "./item.js";
-import { instanceItems, raceItems, requestItems } from "./requests.js";
-import { faultTimeline } from "./timeline.js";
-import { epochItems, viewItems } from "./views.js";
+import { type Line, lineText, lineWidth, span } from "../../terminal/line.ts";
+import { worthTelling } from "../figure/replay.ts";
+import { type Panel, sentenceLines } from "../overview/panel.ts";
+import type { DashboardState } from "../state.ts";
+import { promptFor } from "../typing.ts";
+import { eventItems, proofItems } from "./events.ts";
+import { faultItems } from "./faults.ts";
+import { type HistoryItem, historyItem } from "./item.ts";
+import { instanceItems, raceItems, requestItems } from "./requests.ts";
+import { faultTimeline } from "./timeline.ts";
+import { epochItems, viewItems } from "./views.ts";
 
 /** From this width on, each item begins with its time. */
 const TIMES_FROM = 84;

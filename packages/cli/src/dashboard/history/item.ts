@@ -1,4 +1,4 @@
-import { type Line, span, type Tone } from "../../terminal/line.js";
+import { type Line, span, type Tone } from "../../terminal/line.ts";
 
 /** One thing that has happened. */
 export interface HistoryItem {

@@ -38,15 +38,15 @@ import {
   stepsOf,
   tookMs,
 } from "@bft/observe/account";
-import { INSTANCE_TONES } from "../../terminal/instance.js";
-import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
-import { subjectOf } from "../figure/figure.js";
-import { hasChange, isAftermath, isIdle, worthTelling } from "../figure/replay.js";
-import type { DashboardState } from "../state.js";
-import { type HistoryItem, historyItem } from "./item.js";
-import { type Reported, reportsOf } from "./reports.js";
-import { begunAtMs, decidedAtMs } from "./timeline.js";
-import { timeoutText } from "./views.js";
+import { INSTANCE_TONES } from "../../terminal/instance.ts";
+import { type Line, lineWidth, type Span, span } from "../../terminal/line.ts";
+import { subjectOf } from "../figure/figure.tsx";
+import { hasChange, isAftermath, isIdle, worthTelling } from "../figure/replay.ts";
+import type { DashboardState } from "../state.ts";
+import { type HistoryItem, historyItem } from "./item.ts";
+import { type Reported, reportsOf } from "./reports.ts";
+import { begunAtMs, decidedAtMs } from "./timeline.ts";
+import { timeoutText } from "./views.ts";
 
 const SUBJECT_WIDTH = 32;
 const RESULT_WIDTH = 16;

@@ -9,8 +9,8 @@
 import { startedMsOf } from "@bft/cluster/model/model";
 import type { LinkFault } from "@bft/net";
 import { type Account, correctExecutions } from "@bft/observe/account";
-import type { DashboardState } from "../state.js";
-import { credibleReports, reportsOf } from "./reports.js";
+import type { DashboardState } from "../state.ts";
+import { credibleReports, reportsOf } from "./reports.ts";
 
 export type FaultEvent = Readonly<{ atMs: number; replica: number }> &
   Readonly<

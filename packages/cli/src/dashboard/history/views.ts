@@ -17,11 +17,11 @@ import {
 } from "@bft/core";
 import { leaderOf, trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
 import { type Account, carriedText, changeBefore, isEmpty, sendersIn, shownRound } from "@bft/observe/account";
-import { span } from "../../terminal/line.js";
-import type { DashboardState } from "../state.js";
-import { type HistoryItem, historyItem } from "./item.js";
-import { credibleReports, liarsOverTime, reportsOf } from "./reports.js";
-import { type FaultEvent, FaultsInEffect } from "./timeline.js";
+import { span } from "../../terminal/line.ts";
+import type { DashboardState } from "../state.ts";
+import { type HistoryItem, historyItem } from "./item.ts";
+import { credibleReports, liarsOverTime, reportsOf } from "./reports.ts";
+import { type FaultEvent, FaultsInEffect } from "./timeline.ts";
 
 /** A correct replica's request for a view. `reason` is null if this release doesn't know its sentence. */
 type Wish = Readonly<{ atMs: number; replica: number; because: string; reason: ReasonForView | null }>;

@@ -2,12 +2,12 @@ import { votersNeeded } from "@bft/cluster/folder/stakes";
 import { currentPrimary, isLying, isUnheard, type Observation } from "@bft/cluster/model/model";
 import { amountText } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
-import { span } from "../../terminal/line.js";
-import { obstacleText } from "../figure/figure.js";
-import type { DashboardState } from "../state.js";
-import { flowed, type Panel } from "./panel.js";
-import { cell, NO_CELL, phaseTableLines, type Role, type Station, votesCell } from "./phase-table.js";
-import type { PanelRoom } from "./request-panel.js";
+import { span } from "../../terminal/line.ts";
+import { obstacleText } from "../figure/figure.tsx";
+import type { DashboardState } from "../state.ts";
+import { flowed, type Panel } from "./panel.ts";
+import { cell, NO_CELL, phaseTableLines, type Role, type Station, votesCell } from "./phase-table.ts";
+import type { PanelRoom } from "./request-panel.ts";
 
 /** The upper panel while there is nothing to replay: the empty table, and what will fill it. */
 export function idlePanel(state: DashboardState, room: PanelRoom): Panel {

@@ -2,12 +2,12 @@ import type { ClusterFacts } from "@bft/cluster/model/model";
 import { replicasOf } from "@bft/cluster/model/nodes";
 import { distinct, groupBy, stakeOf, without } from "@bft/core";
 import type { NodeView } from "@bft/nodes";
-import { nodeFindings, nodeState } from "../../status/nodes.js";
-import { span } from "../../terminal/line.js";
-import type { DashboardState } from "../state.js";
-import { flowed, type Panel } from "./panel.js";
-import { type Cell, cell, NO_CELL, phaseTableLines, type Station, votesCell } from "./phase-table.js";
-import type { PanelRoom } from "./request-panel.js";
+import { nodeFindings, nodeState } from "../../status/nodes.ts";
+import { span } from "../../terminal/line.ts";
+import type { DashboardState } from "../state.ts";
+import { flowed, type Panel } from "./panel.ts";
+import { type Cell, cell, NO_CELL, phaseTableLines, type Station, votesCell } from "./phase-table.ts";
+import type { PanelRoom } from "./request-panel.ts";
 
 const SENTENCE_ROWS = 4;
 /** States and steps change all the time, and the columns behind them must not move. */

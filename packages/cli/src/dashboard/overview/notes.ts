@@ -6,9 +6,9 @@ import { viewChangeOf } from "@bft/cluster/model/view-change";
 import { capital, sum, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { RECENT_DROP_MS } from "@bft/replica";
-import { type Span, span } from "../../terminal/line.js";
-import { dueIn, pendingChangeText } from "../sections/progress.js";
-import type { DashboardState } from "../state.js";
+import { type Span, span } from "../../terminal/line.ts";
+import { dueIn, pendingChangeText } from "../sections/progress.tsx";
+import type { DashboardState } from "../state.ts";
 
 /** Before a shorter timeout, the name of the next primary says more than a countdown. */
 const COUNTDOWN_FROM_MS = 5000;

@@ -1,6 +1,6 @@
 import { glyphs, printable } from "@bft/basics/format";
 import { range } from "@bft/core";
-import { fitLine, folded, type Line, lineWidth, span } from "../../terminal/line.js";
+import { fitLine, folded, type Line, lineWidth, span } from "../../terminal/line.ts";
 
 // Panels are drawn as text, because Ink's bordered boxes need several times as much CPU time.
 

@@ -7,8 +7,8 @@
 
 import { counted, glyphs, plural } from "@bft/basics/format";
 import { groupBy, range, type Staked, sum } from "@bft/core";
-import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
-import { slotsText } from "../../terminal/votes.js";
+import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.ts";
+import { slotsText } from "../../terminal/votes.ts";
 
 /** The same content in ever shorter words. `early` is shown while the replay hasn't reached the column. */
 export interface Cell {

@@ -2,9 +2,9 @@ import { glyphs, replicasThat, timeSpan } from "@bft/basics/format";
 import { type ClusterModel, isLying } from "@bft/cluster/model/model";
 import { truthy, viewName } from "@bft/core";
 import { type Account, type AccountStep, outcomeOf, tookMs } from "@bft/observe/account";
-import { type Line, span } from "../../terminal/line.js";
-import { knownSteps, newestIn, STEP_MS } from "../figure/replay.js";
-import type { DashboardState } from "../state.js";
+import { type Line, span } from "../../terminal/line.ts";
+import { knownSteps, newestIn, STEP_MS } from "../figure/replay.ts";
+import type { DashboardState } from "../state.ts";
 
 /** Says whether the panel shows the present or the past, at length and ever more briefly. */
 export function replayRemarks({ replay, accounts, cluster }: DashboardState, account: Account): readonly Line[] {

@@ -2,11 +2,11 @@ import { glyphs, plural, replicasNamed } from "@bft/basics/format";
 import { currentView, isLying, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
 import { groupBy, idRanges, range, sum, truthy, viewName, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { stateSpan } from "../../status/replica-cells.js";
-import { fitLine, type Line, lineText, lineWidth, type Span, span } from "../../terminal/line.js";
-import { dataOf } from "../figure/figure.js";
-import { classicOf, type DashboardState } from "../state.js";
-import type { Panel } from "./panel.js";
+import { stateSpan } from "../../status/replica-cells.ts";
+import { fitLine, type Line, lineText, lineWidth, type Span, span } from "../../terminal/line.ts";
+import { dataOf } from "../figure/figure.tsx";
+import { classicOf, type DashboardState } from "../state.ts";
+import type { Panel } from "./panel.ts";
 
 // What the replicas are now. The request above them can be long past.
 

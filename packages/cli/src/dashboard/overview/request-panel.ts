@@ -1,14 +1,14 @@
 import { fit, shorten } from "@bft/basics/format";
 import { range } from "@bft/core";
 import { type Account, type AccountSentence, type AccountStep, chainOf, outcomeOf, summaryOf } from "@bft/observe/account";
-import { type Line, span } from "../../terminal/line.js";
-import { FINDING_TONES } from "../../terminal/votes.js";
-import { chainLines } from "../figure/chain.js";
-import { numberText, subjectOf } from "../figure/figure.js";
-import { knownSteps } from "../figure/replay.js";
-import { flowed, type Panel, sentenceLines } from "./panel.js";
-import { phaseTableLines, type TableRoom } from "./phase-table.js";
-import { requestTable, type WhyAway } from "./request-table.js";
+import { type Line, span } from "../../terminal/line.ts";
+import { FINDING_TONES } from "../../terminal/votes.ts";
+import { chainLines } from "../figure/chain.ts";
+import { numberText, subjectOf } from "../figure/figure.tsx";
+import { knownSteps } from "../figure/replay.ts";
+import { flowed, type Panel, sentenceLines } from "./panel.ts";
+import { phaseTableLines, type TableRoom } from "./phase-table.ts";
+import { requestTable, type WhyAway } from "./request-table.ts";
 
 /** The room for the upper panel. It takes more than `rows` only up to `rowsMax`, for what would otherwise be cut. */
 export interface PanelRoom extends TableRoom {

@@ -25,9 +25,9 @@ import {
   toldIn,
   versionsOf,
 } from "@bft/observe/account";
-import { slotsText } from "../../terminal/votes.js";
-import { answerTone } from "../figure/cells.js";
-import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.js";
+import { slotsText } from "../../terminal/votes.ts";
+import { answerTone } from "../figure/cells.ts";
+import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.ts";
 
 /** Why a replica that was up has missed an act, which its account cannot know. */
 export type WhyAway = (act: Act, replica: number) => "paused" | "cut off" | null;

@@ -1,13 +1,13 @@
 import { verdictText } from "@bft/cluster/classic/words";
 import type { Classic } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
-import { INSTANCE_TONES } from "../../terminal/instance.js";
-import { span } from "../../terminal/line.js";
-import { runLines } from "../../terminal/rounds.js";
-import type { DashboardState, Press } from "../state.js";
-import { promptFor } from "../typing.js";
-import { flowed, type Panel } from "./panel.js";
-import type { PanelRoom } from "./request-panel.js";
+import { INSTANCE_TONES } from "../../terminal/instance.ts";
+import { span } from "../../terminal/line.ts";
+import { runLines } from "../../terminal/rounds.ts";
+import type { DashboardState, Press } from "../state.ts";
+import { promptFor } from "../typing.ts";
+import { flowed, type Panel } from "./panel.ts";
+import type { PanelRoom } from "./request-panel.ts";
 
 /** The upper panel for a classic: one instance, round by round, and its verdict. */
 export function roundsPanel(state: DashboardState, classic: Classic, { columns, rowsMax }: PanelRoom): Panel {

@@ -2,10 +2,10 @@ import { clockTime, withoutFiller } from "@bft/basics/format";
 import { labelOf } from "@bft/cluster/model/clock";
 import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
-import { type Line, span } from "../../terminal/line.js";
-import { flowed } from "../overview/panel.js";
-import type { DashboardState } from "../state.js";
-import { Rows, Scrolled, section } from "./parts.js";
+import { type Line, span } from "../../terminal/line.ts";
+import { flowed } from "../overview/panel.ts";
+import type { DashboardState } from "../state.ts";
+import { Rows, Scrolled, section } from "./parts.tsx";
 
 function entryLines(entry: FeedEntry, columns: number): readonly Line[] {
   const time = `${clockTime(labelOf(entry))}  `;

@@ -2,10 +2,10 @@ import { fit, glyphs } from "@bft/basics/format";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterFacts } from "@bft/cluster/model/model";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { lineText, span } from "../../terminal/line.js";
-import { classicOf, PAGE_KEYS, type Page, pagesOf, pageTitle } from "../state.js";
-import { type Height, Rows, remarks, section } from "./parts.js";
-import { legend } from "./slots-page.js";
+import { lineText, span } from "../../terminal/line.ts";
+import { classicOf, PAGE_KEYS, type Page, pagesOf, pageTitle } from "../state.ts";
+import { type Height, Rows, remarks, section } from "./parts.tsx";
+import { legend } from "./slots-page.tsx";
 
 export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
   const { facts } = cluster;

@@ -5,9 +5,9 @@ import type { Observation } from "@bft/cluster/model/model";
 import { listed, truthy } from "@bft/core";
 import { faultWords } from "@bft/observe/fault-words";
 import type { ReplicaLink } from "@bft/replica";
-import { faultEffects, faultyLinkLines } from "../../status/report.js";
-import { type Line, span, type Tone } from "../../terminal/line.js";
-import { headOf, Rows, Scrolled, section } from "./parts.js";
+import { faultEffects, faultyLinkLines } from "../../status/report.ts";
+import { type Line, span, type Tone } from "../../terminal/line.ts";
+import { headOf, Rows, Scrolled, section } from "./parts.tsx";
 
 /** The width of the marks and the id before each row. */
 const HEAD = 9;

@@ -3,14 +3,14 @@ import { heldBy, sizeText } from "@bft/cluster/folder/stakes";
 import { excessOf } from "@bft/cluster/model/fault-count";
 import { type ClusterModel, isLying, type Observation, rateOf } from "@bft/cluster/model/model";
 import { sum } from "@bft/core";
-import { replicaColumns, stateSpan } from "../../status/replica-cells.js";
-import { type Line, type Span, span } from "../../terminal/line.js";
-import { tableLines } from "../../terminal/table.js";
-import type { DashboardState } from "../state.js";
-import { faultyStakeIn } from "../verdict-sentences.js";
-import { Fitting, firstShown, type Height, Rows, section } from "./parts.js";
-import { progressLines } from "./progress.js";
-import { Pulse } from "./pulse.js";
+import { replicaColumns, stateSpan } from "../../status/replica-cells.ts";
+import { type Line, type Span, span } from "../../terminal/line.ts";
+import { tableLines } from "../../terminal/table.ts";
+import type { DashboardState } from "../state.ts";
+import { faultyStakeIn } from "../verdict-sentences.ts";
+import { Fitting, firstShown, type Height, Rows, section } from "./parts.tsx";
+import { progressLines } from "./progress.tsx";
+import { Pulse } from "./pulse.tsx";
 
 /** The two rows of totals, and the head of the table. */
 const AROUND = 3;

@@ -1,8 +1,8 @@
 import { glyphs } from "@bft/basics/format";
 import { clamp } from "@bft/core";
-import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../status/nodes.js";
-import { type Line, paragraph, span } from "../../terminal/line.js";
-import { firstShown, Heading, type Height, Rows, section } from "./parts.js";
+import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../status/nodes.ts";
+import { type Line, paragraph, span } from "../../terminal/line.ts";
+import { firstShown, Heading, type Height, Rows, section } from "./parts.tsx";
 
 const FINDING_ROWS = 4;
 

@@ -16,12 +16,12 @@ import {
   shownRound,
   tookMs,
 } from "@bft/observe/account";
-import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
-import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.js";
-import { letterOf } from "../figure/cells.js";
-import { subjectOf } from "../figure/figure.js";
-import type { DashboardState } from "../state.js";
-import { firstShown, type Height, Rows, section } from "./parts.js";
+import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.ts";
+import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.ts";
+import { letterOf } from "../figure/cells.ts";
+import { subjectOf } from "../figure/figure.tsx";
+import type { DashboardState } from "../state.ts";
+import { firstShown, type Height, Rows, section } from "./parts.tsx";
 
 const SUBJECT_MIN = 30;
 

@@ -4,10 +4,10 @@ import { clamp, range } from "@bft/core";
 import { Box, type BoxProps, type DOMElement, Text, useBoxMetrics, useInput } from "ink";
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
-import { idSpans, stateSpan } from "../../status/replica-cells.js";
-import { type Line, merged, painter, type Span, span, type Tone } from "../../terminal/line.js";
-import { wrapped } from "../../terminal/rows.js";
-import type { DashboardState } from "../state.js";
+import { idSpans, stateSpan } from "../../status/replica-cells.ts";
+import { type Line, merged, painter, type Span, span, type Tone } from "../../terminal/line.ts";
+import { wrapped } from "../../terminal/rows.ts";
+import type { DashboardState } from "../state.ts";
 
 export const LABEL = 14;
 

@@ -6,8 +6,8 @@ import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "@
 import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "@bft/cluster/model/view-change";
 import { type MachineStatus, truthy, viewName } from "@bft/core";
 import { trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
-import { type Line, span } from "../../terminal/line.js";
-import { bar, fieldLine, lights } from "./parts.js";
+import { type Line, span } from "../../terminal/line.ts";
+import { bar, fieldLine, lights } from "./parts.tsx";
 
 const ANNOUNCE_AFTER_MS = 700;
 const ROWS_MAX = 4;

@@ -4,8 +4,8 @@ import { type ClusterModel, throughput } from "@bft/cluster/model/model";
 import { clusterCheckpoint } from "@bft/cluster/model/slots";
 import { clamp, range, sum } from "@bft/core";
 import { Box } from "ink";
-import { type Line, merged, span, type Tone } from "../../terminal/line.js";
-import { bar, type Height, Rows, section, Texts } from "./parts.js";
+import { type Line, merged, span, type Tone } from "../../terminal/line.ts";
+import { bar, type Height, Rows, section, Texts } from "./parts.tsx";
 
 const SECONDS = 120;
 const CHECKPOINT_FROM = 140;

@@ -12,11 +12,11 @@ import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
 import { POOL_FULL } from "@bft/replica";
 import { Box } from "ink";
-import { idSpans, stateSpan } from "../../status/replica-cells.js";
-import { type Line, span } from "../../terminal/line.js";
-import { linkLines } from "./links-page.js";
-import { bar, Fitting, field, fieldLine, LABEL, lights, Rows, Scrolled, section, voteTone } from "./parts.js";
-import { dueIn, transferred, viewChangeLines } from "./progress.js";
+import { idSpans, stateSpan } from "../../status/replica-cells.ts";
+import { type Line, span } from "../../terminal/line.ts";
+import { linkLines } from "./links-page.tsx";
+import { bar, Fitting, field, fieldLine, LABEL, lights, Rows, Scrolled, section, voteTone } from "./parts.tsx";
+import { dueIn, transferred, viewChangeLines } from "./progress.tsx";
 
 const TWO_FROM = 130;
 const WAITING_SHOWN = 8;

@@ -16,11 +16,11 @@ import { clamp, mostVoters, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { stepsOf } from "@bft/observe/account";
 import { Box } from "ink";
-import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
-import { subjectOf } from "../figure/figure.js";
-import { gridLines } from "../figure/grid.js";
-import type { DashboardState } from "../state.js";
-import { Fitting, firstShown, type Height, headOf, Rows, remarks, section, Texts } from "./parts.js";
+import { type Line, type Span, span, type Tone } from "../../terminal/line.ts";
+import { subjectOf } from "../figure/figure.tsx";
+import { gridLines } from "../figure/grid.ts";
+import type { DashboardState } from "../state.ts";
+import { Fitting, firstShown, type Height, headOf, Rows, remarks, section, Texts } from "./parts.tsx";
 
 /** The width of the marks and the id before each row. */
 const HEAD = 8;

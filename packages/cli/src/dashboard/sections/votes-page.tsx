@@ -1,10 +1,10 @@
 import { isDag } from "@bft/cluster/model/dag";
 import { Box } from "ink";
-import { span } from "../../terminal/line.js";
-import { dagLines } from "../figure/dag.js";
-import { Figure, figureRows } from "../figure/figure.js";
-import { Numbers } from "./numbers.js";
-import { Heading, type Height, Rows, section } from "./parts.js";
+import { span } from "../../terminal/line.ts";
+import { dagLines } from "../figure/dag.ts";
+import { Figure, figureRows } from "../figure/figure.tsx";
+import { Numbers } from "./numbers.tsx";
+import { Heading, type Height, Rows, section } from "./parts.tsx";
 
 /** From this width on, the list of numbers stands beside the figure. */
 const SIDE_BY_SIDE_FROM = 180;

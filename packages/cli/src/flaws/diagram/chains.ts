@@ -1,7 +1,7 @@
 import { isObject } from "@bft/core";
-import { span } from "../../terminal/line.js";
-import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
-import { BLANK, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";
+import { span } from "../../terminal/line.ts";
+import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.ts";
+import { BLANK, DOWN, type StepCell, type StepDrawer, slots } from "./step.ts";
 
 /** A whole view of a chained protocol: the leader's block, the votes for it, and the replica that collects them. */
 export const chainedView: StepDrawer = (run, view) => {

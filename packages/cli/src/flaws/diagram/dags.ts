@@ -1,8 +1,8 @@
 import { counted } from "@bft/basics/format";
 import { type DagBlock, distinct, listed, without } from "@bft/core";
-import { span } from "../../terminal/line.js";
-import type { LessonRun } from "./lesson-run.js";
-import { BLANK, briefList, type LessonStep, type StepCell, type StepDrawer, slots } from "./step.js";
+import { span } from "../../terminal/line.ts";
+import type { LessonRun } from "./lesson-run.ts";
+import { BLANK, briefList, type LessonStep, type StepCell, type StepDrawer, slots } from "./step.ts";
 
 // The steps of a DAG protocol. Their "view" is the round of a leader's block, which the following rounds decide.
 

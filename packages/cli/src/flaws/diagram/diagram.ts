@@ -1,11 +1,11 @@
 import { glyphs, widthOf } from "@bft/basics/format";
 import { groupBy, replicasDo } from "@bft/core";
-import { type DiagramRow, diagramLayout } from "../../sim/grid.js";
-import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
-import { paragraphWith } from "./emphasis.js";
-import type { LessonRun } from "./lesson-run.js";
-import { fitsColumns, listedLines } from "./listed.js";
-import type { LessonStep, StepDrawer } from "./step.js";
+import { type DiagramRow, diagramLayout } from "../../sim/grid.ts";
+import { type Line, lineWidth, type Span, span } from "../../terminal/line.ts";
+import { paragraphWith } from "./emphasis.ts";
+import type { LessonRun } from "./lesson-run.ts";
+import { fitsColumns, listedLines } from "./listed.ts";
+import type { LessonStep, StepDrawer } from "./step.ts";
 
 // A lesson's diagram has the layout of a finding's, but only about twelve lines. No heuristic picks the right twelve
 // lines of 23 different attacks, so each lesson has an outline that names the steps to show. An outline states no

@@ -1,4 +1,4 @@
-import { type Line, paragraph, type Span, span, type Tone } from "../../terminal/line.js";
+import { type Line, paragraph, type Span, span, type Tone } from "../../terminal/line.ts";
 
 /** A paragraph in which a phrase of the first line has another tone. */
 export function paragraphWith(text: string, width: number, tone: Tone, phrase: Span): readonly Line[] {

@@ -2,7 +2,7 @@ import { isObject, type Protocol, range } from "@bft/core";
 import { type Letter, MessageReader, RunIndex, RunRecording, type Saying } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
 import { type Plan, simulate } from "@bft/sim";
-import type { RequestNames } from "./request-names.js";
+import type { RequestNames } from "./request-names.ts";
 
 /** Each lesson is about the first sequence number. */
 const SEQ = 1;

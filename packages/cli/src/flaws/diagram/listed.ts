@@ -1,7 +1,7 @@
 import { widthOf } from "@bft/basics/format";
 import { groupBy, replicaList } from "@bft/core";
-import type { DiagramRow } from "../../sim/grid.js";
-import { folded, type Line, paragraph, type Span, span } from "../../terminal/line.js";
+import type { DiagramRow } from "../../sim/grid.ts";
+import { folded, type Line, paragraph, type Span, span } from "../../terminal/line.ts";
 
 // A narrow terminal has no room for a column for each replica. A diagram then lists the cells below each label.
 

@@ -1,5 +1,5 @@
 import { ascending, capital, distinct, range, truthy } from "@bft/core";
-import { chainedView } from "./chains.js";
+import { chainedView } from "./chains.ts";
 import {
   anchorDecision,
   certificateCount,
@@ -9,12 +9,12 @@ import {
   leaderBlockIn,
   rivalBlocks,
   votingBlocks,
-} from "./dags.js";
-import { AFTER_TIMEOUT, type Outline, type Section } from "./diagram.js";
-import type { LessonRun } from "./lesson-run.js";
-import { announcement, newView, proposal, reports } from "./proposals.js";
-import type { LessonStep, StepDrawer } from "./step.js";
-import { execution, votes, wishesToLeave } from "./votes.js";
+} from "./dags.ts";
+import { AFTER_TIMEOUT, type Outline, type Section } from "./diagram.ts";
+import type { LessonRun } from "./lesson-run.ts";
+import { announcement, newView, proposal, reports } from "./proposals.ts";
+import type { LessonStep, StepDrawer } from "./step.ts";
+import { execution, votes, wishesToLeave } from "./votes.ts";
 
 // Which steps each lesson shows. diagram.ts says why these are chosen by hand.
 

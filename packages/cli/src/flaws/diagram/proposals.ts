@@ -1,9 +1,9 @@
 import { counted, plural } from "@bft/basics/format";
 import { distinct, isObject } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
-import { span } from "../../terminal/line.js";
-import { digestIn, type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
-import { BLANK, briefList, DOWN, type StepCell, type StepDrawer } from "./step.js";
+import { span } from "../../terminal/line.ts";
+import { digestIn, type LessonRun, NEVER, type SentMessage } from "./lesson-run.ts";
+import { BLANK, briefList, DOWN, type StepCell, type StepDrawer } from "./step.ts";
 
 // The steps in which a view begins: the reports to its leader, and what the leader makes of them.
 

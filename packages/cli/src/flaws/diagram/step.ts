@@ -1,6 +1,6 @@
 import { ascending, listed } from "@bft/core";
-import { type Span, span } from "../../terminal/line.js";
-import type { LessonRun } from "./lesson-run.js";
+import { type Span, span } from "../../terminal/line.ts";
+import type { LessonRun } from "./lesson-run.ts";
 
 /** What one replica does in one step of a lesson's diagram. */
 export interface StepCell {

@@ -2,9 +2,9 @@ import { counted, plural } from "@bft/basics/format";
 import { distinct, groupBy, replicaList, without } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
 import { claimedVoterOf } from "@bft/counterexamples/board";
-import { type Span, span } from "../../terminal/line.js";
-import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.js";
-import { BLANK, briefList, type Deed, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";
+import { type Span, span } from "../../terminal/line.ts";
+import { type LessonRun, NEVER, type SentMessage } from "./lesson-run.ts";
+import { BLANK, briefList, type Deed, DOWN, type StepCell, type StepDrawer, slots } from "./step.ts";
 
 // The steps in which replicas count votes, and the execution that follows.
 

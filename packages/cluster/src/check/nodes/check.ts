@@ -3,7 +3,7 @@ import { counted, idsOf, replicasNamed, replicasThat } from "@bft/basics/format"
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
 import { evidenceText, forkText, type Loss, type NodesReading, type NodeView, withoutEscapes } from "@bft/nodes";
-import { replicasOf } from "../../model/nodes.js";
+import { replicasOf } from "../../model/nodes.ts";
 import {
   type CheckLine,
   type CheckReport,
@@ -14,9 +14,9 @@ import {
   reportOf,
   unlessEmpty,
   violated,
-} from "../report.js";
-import { honestProposals, hurtLiarText, mustBeRefused } from "./lies.js";
-import { liveness } from "./liveness.js";
+} from "../report.ts";
+import { honestProposals, hurtLiarText, mustBeRefused } from "./lies.ts";
+import { liveness } from "./liveness.ts";
 
 /** The verdict on a cluster of nodes. */
 export interface NodesReport extends CheckReport {

@@ -1,5 +1,5 @@
 import { replicasNamed } from "@bft/basics/format";
-import { type CheckLine, line, orUnknown, violated } from "../report.js";
+import { type CheckLine, line, orUnknown, violated } from "../report.ts";
 
 /** The exit code by which the command of `--invariant` says that the state is wrong. */
 export const BROKEN = 1;

@@ -2,7 +2,7 @@ import { bft } from "@bft/basics/commands";
 import { counted, replicasNamed } from "@bft/basics/format";
 import { listed } from "@bft/core";
 import { type NodesReading, refusalText } from "@bft/nodes";
-import { type CheckLine, doubted, line, unlessEmpty, violated } from "../report.js";
+import { type CheckLine, doubted, line, unlessEmpty, violated } from "../report.ts";
 
 // The checks of what applications do with each other's proposals. A decided lie is no violation by itself, because a
 // correct application can accept garbage, and let it fail when it is executed.

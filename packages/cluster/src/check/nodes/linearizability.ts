@@ -1,8 +1,8 @@
 import { invariant, SERVICES } from "@bft/core";
 import { checkHistory, type History } from "@bft/observe";
-import { judged, lookedAt, NAME } from "../history.js";
-import { searchLimits } from "../limits.js";
-import { type CheckLine, line } from "../report.js";
+import { judged, lookedAt, NAME } from "../history.ts";
+import { searchLimits } from "../limits.ts";
+import { type CheckLine, line } from "../report.ts";
 
 /** Whether a store and the service `kv` give this operation the same meaning. The check writes to the key `bft`. */
 export function isPlainAccess(operation: string): boolean {

@@ -2,8 +2,8 @@ import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "@bft/basi
 import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem } from "@bft/core";
 import { mainGroup, missingStake, type NodesReading, type NodeView } from "@bft/nodes";
-import { missingText, nodeFaults } from "../../model/nodes.js";
-import { type CheckLine, line, orUnknown, violated } from "../report.js";
+import { missingText, nodeFaults } from "../../model/nodes.ts";
+import { type CheckLine, line, orUnknown, violated } from "../report.ts";
 
 /** A request gets one block for each replica, and this many more, which might have been under way when it came. */
 const SPARE_BLOCKS = 2;

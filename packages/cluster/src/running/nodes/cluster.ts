@@ -2,21 +2,21 @@ import { CliError, misuse } from "@bft/basics/cli-error";
 import type { Fault } from "@bft/basics/faults";
 import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
 import { ANSWER_TIMEOUT_MS, sparedIn } from "@bft/replica";
-import { remembering } from "../../check/memory.js";
-import { judgeNodes } from "../../check/nodes/check.js";
-import { stoppedError } from "../../folder/cluster.js";
-import { lookAtNodes } from "../../look/look.js";
-import { watchNodes } from "../../look/watch-nodes.js";
-import { factsOfNodes } from "../../model/model.js";
-import { leaderIn, replicasOf } from "../../model/nodes.js";
-import { newModel, observe } from "../../model/observe.js";
-import type { FaultOf, NodeOutcome, RunningCluster } from "../interface.js";
-import { withSpared } from "../power-failure.js";
-import { noLeaderError, withExisting } from "../refusals.js";
-import { nodeFaultHandlers } from "./faults.js";
-import { limitsOfNodes, whyNotForNodes } from "./limits.js";
-import { startAllNodes } from "./start.js";
-import { streamToNodes, submitToNode } from "./submit.js";
+import { remembering } from "../../check/memory.ts";
+import { judgeNodes } from "../../check/nodes/check.ts";
+import { stoppedError } from "../../folder/cluster.ts";
+import { lookAtNodes } from "../../look/look.ts";
+import { watchNodes } from "../../look/watch-nodes.ts";
+import { factsOfNodes } from "../../model/model.ts";
+import { leaderIn, replicasOf } from "../../model/nodes.ts";
+import { newModel, observe } from "../../model/observe.ts";
+import type { FaultOf, NodeOutcome, RunningCluster } from "../interface.ts";
+import { withSpared } from "../power-failure.ts";
+import { noLeaderError, withExisting } from "../refusals.ts";
+import { nodeFaultHandlers } from "./faults.ts";
+import { limitsOfNodes, whyNotForNodes } from "./limits.ts";
+import { startAllNodes } from "./start.ts";
+import { streamToNodes, submitToNode } from "./submit.ts";
 
 /**
  * Unchanged nodes of another program. Their supervisor does all the work.

@@ -4,11 +4,11 @@ import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
 import { askNodes, homeOfNode, type LieOutcome, type NodeCluster } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";
-import type { FaultHandlers, FaultOf, FaultOutcomes, Killed, Restarted } from "../interface.js";
-import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
-import { failPower } from "../power-failure.js";
-import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
-import { isAppLie } from "./limits.js";
+import type { FaultHandlers, FaultOf, FaultOutcomes, Killed, Restarted } from "../interface.ts";
+import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.ts";
+import { failPower } from "../power-failure.ts";
+import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.ts";
+import { isAppLie } from "./limits.ts";
 
 const SIGNS_TWICE_WITHIN_MS = 60_000;
 

@@ -1,10 +1,10 @@
 import { printableLines, timeSpan } from "@bft/basics/format";
-import { APPLICATION_UNSEEN } from "../../check/nodes/check.js";
-import { BROKEN, type InvariantRun, type InvariantRuns, judgeInvariant } from "../../check/nodes/invariant.js";
-import { type CheckLine, reportOf } from "../../check/report.js";
-import { replicasOf } from "../../model/nodes.js";
-import type { ClusterReport, RunningCluster } from "../interface.js";
-import { type NodePlaces, startCommand, variablesOf } from "../user-command.js";
+import { APPLICATION_UNSEEN } from "../../check/nodes/check.ts";
+import { BROKEN, type InvariantRun, type InvariantRuns, judgeInvariant } from "../../check/nodes/invariant.ts";
+import { type CheckLine, reportOf } from "../../check/report.ts";
+import { replicasOf } from "../../model/nodes.ts";
+import type { ClusterReport, RunningCluster } from "../interface.ts";
+import { type NodePlaces, startCommand, variablesOf } from "../user-command.ts";
 
 const RUN_MS = 60_000;
 const OUTPUT_MAX = 1_000;

@@ -1,5 +1,5 @@
 import { addressOf, askNodes, type NodeCluster, startNodes } from "@bft/nodes";
-import type { StartedReplica, StartOutcome, StartReport } from "../start.js";
+import type { StartedReplica, StartOutcome, StartReport } from "../start.ts";
 
 /** Throws unless a quorum comes up. */
 export async function startAllNodes(

@@ -1,6 +1,6 @@
 import { CliError, misuse } from "@bft/basics/cli-error";
 import { askNodes, type NodeCluster } from "@bft/nodes";
-import type { NodeOutcome, RequestOptions, RequestStream } from "../interface.js";
+import type { NodeOutcome, RequestOptions, RequestStream } from "../interface.ts";
 
 const OPERATION_BYTES_MAX = 1 << 20;
 

@@ -1,5 +1,5 @@
 import { ClusterClient } from "@bft/replica";
-import type { Cluster } from "../../folder/cluster.js";
+import type { Cluster } from "../../folder/cluster.ts";
 
 /** Opens a client when it is needed, and a new one if another cluster has replaced this one in its folder. */
 export function clientOnDemand(cluster: Cluster) {

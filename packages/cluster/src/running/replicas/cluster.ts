@@ -4,22 +4,22 @@ import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes/faults";
 import { answerTimeoutOf, ClusterPaths, quorumsOf, type SubmitOutcome, sparedIn } from "@bft/replica";
-import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
-import { loadOperation, trafficOperation } from "../../folder/examples.js";
-import { waitForFailover } from "../../look/failover-wait.js";
-import { lookAt, lookUntilSure } from "../../look/look.js";
-import { watchReplicas } from "../../look/watch-replicas.js";
-import { currentPrimary, factsOf } from "../../model/model.js";
-import type { FaultOf, RunningCluster } from "../interface.js";
-import { withSpared } from "../power-failure.js";
-import { noLeaderError, withExisting } from "../refusals.js";
-import { clientOnDemand } from "./client.js";
-import { diskTraceOf } from "./disk.js";
-import { ReplicaEffects } from "./effects.js";
-import { replicaFaults } from "./faults.js";
-import { refusalOfReplicas } from "./limits.js";
-import { startAllReplicas } from "./start.js";
-import { streamToReplicas } from "./submit.js";
+import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.ts";
+import { loadOperation, trafficOperation } from "../../folder/examples.ts";
+import { waitForFailover } from "../../look/failover-wait.ts";
+import { lookAt, lookUntilSure } from "../../look/look.ts";
+import { watchReplicas } from "../../look/watch-replicas.ts";
+import { currentPrimary, factsOf } from "../../model/model.ts";
+import type { FaultOf, RunningCluster } from "../interface.ts";
+import { withSpared } from "../power-failure.ts";
+import { noLeaderError, withExisting } from "../refusals.ts";
+import { clientOnDemand } from "./client.ts";
+import { diskTraceOf } from "./disk.ts";
+import { ReplicaEffects } from "./effects.ts";
+import { replicaFaults } from "./faults.ts";
+import { refusalOfReplicas } from "./limits.ts";
+import { startAllReplicas } from "./start.ts";
+import { streamToReplicas } from "./submit.ts";
 
 /**
  * Our own replicas. Each is a process with an admin socket.
@@ -87,8 +87,8 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
     async check(withinMs, { searchMs, onFailover, onStep = () => {} } = {}) {
       const classic = classicNamed(cluster.config.protocol);
       // Most commands never need the checkers.
-      if (classic !== null) return (await import("../../check/classic.js")).checkInstances(cluster, classic, withinMs);
-      const { checkCluster } = await import("../../check/check.js");
+      if (classic !== null) return (await import("../../check/classic.ts")).checkInstances(cluster, classic, withinMs);
+      const { checkCluster } = await import("../../check/check.ts");
       return withSpared(sparedIn(cluster), await checkCluster(cluster, withinMs, onStep, searchMs, onFailover));
     },
     async close() {

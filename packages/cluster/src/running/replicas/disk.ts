@@ -6,8 +6,8 @@ import { idsOf, replicasNamed } from "@bft/basics/format";
 import { mostMissing, stakeOf } from "@bft/core";
 import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords } from "@bft/nodes/faults";
 import { ClusterPaths, contentOf, removeOwn, replicaProcess } from "@bft/replica";
-import type { Cluster } from "../../folder/cluster.js";
-import { lookAt } from "../../look/look.js";
+import type { Cluster } from "../../folder/cluster.ts";
+import { lookAt } from "../../look/look.ts";
 
 // The disk faults of our own replicas.
 

@@ -1,7 +1,7 @@
 import { type FaultEffects, LinkEffects } from "@bft/basics/pass/fault-watch";
 import { range, sum } from "@bft/core";
 import type { ReplicaStatus } from "@bft/replica";
-import type { ClusterModel } from "../../model/model.js";
+import type { ClusterModel } from "../../model/model.ts";
 
 /**
  * Adds up what the faults of replicas have done. Each process counts from 0, so those that have ended stay in the sum.

@@ -21,13 +21,13 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
-import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.js";
-import { failPower } from "../power-failure.js";
-import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
-import { diskTraceOf, hasTracer, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
-import { ReplicaLinks } from "./links.js";
-import { discardAndReboot, trackedDiskOf } from "./power.js";
+import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.ts";
+import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.ts";
+import { failPower } from "../power-failure.ts";
+import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.ts";
+import { diskTraceOf, hasTracer, refuseRiskyWipe, slowedBy, wipe } from "./disk.ts";
+import { ReplicaLinks } from "./links.ts";
+import { discardAndReboot, trackedDiskOf } from "./power.ts";
 
 const STOPS_WITHIN_MS = 10_000;
 const POLL_MS = 5;

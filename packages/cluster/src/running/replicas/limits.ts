@@ -5,7 +5,7 @@ import { noLogText } from "@bft/core/classics";
 import { classicNamed, protocolNamed } from "@bft/core/protocols";
 import { whyNoPowerFailure, whyNoSlowDisk } from "@bft/nodes/faults";
 import { isSpread } from "@bft/replica";
-import { type Cluster, isHere } from "../../folder/cluster.js";
+import { type Cluster, isHere } from "../../folder/cluster.ts";
 
 /** The error for a fault that these replicas can never have, or null. */
 export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | null {

@@ -2,8 +2,8 @@ import { CliError } from "@bft/basics/cli-error";
 import { ClusterError } from "@bft/basics/errors";
 import { idsOf } from "@bft/basics/format";
 import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
-import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
-import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";
+import { type Cluster, refuseIfStopped } from "../../folder/cluster.ts";
+import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.ts";
 
 /**
  * The link faults of our own replicas. Each replica applies those of its outgoing links, and its process forgets them

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { namesIn } from "@bft/basics/files";
 import { type Discarded, discardUnsynced, type TrackedDisk } from "@bft/nodes/faults";
 import { ClusterPaths, markAsRebooted } from "@bft/replica";
-import type { Cluster } from "../../folder/cluster.js";
+import type { Cluster } from "../../folder/cluster.ts";
 
 /** Only what a replica recovers from can lose data. What it records for people and checkers stays. */
 export function trackedDiskOf({ dir }: Cluster, id: number): TrackedDisk {

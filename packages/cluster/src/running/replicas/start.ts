@@ -9,8 +9,8 @@ import {
   startReplica,
   stopReplica,
 } from "@bft/replica";
-import { type Cluster, newMembers } from "../../folder/cluster.js";
-import type { StartedReplica, StartOutcome, StartReport } from "../start.js";
+import { type Cluster, newMembers } from "../../folder/cluster.ts";
+import type { StartedReplica, StartOutcome, StartReport } from "../start.ts";
 
 /** `signal` stops the replicas that are still starting. Throws if no replica comes up. */
 export async function startAllReplicas(

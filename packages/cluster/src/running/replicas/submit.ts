@@ -1,8 +1,8 @@
 import { Pace } from "@bft/core";
 import { ClusterClient, type SubmitOutcome } from "@bft/replica";
-import type { Cluster } from "../../folder/cluster.js";
-import { waitForFailover } from "../../look/failover-wait.js";
-import type { RequestStream } from "../interface.js";
+import type { Cluster } from "../../folder/cluster.ts";
+import { waitForFailover } from "../../look/failover-wait.ts";
+import type { RequestStream } from "../interface.ts";
 
 /** Keeps as many requests under way as the cluster answers in time. The stream has a client of its own. */
 export async function streamToReplicas(cluster: Cluster, stream: RequestStream, onOutcome: (outcome: SubmitOutcome) => unknown) {

@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { at, type Case, open, REQUEST, SEQ } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { at, type Case, open, REQUEST, SEQ } from "../support.ts";
 
 /** The status of replica 0 if it leads in Raft or Multi-Paxos. */
 const leader = (slots: readonly ReturnType<typeof slot>[], view = 4) => ({ machine: { view, lastExecuted: 11, slots } });

@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { allFour, at, type Case, executed, other, REQUEST, SEQ } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { allFour, at, type Case, executed, other, REQUEST, SEQ } from "../support.ts";
 
 /** Cases in which at least one replica has executed the slot. */
 export const EXECUTED: readonly Case[] = [

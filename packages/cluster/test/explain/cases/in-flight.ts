@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { allFour, at, type Case, faulty, open, other, REQUEST, SEQ, waits } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { allFour, at, type Case, faulty, open, other, REQUEST, SEQ, waits } from "../support.ts";
 
 const prepared = (commits: readonly number[]) => at(11, [open({ prepares: [0, 1, 2], prepared: true, commits })]);
 

@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { allFour, at, type Case, faulty, REQUEST, timer, waits } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { allFour, at, type Case, faulty, REQUEST, timer, waits } from "../support.ts";
 
 export const NOT_PROPOSED: readonly Case[] = [
   {

@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { allFour, at, type Case, faulty, REQUEST, SEQ, waits } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { allFour, at, type Case, faulty, REQUEST, SEQ, waits } from "../support.ts";
 
 /** Cases in which no replica reports the slot, or the cluster cannot order anything. */
 export const NUMBERS: readonly Case[] = [

@@ -1,5 +1,5 @@
-import { slot } from "../../support/fixtures.js";
-import { allFour, at, type Case, executed, REQUEST, waits } from "../support.js";
+import { slot } from "../../support/fixtures.ts";
+import { allFour, at, type Case, executed, REQUEST, waits } from "../support.ts";
 
 const SKIP = { seq: 12, client: 3, timestamp: 17, fate: { kind: "skipped", because: "other-session" } };
 

@@ -1,7 +1,7 @@
 import { Encoder } from "cbor-x";
-import { copyBytes } from "../bytes.js";
-import type { Decoded, DecodeError } from "../messages.js";
-import { decodeUtf8 } from "./text.js";
+import { copyBytes } from "../bytes.ts";
+import type { Decoded, DecodeError } from "../messages.ts";
+import { decodeUtf8 } from "./text.ts";
 
 /** There are no maps, because arrays are half as large and can't have duplicate keys. */
 export type WireValue = number | bigint | string | boolean | null | Uint8Array | readonly WireValue[];

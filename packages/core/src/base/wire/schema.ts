@@ -1,7 +1,7 @@
-import { copyBytes, fromHex, toHex } from "../bytes.js";
-import { type Digest, isNatural } from "../ids.js";
-import type { Codec, Decoded, MessageBase } from "../messages.js";
-import { decodeWire, encodeWire, type ScanLimits, type WireValue, wireInteger } from "./cbor.js";
+import { copyBytes, fromHex, toHex } from "../bytes.ts";
+import { type Digest, isNatural } from "../ids.ts";
+import type { Codec, Decoded, MessageBase } from "../messages.ts";
+import { decodeWire, encodeWire, type ScanLimits, type WireValue, wireInteger } from "./cbor.ts";
 
 /** This file catches the error, so callers of a codec never see it. */
 export class BadShape extends Error {}

@@ -1,4 +1,4 @@
-import { ascending, range, runsOf } from "../collections.js";
+import { ascending, range, runsOf } from "../collections.ts";
 
 /**
  * Whether `text` survives encoding.

@@ -3,7 +3,7 @@
  * It assumes n > 5f, a coin for each replica, that a receiver knows who speaks, and that messages between correct
  * replicas arrive some time. It decides with probability 1, but within no fixed number of phases.
  */
-import type { Classic, Value } from "../../runtime/classic/interface.js";
+import type { Classic, Value } from "../../runtime/classic/interface.ts";
 
 const messages = { vote: { value: "value" }, propose: { value: "value | null" } } as const;
 const values = [0, 1];

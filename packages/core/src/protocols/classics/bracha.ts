@@ -3,7 +3,7 @@
  * It assumes n > 3f, that a receiver knows who speaks, and that messages between correct replicas arrive some time.
  * Unlike in the paper, only the sender's message causes an echo, as in the textbook of Cachin, Guerraoui and Rodrigues.
  */
-import type { Classic, Value } from "../../runtime/classic/interface.js";
+import type { Classic, Value } from "../../runtime/classic/interface.ts";
 
 const messages = { initial: { value: "value" }, echo: { value: "value" }, ready: { value: "value" } } as const;
 const values = [0, 1];

@@ -3,7 +3,7 @@
  * It assumes synchronous rounds, and signatures that all can check and nobody can forge. It tolerates any f < n.
  * A value that is accepted in round f+1 has a correct replica's signature, and that replica has passed it on to all.
  */
-import type { Classic, Signature, Value } from "../../runtime/classic/interface.js";
+import type { Classic, Signature, Value } from "../../runtime/classic/interface.ts";
 
 const messages = { chain: { value: "value", signatures: "signatures" } } as const;
 const values = [0, 1];

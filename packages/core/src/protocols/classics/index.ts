@@ -1,11 +1,11 @@
-import { mapFields } from "../../base/collections.js";
-import { checkedClassic } from "../../runtime/classic/check.js";
-import type { Classic } from "../../runtime/classic/interface.js";
-import benOr from "./ben-or.js";
-import bracha from "./bracha.js";
-import dolevStrong from "./dolev-strong.js";
-import oralMessages from "./oral-messages.js";
-import phaseKing from "./phase-king.js";
+import { mapFields } from "../../base/collections.ts";
+import { checkedClassic } from "../../runtime/classic/check.ts";
+import type { Classic } from "../../runtime/classic/interface.ts";
+import benOr from "./ben-or.ts";
+import bracha from "./bracha.ts";
+import dolevStrong from "./dolev-strong.ts";
+import oralMessages from "./oral-messages.ts";
+import phaseKing from "./phase-king.ts";
 
 export {
   checkedClassic,
@@ -16,15 +16,15 @@ export {
   replicasFor,
   roundsOf,
   timingOf,
-} from "../../runtime/classic/check.js";
-export * from "../../runtime/classic/inspectable.js";
-export type * from "../../runtime/classic/interface.js";
-export * from "../../runtime/classic/interpreter.js";
-export * from "../../runtime/classic/judge.js";
-export { inPackets } from "../../runtime/classic/machine/instance.js";
-export { DEFAULT_ROUND_MS, INSTANCES_KEPT } from "../../runtime/classic/machine/machine.js";
-export { ValueProofs } from "../../runtime/classic/machine/proofs.js";
-export { noLogText } from "../../runtime/classic/machine/protocol.js";
+} from "../../runtime/classic/check.ts";
+export * from "../../runtime/classic/inspectable.ts";
+export type * from "../../runtime/classic/interface.ts";
+export * from "../../runtime/classic/interpreter.ts";
+export * from "../../runtime/classic/judge.ts";
+export { inPackets } from "../../runtime/classic/machine/instance.ts";
+export { DEFAULT_ROUND_MS, INSTANCES_KEPT } from "../../runtime/classic/machine/machine.ts";
+export { ValueProofs } from "../../runtime/classic/machine/proofs.ts";
+export { noLogText } from "../../runtime/classic/machine/protocol.ts";
 export {
   type Begin,
   CLASSIC_REPLICAS_MAX,
@@ -32,12 +32,12 @@ export {
   type Packet,
   type ValueProof,
   type WireMessage,
-} from "../../runtime/classic/machine/wire.js";
-export { copyOf } from "../../runtime/classic/memory.js";
-export * from "../../runtime/classic/messages.js";
-export { ClassicMisuse, isMisuse } from "../../runtime/classic/misuse.js";
-export * from "../../runtime/classic/play.js";
-export * from "../../runtime/classic/run.js";
+} from "../../runtime/classic/machine/wire.ts";
+export { copyOf } from "../../runtime/classic/memory.ts";
+export * from "../../runtime/classic/messages.ts";
+export { ClassicMisuse, isMisuse } from "../../runtime/classic/misuse.ts";
+export * from "../../runtime/classic/play.ts";
+export * from "../../runtime/classic/run.ts";
 export {
   distinctSignatures,
   hasScopes,
@@ -48,8 +48,8 @@ export {
   scopeText,
   signaturesIn,
   statementIn,
-} from "../../runtime/classic/signatures.js";
-export { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../../runtime/classic/step.js";
+} from "../../runtime/classic/signatures.ts";
+export { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../../runtime/classic/step.ts";
 
 const MODULES = { "oral-messages": oralMessages, "phase-king": phaseKing, "dolev-strong": dolevStrong, bracha, "ben-or": benOr };
 

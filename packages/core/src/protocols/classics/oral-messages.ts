@@ -3,7 +3,7 @@
  * It assumes n > 3f, synchronous rounds, and that a receiver knows who speaks. Nobody can prove what another has said.
  * Replica 0 is the commander, and the others are lieutenants. 1 means attack, and 0 retreat.
  */
-import type { Classic, Value } from "../../runtime/classic/interface.js";
+import type { Classic, Value } from "../../runtime/classic/interface.ts";
 
 // An order with `via: [0, 2]` means: "2 told me that 0 told it this value".
 const messages = { order: { value: "value", via: "replicas" } } as const;

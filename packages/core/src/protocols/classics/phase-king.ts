@@ -3,7 +3,7 @@
  * It assumes n > 3f, synchronous rounds, and that a receiver knows who speaks.
  * Each of f+1 phases has three rounds and another king. So one king is correct, and after its phase all agree.
  */
-import type { Classic, Value } from "../../runtime/classic/interface.js";
+import type { Classic, Value } from "../../runtime/classic/interface.ts";
 
 const messages = { vote: { value: "value" }, propose: { value: "value" }, king: { value: "value" } } as const;
 const values = [0, 1];

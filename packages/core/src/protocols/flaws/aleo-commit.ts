@@ -7,7 +7,7 @@
  * and author. There, replicas disagree on the blocks of the ledger; here, on the order of requests. The DAG is built as
  * in one-file/bullshark.ts, but a replica leaves an odd round at once.
  */
-import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.js";
+import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: {

@@ -13,7 +13,7 @@
  * - A certificate is a list of signatures, and not a threshold signature. Nobody proposes or waits without requests. An
  *   idle leader sends only its certificate.
  */
-import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const header = { view: "number", height: "number", digest: "digest | null", id: "digest", qc: "qc | null" } as const;
 const block = { ...header, batch: "batch | null" } as const;

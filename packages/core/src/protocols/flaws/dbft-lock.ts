@@ -14,7 +14,7 @@
  * - The speaker proposes at once, and responds to its own request. Nobody proposes or waits without requests.
  * - `bft` resends lost messages, in place of recovery messages.
  */
-import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const about = { height: "number", view: "number", digest: "digest" } as const;
 

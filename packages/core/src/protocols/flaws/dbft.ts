@@ -9,7 +9,7 @@
  * - `bft` resends lost messages.
  * The repaired protocol differs from dBFT 2.0 in the same ways as dbft-lock.
  */
-import type { Batch, Declared } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared } from "../../runtime/one-file/declared.ts";
 
 const about = { height: "number", view: "number", digest: "digest" } as const;
 

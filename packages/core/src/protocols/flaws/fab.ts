@@ -10,7 +10,7 @@
  *   later views. A view's timer starts when a quorum has reached the view.
  * - The fast path needs all replicas (t = 0). Nobody proposes or waits without requests.
  */
-import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const about = { seq: "number", view: "number", digest: "digest" } as const;
 

@@ -10,7 +10,7 @@
  *   when a quorum has reached the view, and it grows while views fail.
  * - Nobody proposes or waits without requests. An idle leader sends only its certificate.
  */
-import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const header = { view: "number", height: "number", digest: "digest | null", id: "digest", qc: "qc | null" } as const;
 const block = { ...header, batch: "batch | null" } as const;

@@ -12,7 +12,7 @@
  * - Commits don't count as prepares, and a locked replica waits for a quorum of prepares before it commits again.
  * - The proposer follows from the height and the round, and not from the proposer of the last block.
  */
-import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const about = { height: "number", round: "number", digest: "digest" } as const;
 

@@ -5,7 +5,7 @@
  * It differs from the paper as one-file/mysticeti.ts does, which also explains the rules. To keep this model short, it
  * always waits for a leader, and has no stakes.
  */
-import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.js";
+import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: { block: { round: "number", parents: "link[replicas]", batch: "batch" } },

@@ -10,7 +10,7 @@
  *   gossip, and a replica sends its valid value to the next proposer. Replicas in later rounds count towards a quorum
  *   for a timeout. Timeouts double. Nobody proposes or waits without requests.
  */
-import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const ballot = { height: "number", round: "number", digest: "digest | null" } as const;
 

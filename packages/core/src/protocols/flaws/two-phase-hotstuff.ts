@@ -10,7 +10,7 @@
  *   highest lock again, where the paper extends its branch.
  * - A certificate is a list of signatures, and not a threshold signature. Nobody proposes or waits without requests.
  */
-import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const about = { height: "number", view: "number", digest: "digest" } as const;
 

@@ -11,7 +11,7 @@
  *   order-request of a view stands for new-view, and there is no view-confirm.
  * - A view's timer starts when a quorum has reached the view. Nobody proposes or waits without requests.
  */
-import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const about = { seq: "number", view: "number", digest: "digest" } as const;
 

@@ -1,12 +1,12 @@
-import type { Digest, ReplicaId, SeqNum } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { fitting } from "../../runtime/crash-tolerant/state.js";
-import { operationsIn, readValue, type Value } from "../../runtime/replication/batch.js";
-import { answerBytesMax, proposalBytesMax } from "../../runtime/replication/config.js";
-import { epochOf, isKnownAuthor } from "../../runtime/replication/epochs.js";
-import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.js";
-import { acceptedRecord, follow, type Instance, noteLeader, type PaxosState, type Proposal } from "./state.js";
+import type { Digest, ReplicaId, SeqNum } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { fitting } from "../../runtime/crash-tolerant/state.ts";
+import { operationsIn, readValue, type Value } from "../../runtime/replication/batch.ts";
+import { answerBytesMax, proposalBytesMax } from "../../runtime/replication/config.ts";
+import { epochOf, isKnownAuthor } from "../../runtime/replication/epochs.ts";
+import type { PaxosDropReason } from "./drop-reasons.ts";
+import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.ts";
+import { acceptedRecord, follow, type Instance, noteLeader, type PaxosState, type Proposal } from "./state.ts";
 
 /** A longer promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;

@@ -1,11 +1,11 @@
-import { ascending, sum, truthy } from "../../base/collections.js";
-import type { SeqNum } from "../../base/ids.js";
-import type { ProtocolStatus } from "../../runtime/crash-tolerant/replica.js";
-import { SLOTS_SHOWN } from "../../runtime/machine.js";
-import { slotOf } from "../../runtime/replication/batch.js";
-import { tellingOf } from "../../runtime/trace/telling.js";
-import type { PaxosMessage } from "./messages.js";
-import { type Instance, ownerOf, type PaxosState } from "./state.js";
+import { ascending, sum, truthy } from "../../base/collections.ts";
+import type { SeqNum } from "../../base/ids.ts";
+import type { ProtocolStatus } from "../../runtime/crash-tolerant/replica.ts";
+import { SLOTS_SHOWN } from "../../runtime/machine.ts";
+import { slotOf } from "../../runtime/replication/batch.ts";
+import { tellingOf } from "../../runtime/trace/telling.ts";
+import type { PaxosMessage } from "./messages.ts";
+import { type Instance, ownerOf, type PaxosState } from "./state.ts";
 
 export function inspect(r: PaxosState): ProtocolStatus {
   const instances = r.instances.from((Math.max(r.low, r.keptForFetching) + 1) as SeqNum);

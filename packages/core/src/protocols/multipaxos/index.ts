@@ -1,3 +1,3 @@
-export type { PaxosDropReason } from "./drop-reasons.js";
-export * from "./messages.js";
-export { MULTIPAXOS } from "./protocol.js";
+export type { PaxosDropReason } from "./drop-reasons.ts";
+export * from "./messages.ts";
+export { MULTIPAXOS } from "./protocol.ts";

@@ -1,11 +1,11 @@
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { due } from "../../runtime/crash-tolerant/state.js";
-import { noOp, type Value } from "../../runtime/replication/batch.js";
-import { accept } from "./acceptor.js";
-import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Accept, Accepted, Alive } from "./messages.js";
-import { type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.js";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { due } from "../../runtime/crash-tolerant/state.ts";
+import { noOp, type Value } from "../../runtime/replication/batch.ts";
+import { accept } from "./acceptor.ts";
+import type { PaxosDropReason } from "./drop-reasons.ts";
+import type { Accept, Accepted, Alive } from "./messages.ts";
+import { type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.ts";
 
 /** Phase 2a (§2.2, §3): first proposes what phase 1 has found, and then the clients' requests. */
 export function propose(r: PaxosState): void {

@@ -1,6 +1,6 @@
-import { executeRequests, reply } from "../../runtime/replication/requests.js";
-import type { PaxosRecord } from "./messages.js";
-import type { Instance, PaxosState, Proposal } from "./state.js";
+import { executeRequests, reply } from "../../runtime/replication/requests.ts";
+import type { PaxosRecord } from "./messages.ts";
+import type { Instance, PaxosState, Proposal } from "./state.ts";
 
 /** §3: executes the next instance. Returns false if its chosen value is not known yet. */
 export function executeNext(r: PaxosState): boolean {

@@ -1,7 +1,7 @@
-import type { View } from "../../base/ids.js";
-import { boolean, bytes, codecOf, digest, integer, list, shape, struct, type UnionOf } from "../../base/wire/schema.js";
-import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../../runtime/replication/messages.js";
-import { leaves, recordBytes } from "../../runtime/replication/replica-base.js";
+import type { View } from "../../base/ids.ts";
+import { boolean, bytes, codecOf, digest, integer, list, shape, struct, type UnionOf } from "../../base/wire/schema.ts";
+import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../../runtime/replication/messages.ts";
+import { leaves, recordBytes } from "../../runtime/replication/replica-base.ts";
 
 /** The number of a proposal (§2.2). Only replica b mod n proposes in ballot b. */
 export type Ballot = View;

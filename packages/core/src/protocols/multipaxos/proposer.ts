@@ -1,11 +1,11 @@
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import { due } from "../../runtime/crash-tolerant/state.js";
-import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.js";
-import { viewReasonText } from "../../runtime/trace/view-reasons.js";
-import { acceptableValue, onPrepare } from "./acceptor.js";
-import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Ballot, Promised, Refused } from "./messages.js";
-import { enter, follow, lead, nextBallot, noteExecuted, ownerOf, type PaxosState, type Proposal } from "./state.js";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import { due } from "../../runtime/crash-tolerant/state.ts";
+import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.ts";
+import { viewReasonText } from "../../runtime/trace/view-reasons.ts";
+import { acceptableValue, onPrepare } from "./acceptor.ts";
+import type { PaxosDropReason } from "./drop-reasons.ts";
+import type { Ballot, Promised, Refused } from "./messages.ts";
+import { enter, follow, lead, nextBallot, noteExecuted, ownerOf, type PaxosState, type Proposal } from "./state.ts";
 
 export const SILENCE_TIMER = "silence";
 

@@ -1,11 +1,11 @@
-import { CRASH_TOLERANT } from "../../runtime/crash-tolerant/protocol.js";
-import { carriedBatch, readValue } from "../../runtime/replication/batch.js";
-import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../runtime/replication/explanations.js";
-import type { Protocol } from "../../runtime/replication/protocol.js";
-import { telling } from "./describe.js";
-import { DROP_REASONS } from "./drop-reasons.js";
-import { type PaxosMessage, paxosCodec } from "./messages.js";
-import { paxosReplica } from "./replica.js";
+import { CRASH_TOLERANT } from "../../runtime/crash-tolerant/protocol.ts";
+import { carriedBatch, readValue } from "../../runtime/replication/batch.ts";
+import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../runtime/replication/explanations.ts";
+import type { Protocol } from "../../runtime/replication/protocol.ts";
+import { telling } from "./describe.ts";
+import { DROP_REASONS } from "./drop-reasons.ts";
+import { type PaxosMessage, paxosCodec } from "./messages.ts";
+import { paxosReplica } from "./replica.ts";
 
 export const MULTIPAXOS: Protocol<PaxosMessage> = {
   name: "multipaxos",

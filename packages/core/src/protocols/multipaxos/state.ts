@@ -1,10 +1,10 @@
-import { getOrCreate } from "../../base/collections.js";
-import type { Digest, ReplicaId, SeqNum } from "../../base/ids.js";
-import { CrashState, KEPT } from "../../runtime/crash-tolerant/state.js";
-import type { ArrivingState, StatePart } from "../../runtime/crash-tolerant/state-parts.js";
-import type { Value } from "../../runtime/replication/batch.js";
-import type { StateAt } from "../../runtime/replication/replica-base.js";
-import type { Ballot, PaxosMessage, PaxosRecord } from "./messages.js";
+import { getOrCreate } from "../../base/collections.ts";
+import type { Digest, ReplicaId, SeqNum } from "../../base/ids.ts";
+import { CrashState, KEPT } from "../../runtime/crash-tolerant/state.ts";
+import type { ArrivingState, StatePart } from "../../runtime/crash-tolerant/state-parts.ts";
+import type { Value } from "../../runtime/replication/batch.ts";
+import type { StateAt } from "../../runtime/replication/replica-base.ts";
+import type { Ballot, PaxosMessage, PaxosRecord } from "./messages.ts";
 
 export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 

@@ -1,11 +1,11 @@
-import type { SeqNum } from "../../base/ids.js";
-import type { Value } from "../../runtime/replication/batch.js";
-import { startOf } from "../../runtime/replication/config.js";
-import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../../runtime/replication/replica-base.js";
-import { finishSnapshot, installState, takeSnapshot } from "./hardening/catch-up.js";
-import { chosenRecord, executeNext } from "./learner.js";
-import type { Ballot, PaxosRecord } from "./messages.js";
-import { acceptedRecord, lead, type PaxosState } from "./state.js";
+import type { SeqNum } from "../../base/ids.ts";
+import type { Value } from "../../runtime/replication/batch.ts";
+import { startOf } from "../../runtime/replication/config.ts";
+import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../../runtime/replication/replica-base.ts";
+import { finishSnapshot, installState, takeSnapshot } from "./hardening/catch-up.ts";
+import { chosenRecord, executeNext } from "./learner.ts";
+import type { Ballot, PaxosRecord } from "./messages.ts";
+import { acceptedRecord, lead, type PaxosState } from "./state.ts";
 
 type Numbers = Readonly<{ seq: SeqNum; ballot: Ballot }>;
 

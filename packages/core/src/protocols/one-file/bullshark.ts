@@ -12,7 +12,7 @@
 //
 // Unlike in Narwhal, a header carries its requests itself, because a replica is one process and has no workers.
 
-import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.js";
+import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: {

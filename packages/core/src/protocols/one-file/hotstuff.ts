@@ -5,7 +5,7 @@
  *
  * Its pacemaker, votes and locks differ from the paper. hotstuff.md, beside this file in the source of `bft`, says how.
  */
-import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const header = { view: "number", height: "number", digest: "digest | null", id: "digest", qc: "qc | null" } as const;
 const block = { ...header, batch: "batch | null", tc: "tc | null" } as const;

@@ -14,7 +14,7 @@
  * - A replica fetches the blocks that it lacks, with `missing` and `copy`.
  * - `voteLate`, `viewTimeout` and `hasValidParent` differ as their comments say.
  */
-import type { CertificateRule, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { CertificateRule, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 /** A message proves at most this many skipped views. */
 const SKIPPED_MAX = 32;

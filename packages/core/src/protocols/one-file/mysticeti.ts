@@ -9,7 +9,7 @@
 //
 // Unlike in the paper, each round has one leader, because `commit` takes one. There is no fast path (Mysticeti-FPC).
 
-import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.js";
+import type { BlockOf, Declared, Link } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: { block: { round: "number", parents: "link[replicas]", batch: "batch" } },

@@ -8,7 +8,7 @@
  * Unlike in the paper (§2.5), the leader is not the only learner: `accepted` goes to all, which saves a message delay.
  * Only one batch is in progress at a time, so a promise names at most one proposal.
  */
-import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: {

@@ -16,7 +16,7 @@
  * - All messages are signed, and have exactly the fields in `table`. A certificate contains the votes of a quorum, and
  *   `accepts` has checked each vote, too. `stable` is the certificate of a checkpoint.
  */
-import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const table = {
   messages: {

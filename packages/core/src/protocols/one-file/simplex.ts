@@ -8,7 +8,7 @@
  * No correct replica asks both to skip a view and to finalize it. So a final block has no skip, and every later chain
  * contains it (Theorem 3.1).
  */
-import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 // Unlike the paper, votes hold a header and not the whole block, because certificates must be small.
 // Unlike the paper, `parent` is the hash of the last real block and not of the whole chain, because the two views imply

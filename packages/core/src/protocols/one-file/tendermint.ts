@@ -5,7 +5,7 @@
  *
  * tendermint.md, beside this file in the source of `bft`, lists further differences from the paper.
  */
-import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Batch, Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const ballot = { height: "number", round: "number", digest: "digest | null" } as const;
 

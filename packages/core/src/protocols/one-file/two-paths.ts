@@ -8,7 +8,7 @@
  * Unlike the source, a replica doesn't need the certificates of all earlier views, because `bft` keeps and resends only
  * the latest ones. It sums them up in one lock, which it reports. A replica that is far behind follows f+1 reports.
  */
-import type { Declared, TypeOf } from "../../runtime/one-file/declared.js";
+import type { Declared, TypeOf } from "../../runtime/one-file/declared.ts";
 
 const P = 1;
 /** Up to this view, the certificates that `bft` resends reach back to view 0, so nobody needs a report. */

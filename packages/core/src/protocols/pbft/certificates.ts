@@ -1,12 +1,12 @@
-import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum, type View } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { byzantineQuorums, primaryOf, type QuorumSystem } from "../../base/quorum.js";
-import { areFromQuorum, type Verifier } from "../../runtime/recovery/messages.js";
-import { type Batch, operationsIn, readBatch } from "../../runtime/replication/batch.js";
-import { proposalBytesMax, type ReplicaConfig } from "../../runtime/replication/config.js";
-import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "../../runtime/replication/messages.js";
-import type { DropReason } from "./drop-reasons.js";
-import type { Claimed, ClaimedCertificate, Commit, PbftMessage, Vote } from "./messages.js";
+import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum, type View } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { byzantineQuorums, primaryOf, type QuorumSystem } from "../../base/quorum.ts";
+import { areFromQuorum, type Verifier } from "../../runtime/recovery/messages.ts";
+import { type Batch, operationsIn, readBatch } from "../../runtime/replication/batch.ts";
+import { proposalBytesMax, type ReplicaConfig } from "../../runtime/replication/config.ts";
+import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "../../runtime/replication/messages.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import type { Claimed, ClaimedCertificate, Commit, PbftMessage, Vote } from "./messages.ts";
 
 /** Treats a message that came inside another one as signed. The caller must have checked its signature. */
 export function trust<M extends PbftMessage>({ signerId, message, payload, signature }: Claimed<M>): Signed<M> {

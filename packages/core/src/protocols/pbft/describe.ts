@@ -1,13 +1,13 @@
-import { ascending, sum } from "../../base/collections.js";
-import type { Ports, Signed } from "../../base/messages.js";
-import { CHECKPOINTS_SHOWN, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../../runtime/machine.js";
-import { carriedBatch, readBatch, slotOf } from "../../runtime/replication/batch.js";
-import type { CarriedBatch } from "../../runtime/replication/protocol.js";
-import type { Statement, ViewChangeClaim } from "../../runtime/trace/statements.js";
-import { tellingOf } from "../../runtime/trace/telling.js";
-import { matching, type Slot } from "./log.js";
-import type { Claimed, PbftMessage, ViewChange, Vote } from "./messages.js";
-import type { ReplicaState } from "./state.js";
+import { ascending, sum } from "../../base/collections.ts";
+import type { Ports, Signed } from "../../base/messages.ts";
+import { CHECKPOINTS_SHOWN, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../../runtime/machine.ts";
+import { carriedBatch, readBatch, slotOf } from "../../runtime/replication/batch.ts";
+import type { CarriedBatch } from "../../runtime/replication/protocol.ts";
+import type { Statement, ViewChangeClaim } from "../../runtime/trace/statements.ts";
+import { tellingOf } from "../../runtime/trace/telling.ts";
+import { matching, type Slot } from "./log.ts";
+import type { Claimed, PbftMessage, ViewChange, Vote } from "./messages.ts";
+import type { ReplicaState } from "./state.ts";
 
 export function inspect(r: ReplicaState): MachineStatus {
   const status = r.inspect(r.view, r.primary);

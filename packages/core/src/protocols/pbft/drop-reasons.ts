@@ -1,5 +1,5 @@
-import { SHARED_REASONS } from "../../runtime/crash-tolerant/drop-reasons.js";
-import { bound, fault, type ReasonTable, repeat, timing } from "../../runtime/replication/explanations.js";
+import { SHARED_REASONS } from "../../runtime/crash-tolerant/drop-reasons.ts";
+import { bound, fault, type ReasonTable, repeat, timing } from "../../runtime/replication/explanations.ts";
 
 function shared<Reason extends keyof typeof SHARED_REASONS>(section: string, ...reasons: Reason[]): ReasonTable<Reason> {
   return Object.fromEntries(reasons.map((reason) => [reason, { ...SHARED_REASONS[reason], section }])) as ReasonTable<Reason>;

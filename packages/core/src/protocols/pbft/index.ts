@@ -1,5 +1,5 @@
-export { Batch, makeBatch, readBatch } from "../../runtime/replication/batch.js";
-export type { DropReason } from "./drop-reasons.js";
-export * from "./messages.js";
-export { PBFT } from "./protocol.js";
-export { pbftReplica } from "./replica.js";
+export { Batch, makeBatch, readBatch } from "../../runtime/replication/batch.ts";
+export type { DropReason } from "./drop-reasons.ts";
+export * from "./messages.ts";
+export { PBFT } from "./protocol.ts";
+export { pbftReplica } from "./replica.ts";

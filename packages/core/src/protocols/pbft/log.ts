@@ -1,8 +1,8 @@
-import type { Digest, ReplicaId, SeqNum, View } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import type { Checkpointing } from "../../runtime/recovery/replica.js";
-import type { Batch } from "../../runtime/replication/batch.js";
-import { type Claimed, type ClaimedCertificate, type Commit, claimOf, type PrePrepare, type Prepare } from "./messages.js";
+import type { Digest, ReplicaId, SeqNum, View } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import type { Checkpointing } from "../../runtime/recovery/replica.ts";
+import type { Batch } from "../../runtime/replication/batch.ts";
+import { type Claimed, type ClaimedCertificate, type Commit, claimOf, type PrePrepare, type Prepare } from "./messages.ts";
 
 /** The progress of a sequence number in the current view (§4.2). */
 export type Phase =

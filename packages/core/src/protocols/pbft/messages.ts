@@ -1,4 +1,4 @@
-import type { MessageBase, SignedOf } from "../../base/messages.js";
+import type { MessageBase, SignedOf } from "../../base/messages.ts";
 import {
   boolean,
   codecOf,
@@ -11,8 +11,8 @@ import {
   shape,
   struct,
   type UnionOf,
-} from "../../base/wire/schema.js";
-import { checkpoints, STATE_MESSAGES } from "../../runtime/recovery/messages.js";
+} from "../../base/wire/schema.ts";
+import { checkpoints, STATE_MESSAGES } from "../../runtime/recovery/messages.ts";
 import {
   CLIENT_MESSAGES,
   type Claimed,
@@ -22,11 +22,11 @@ import {
   seq,
   view,
   WIRE_LIMITS,
-} from "../../runtime/replication/messages.js";
-import { leaves, recordBytes } from "../../runtime/replication/replica-base.js";
+} from "../../runtime/replication/messages.ts";
+import { leaves, recordBytes } from "../../runtime/replication/replica-base.ts";
 
-export type { Checkpoint, FetchState, StableCheckpointMessage, StateNodes } from "../../runtime/recovery/messages.js";
-export { type Claimed, claimOf, type LastSession, type Reply, type Request } from "../../runtime/replication/messages.js";
+export type { Checkpoint, FetchState, StableCheckpointMessage, StateNodes } from "../../runtime/recovery/messages.ts";
+export { type Claimed, claimOf, type LastSession, type Reply, type Request } from "../../runtime/replication/messages.ts";
 
 const { replicasMax, slotsMax } = WIRE_LIMITS;
 

@@ -1,14 +1,14 @@
-import type { ReplicaId, SeqNum, View } from "../../base/ids.js";
-import { primaryOf } from "../../base/quorum.js";
-import { checkCheckpoints, isProven } from "../../runtime/recovery/messages.js";
-import { startOf } from "../../runtime/replication/config.js";
-import { epochOf } from "../../runtime/replication/epochs.js";
-import { isCopy } from "../../runtime/replication/messages.js";
-import { requestKey } from "../../runtime/replication/request-pool.js";
-import { isPrepared, isVoteFor, trust } from "./certificates.js";
-import type { DropReason } from "./drop-reasons.js";
-import type { Claimed, NewView, PrePrepare, ViewChange } from "./messages.js";
-import type { ReplicaState } from "./state.js";
+import type { ReplicaId, SeqNum, View } from "../../base/ids.ts";
+import { primaryOf } from "../../base/quorum.ts";
+import { checkCheckpoints, isProven } from "../../runtime/recovery/messages.ts";
+import { startOf } from "../../runtime/replication/config.ts";
+import { epochOf } from "../../runtime/replication/epochs.ts";
+import { isCopy } from "../../runtime/replication/messages.ts";
+import { requestKey } from "../../runtime/replication/request-pool.ts";
+import { isPrepared, isVoteFor, trust } from "./certificates.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import type { Claimed, NewView, PrePrepare, ViewChange } from "./messages.ts";
+import type { ReplicaState } from "./state.ts";
 
 /** The set V of §4.4. It must not be empty. */
 type ViewChanges = readonly { readonly message: ViewChange }[];

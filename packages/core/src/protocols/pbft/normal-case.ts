@@ -1,18 +1,18 @@
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { Signed } from "../../base/messages.js";
-import { requestsAreProven, waitForVouchers } from "../../runtime/recovery/vouching.js";
-import { type Batch, makeBatch } from "../../runtime/replication/batch.js";
-import { endsEpoch } from "../../runtime/replication/reconfiguration.js";
-import { executeRequests, repliedTo, reply } from "../../runtime/replication/requests.js";
-import { readableBatch, trust } from "./certificates.js";
-import type { DropReason } from "./drop-reasons.js";
-import { hasRoom } from "./hardening/budget.js";
-import { enterEpoch, mayEndEpoch } from "./hardening/catch-up.js";
-import { refuseUnsigned, showPrePrepare, takeVouched } from "./hardening/pre-prepares.js";
-import { fetchCommittedElsewhere } from "./hardening/retransmission.js";
-import { lateRequests, noteLeftOut, noteWork } from "./hardening/view-change-timer.js";
-import { type CommittedBatch, committedBy, prepared, type Slot } from "./log.js";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { Signed } from "../../base/messages.ts";
+import { requestsAreProven, waitForVouchers } from "../../runtime/recovery/vouching.ts";
+import { type Batch, makeBatch } from "../../runtime/replication/batch.ts";
+import { endsEpoch } from "../../runtime/replication/reconfiguration.ts";
+import { executeRequests, repliedTo, reply } from "../../runtime/replication/requests.ts";
+import { readableBatch, trust } from "./certificates.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import { hasRoom } from "./hardening/budget.ts";
+import { enterEpoch, mayEndEpoch } from "./hardening/catch-up.ts";
+import { refuseUnsigned, showPrePrepare, takeVouched } from "./hardening/pre-prepares.ts";
+import { fetchCommittedElsewhere } from "./hardening/retransmission.ts";
+import { lateRequests, noteLeftOut, noteWork } from "./hardening/view-change-timer.ts";
+import { type CommittedBatch, committedBy, prepared, type Slot } from "./log.ts";
 import {
   type ClaimedCertificate,
   type Commit,
@@ -22,8 +22,8 @@ import {
   type Prepare,
   type Request,
   type Vote,
-} from "./messages.js";
-import type { ReplicaState } from "./state.js";
+} from "./messages.ts";
+import type { ReplicaState } from "./state.ts";
 
 /**
  * Votes count only in the current view and between the water marks.

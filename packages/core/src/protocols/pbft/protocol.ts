@@ -1,11 +1,11 @@
-import { byzantineQuorums, byzantineReplicas } from "../../base/quorum.js";
-import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../runtime/replication/explanations.js";
-import type { Protocol } from "../../runtime/replication/protocol.js";
-import { checkpointIntervalMax } from "./certificates.js";
-import { batchesIn, telling } from "./describe.js";
-import { DROP_REASONS } from "./drop-reasons.js";
-import { type PbftMessage, pbftCodec } from "./messages.js";
-import { pbftReplica } from "./replica.js";
+import { byzantineQuorums, byzantineReplicas } from "../../base/quorum.ts";
+import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../runtime/replication/explanations.ts";
+import type { Protocol } from "../../runtime/replication/protocol.ts";
+import { checkpointIntervalMax } from "./certificates.ts";
+import { batchesIn, telling } from "./describe.ts";
+import { DROP_REASONS } from "./drop-reasons.ts";
+import { type PbftMessage, pbftCodec } from "./messages.ts";
+import { pbftReplica } from "./replica.ts";
 
 export const PBFT: Protocol<PbftMessage> = {
   name: "pbft",

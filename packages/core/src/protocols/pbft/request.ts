@@ -1,16 +1,16 @@
-import type { Principal, SeqNum } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { mayAnswerAgain } from "../../runtime/recovery/budget.js";
-import { joinerIn } from "../../runtime/replication/epochs.js";
-import { requestKey } from "../../runtime/replication/request-pool.js";
-import { answerAgain, relayerOf, reply, whyEnded } from "../../runtime/replication/requests.js";
-import { StepBudget } from "../../state/service.js";
-import { callService } from "../../state/service-calls.js";
-import { ReadOnlyStore } from "../../state/store/store.js";
-import type { DropReason } from "./drop-reasons.js";
-import { mayRead, spendReading } from "./hardening/budget.js";
-import type { Request } from "./messages.js";
-import type { ReplicaState } from "./state.js";
+import type { Principal, SeqNum } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { mayAnswerAgain } from "../../runtime/recovery/budget.ts";
+import { joinerIn } from "../../runtime/replication/epochs.ts";
+import { requestKey } from "../../runtime/replication/request-pool.ts";
+import { answerAgain, relayerOf, reply, whyEnded } from "../../runtime/replication/requests.ts";
+import { StepBudget } from "../../state/service.ts";
+import { callService } from "../../state/service-calls.ts";
+import { ReadOnlyStore } from "../../state/store/store.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import { mayRead, spendReading } from "./hardening/budget.ts";
+import type { Request } from "./messages.ts";
+import type { ReplicaState } from "./state.ts";
 
 /** Upon receiving <REQUEST, o, t, c>: the primary queues it. A backup relays it and starts its timer (§4.1, §4.4). */
 export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Principal): DropReason | null {

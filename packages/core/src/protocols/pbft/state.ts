@@ -1,18 +1,18 @@
-import type { ClientId, ReplicaId, SeqNum, View } from "../../base/ids.js";
-import type { Ports, Signed } from "../../base/messages.js";
-import { primaryOf } from "../../base/quorum.js";
-import { Lag } from "../../runtime/recovery/lag.js";
-import type { Verifier } from "../../runtime/recovery/messages.js";
-import { CheckpointingReplica, Offered, type StateRules } from "../../runtime/recovery/replica.js";
-import { type Batch, makeBatch } from "../../runtime/replication/batch.js";
-import type { ReplicaConfig } from "../../runtime/replication/config.js";
-import { KnownSignatures } from "../../runtime/replication/known-signatures.js";
-import { MEMORY_BOUNDS } from "../../runtime/replication/memory-bounds.js";
-import type { RequestKey } from "../../runtime/replication/request-pool.js";
-import type { Service } from "../../state/service.js";
-import { quorumsOf } from "./certificates.js";
-import type { DropReason } from "./drop-reasons.js";
-import { type CommittedBatch, Log, type Slot } from "./log.js";
+import type { ClientId, ReplicaId, SeqNum, View } from "../../base/ids.ts";
+import type { Ports, Signed } from "../../base/messages.ts";
+import { primaryOf } from "../../base/quorum.ts";
+import { Lag } from "../../runtime/recovery/lag.ts";
+import type { Verifier } from "../../runtime/recovery/messages.ts";
+import { CheckpointingReplica, Offered, type StateRules } from "../../runtime/recovery/replica.ts";
+import { type Batch, makeBatch } from "../../runtime/replication/batch.ts";
+import type { ReplicaConfig } from "../../runtime/replication/config.ts";
+import { KnownSignatures } from "../../runtime/replication/known-signatures.ts";
+import { MEMORY_BOUNDS } from "../../runtime/replication/memory-bounds.ts";
+import type { RequestKey } from "../../runtime/replication/request-pool.ts";
+import type { Service } from "../../state/service.ts";
+import { quorumsOf } from "./certificates.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import { type CommittedBatch, Log, type Slot } from "./log.ts";
 import {
   type Decided,
   type NewView,
@@ -22,7 +22,7 @@ import {
   recordCodec,
   type ShortNewView,
   type ViewChange,
-} from "./messages.js";
+} from "./messages.ts";
 
 /** The state of one replica (§4). */
 export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, DropReason> {

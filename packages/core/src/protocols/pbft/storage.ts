@@ -1,16 +1,16 @@
-import type { Digest, SeqNum } from "../../base/ids.js";
-import { takeCheckpoint } from "../../runtime/recovery/checkpoint.js";
-import { beginWith, endRecovery, replayState } from "../../runtime/recovery/storage.js";
-import { type Batch, readBatch } from "../../runtime/replication/batch.js";
-import { epochOf } from "../../runtime/replication/epochs.js";
-import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../../runtime/replication/replica-base.js";
-import { trust } from "./certificates.js";
-import { enterEpoch } from "./hardening/catch-up.js";
-import type { Slot } from "./log.js";
-import { claimOf, type PbftRecord, recordCodec } from "./messages.js";
-import { enterPrePrepared, enterPrepared, executeBatch, executedRecord } from "./normal-case.js";
-import type { ReplicaState } from "./state.js";
-import { installNewView, leaveView } from "./view-change.js";
+import type { Digest, SeqNum } from "../../base/ids.ts";
+import { takeCheckpoint } from "../../runtime/recovery/checkpoint.ts";
+import { beginWith, endRecovery, replayState } from "../../runtime/recovery/storage.ts";
+import { type Batch, readBatch } from "../../runtime/replication/batch.ts";
+import { epochOf } from "../../runtime/replication/epochs.ts";
+import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../../runtime/replication/replica-base.ts";
+import { trust } from "./certificates.ts";
+import { enterEpoch } from "./hardening/catch-up.ts";
+import type { Slot } from "./log.ts";
+import { claimOf, type PbftRecord, recordCodec } from "./messages.ts";
+import { enterPrePrepared, enterPrepared, executeBatch, executedRecord } from "./normal-case.ts";
+import type { ReplicaState } from "./state.ts";
+import { installNewView, leaveView } from "./view-change.ts";
 
 const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
 

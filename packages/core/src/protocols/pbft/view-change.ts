@@ -1,19 +1,19 @@
-import type { ReplicaId, SeqNum, View } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { Signed } from "../../base/messages.js";
-import { primaryOf } from "../../base/quorum.js";
-import { noteStable } from "../../runtime/recovery/checkpoint.js";
-import { checkCheckpoints } from "../../runtime/recovery/messages.js";
-import { epochOf } from "../../runtime/replication/epochs.js";
-import { viewReasonText } from "../../runtime/trace/view-reasons.js";
-import type { DropReason } from "./drop-reasons.js";
-import { fetchMissingBatches, fetchNamedBatches, withKnownBatches } from "./hardening/retransmission.js";
-import { sendNewView, wholeNewView } from "./hardening/short-new-view.js";
-import { beginTimeout } from "./hardening/view-change-timer.js";
-import { claimOf, type NewView, type ShortNewView, type ViewChange } from "./messages.js";
-import { acceptProposals, checkNewView, computeO, minSeq, proofOfMin, whyNotValid } from "./new-view.js";
-import { relayWaiting } from "./request.js";
-import type { ReplicaState } from "./state.js";
+import type { ReplicaId, SeqNum, View } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { Signed } from "../../base/messages.ts";
+import { primaryOf } from "../../base/quorum.ts";
+import { noteStable } from "../../runtime/recovery/checkpoint.ts";
+import { checkCheckpoints } from "../../runtime/recovery/messages.ts";
+import { epochOf } from "../../runtime/replication/epochs.ts";
+import { viewReasonText } from "../../runtime/trace/view-reasons.ts";
+import type { DropReason } from "./drop-reasons.ts";
+import { fetchMissingBatches, fetchNamedBatches, withKnownBatches } from "./hardening/retransmission.ts";
+import { sendNewView, wholeNewView } from "./hardening/short-new-view.ts";
+import { beginTimeout } from "./hardening/view-change-timer.ts";
+import { claimOf, type NewView, type ShortNewView, type ViewChange } from "./messages.ts";
+import { acceptProposals, checkNewView, computeO, minSeq, proofOfMin, whyNotValid } from "./new-view.ts";
+import { relayWaiting } from "./request.ts";
+import type { ReplicaState } from "./state.ts";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 function startViewChange(r: ReplicaState, target: View, because: string): void {

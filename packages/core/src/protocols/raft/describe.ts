@@ -1,10 +1,10 @@
-import { ascending } from "../../base/collections.js";
-import type { ProtocolStatus } from "../../runtime/crash-tolerant/replica.js";
-import { SLOTS_SHOWN } from "../../runtime/machine.js";
-import { slotOf } from "../../runtime/replication/batch.js";
-import { tellingOf } from "../../runtime/trace/telling.js";
-import type { RaftMessage } from "./messages.js";
-import type { RaftState } from "./state.js";
+import { ascending } from "../../base/collections.ts";
+import type { ProtocolStatus } from "../../runtime/crash-tolerant/replica.ts";
+import { SLOTS_SHOWN } from "../../runtime/machine.ts";
+import { slotOf } from "../../runtime/replication/batch.ts";
+import { tellingOf } from "../../runtime/trace/telling.ts";
+import type { RaftMessage } from "./messages.ts";
+import type { RaftState } from "./state.ts";
 
 export function inspect(r: RaftState): ProtocolStatus {
   const { snapshot, role, incoming } = r;

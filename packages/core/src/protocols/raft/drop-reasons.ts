@@ -1,5 +1,5 @@
-import { SHARED_REASONS } from "../../runtime/crash-tolerant/drop-reasons.js";
-import { bound, fault, timing } from "../../runtime/replication/explanations.js";
+import { SHARED_REASONS } from "../../runtime/crash-tolerant/drop-reasons.ts";
+import { bound, fault, timing } from "../../runtime/replication/explanations.ts";
 
 /**
  * To add a reason, return it from the message's handler, and test it in packages/core/test/raft/drop-reasons.test.ts.

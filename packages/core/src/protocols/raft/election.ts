@@ -1,12 +1,12 @@
-import type { ReplicaId } from "../../base/ids.js";
-import { noOp } from "../../runtime/replication/batch.js";
-import { startOf } from "../../runtime/replication/config.js";
-import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.js";
-import { viewReasonText } from "../../runtime/trace/view-reasons.js";
-import type { RaftDropReason } from "./drop-reasons.js";
-import type { Index, RequestVote, ServerMessage, Term, Vote } from "./messages.js";
-import { appendOwn, HEARTBEAT_TIMER, tellFollowers } from "./replication.js";
-import { Progress, type RaftState } from "./state.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import { noOp } from "../../runtime/replication/batch.ts";
+import { startOf } from "../../runtime/replication/config.ts";
+import { beginsEpoch, epochOf } from "../../runtime/replication/epochs.ts";
+import { viewReasonText } from "../../runtime/trace/view-reasons.ts";
+import type { RaftDropReason } from "./drop-reasons.ts";
+import type { Index, RequestVote, ServerMessage, Term, Vote } from "./messages.ts";
+import { appendOwn, HEARTBEAT_TIMER, tellFollowers } from "./replication.ts";
+import { Progress, type RaftState } from "./state.ts";
 
 export const ELECTION_TIMER = "election";
 

@@ -1,3 +1,3 @@
-export type { RaftDropReason } from "./drop-reasons.js";
-export * from "./messages.js";
-export { RAFT } from "./protocol.js";
+export type { RaftDropReason } from "./drop-reasons.ts";
+export * from "./messages.ts";
+export { RAFT } from "./protocol.ts";

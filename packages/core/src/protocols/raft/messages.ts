@@ -1,8 +1,8 @@
-import type { ReplicaId, SeqNum, View } from "../../base/ids.js";
-import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../../base/wire/schema.js";
-import { PARTS_MAX } from "../../runtime/crash-tolerant/state-parts.js";
-import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../../runtime/replication/messages.js";
-import { leaves, recordBytes } from "../../runtime/replication/replica-base.js";
+import type { ReplicaId, SeqNum, View } from "../../base/ids.ts";
+import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../../base/wire/schema.ts";
+import { PARTS_MAX } from "../../runtime/crash-tolerant/state-parts.ts";
+import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../../runtime/replication/messages.ts";
+import { leaves, recordBytes } from "../../runtime/replication/replica-base.ts";
 
 /** Raft's word for a view (§5.1). */
 export type Term = View;

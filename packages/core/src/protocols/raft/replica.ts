@@ -1,17 +1,17 @@
-import type { ReplicaId } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { majorityQuorums } from "../../base/quorum.js";
-import { crashReplica } from "../../runtime/crash-tolerant/replica.js";
-import { HAND_OVER_TIMER } from "../../runtime/machine.js";
-import type { Protocol } from "../../runtime/replication/protocol.js";
-import { inspect } from "./describe.js";
-import type { RaftDropReason } from "./drop-reasons.js";
-import * as election from "./election.js";
-import { type RaftMessage, raftCodec, recordCodec, type ServerMessage, type Term } from "./messages.js";
-import { advanceLog, answer, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.js";
-import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.js";
-import { RaftState } from "./state.js";
-import { recover, restate } from "./storage.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { majorityQuorums } from "../../base/quorum.ts";
+import { crashReplica } from "../../runtime/crash-tolerant/replica.ts";
+import { HAND_OVER_TIMER } from "../../runtime/machine.ts";
+import type { Protocol } from "../../runtime/replication/protocol.ts";
+import { inspect } from "./describe.ts";
+import type { RaftDropReason } from "./drop-reasons.ts";
+import * as election from "./election.ts";
+import { type RaftMessage, raftCodec, recordCodec, type ServerMessage, type Term } from "./messages.ts";
+import { advanceLog, answer, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.ts";
+import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.ts";
+import { RaftState } from "./state.ts";
+import { recover, restate } from "./storage.ts";
 
 export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, service, saved) => {
   const r = new RaftState(config, majorityQuorums(config.replicas, config.faults), ports, service, raftCodec, recordCodec);

@@ -1,14 +1,14 @@
-import type { ReplicaId } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { Signed } from "../../base/messages.js";
-import { fitting } from "../../runtime/crash-tolerant/state.js";
-import { readValue, type Value } from "../../runtime/replication/batch.js";
-import { endsEpoch } from "../../runtime/replication/reconfiguration.js";
-import { executeRequests, reply } from "../../runtime/replication/requests.js";
-import type { RaftDropReason } from "./drop-reasons.js";
-import type { AppendEntries, Appended, Index, Term } from "./messages.js";
-import { INDEX_MAX, sendSnapshot, takeSnapshot } from "./snapshot.js";
-import type { LogEntry, Progress, RaftState } from "./state.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { Signed } from "../../base/messages.ts";
+import { fitting } from "../../runtime/crash-tolerant/state.ts";
+import { readValue, type Value } from "../../runtime/replication/batch.ts";
+import { endsEpoch } from "../../runtime/replication/reconfiguration.ts";
+import { executeRequests, reply } from "../../runtime/replication/requests.ts";
+import type { RaftDropReason } from "./drop-reasons.ts";
+import type { AppendEntries, Appended, Index, Term } from "./messages.ts";
+import { INDEX_MAX, sendSnapshot, takeSnapshot } from "./snapshot.ts";
+import type { LogEntry, Progress, RaftState } from "./state.ts";
 
 export const HEARTBEAT_TIMER = "heartbeat";
 

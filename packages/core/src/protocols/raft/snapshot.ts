@@ -1,12 +1,12 @@
-import type { ReplicaId } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { FETCHING_TICKS } from "../../runtime/crash-tolerant/state.js";
-import { ArrivingState, PARTS_MAX, partsOf, type StatePart } from "../../runtime/crash-tolerant/state-parts.js";
-import { answerBytesMax } from "../../runtime/replication/config.js";
-import type { StateAt } from "../../runtime/replication/replica-base.js";
-import type { RaftDropReason } from "./drop-reasons.js";
-import type { Index, InstallSnapshot, SnapshotReceived, Term } from "./messages.js";
-import type { Outgoing, Progress, RaftState } from "./state.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { FETCHING_TICKS } from "../../runtime/crash-tolerant/state.ts";
+import { ArrivingState, PARTS_MAX, partsOf, type StatePart } from "../../runtime/crash-tolerant/state-parts.ts";
+import { answerBytesMax } from "../../runtime/replication/config.ts";
+import type { StateAt } from "../../runtime/replication/replica-base.ts";
+import type { RaftDropReason } from "./drop-reasons.ts";
+import type { Index, InstallSnapshot, SnapshotReceived, Term } from "./messages.ts";
+import type { Outgoing, Progress, RaftState } from "./state.ts";
 
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
 export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;

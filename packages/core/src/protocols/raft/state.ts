@@ -1,9 +1,9 @@
-import type { Digest, ReplicaId } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { CrashState } from "../../runtime/crash-tolerant/state.js";
-import type { ArrivingState, StatePart } from "../../runtime/crash-tolerant/state-parts.js";
-import type { Value } from "../../runtime/replication/batch.js";
-import type { Index, RaftMessage, RaftRecord, Term } from "./messages.js";
+import type { Digest, ReplicaId } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { CrashState } from "../../runtime/crash-tolerant/state.ts";
+import type { ArrivingState, StatePart } from "../../runtime/crash-tolerant/state-parts.ts";
+import type { Value } from "../../runtime/replication/batch.ts";
+import type { Index, RaftMessage, RaftRecord, Term } from "./messages.ts";
 
 /** An entry of the log (§5.3). `term` is the term in which a leader created it. */
 export interface LogEntry {

@@ -1,8 +1,8 @@
-import { RecoveryError, type SavedState } from "../../runtime/replication/replica-base.js";
-import type { RaftRecord, Term } from "./messages.js";
-import { execute } from "./replication.js";
-import { install } from "./snapshot.js";
-import { entryRecord, type RaftState } from "./state.js";
+import { RecoveryError, type SavedState } from "../../runtime/replication/replica-base.ts";
+import type { RaftRecord, Term } from "./messages.ts";
+import { execute } from "./replication.ts";
+import { install } from "./snapshot.ts";
+import { entryRecord, type RaftState } from "./state.ts";
 
 /** A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if the log is damaged */
 export function recover(r: RaftState, saved: SavedState): void {

@@ -1,9 +1,9 @@
-import { distinct, isObject } from "../../base/collections.js";
-import type { Classic, ClassicSize, Problem } from "./interface.js";
-import { FIELD_TYPES } from "./messages.js";
-import { ClassicMisuse, choicesFor, shown } from "./misuse.js";
-import { SENDER, type Timing } from "./run.js";
-import { fixedWordIn, holdsSignatures, SCOPE_MAX, scopePartsOf } from "./signatures.js";
+import { distinct, isObject } from "../../base/collections.ts";
+import type { Classic, ClassicSize, Problem } from "./interface.ts";
+import { FIELD_TYPES } from "./messages.ts";
+import { ClassicMisuse, choicesFor, shown } from "./misuse.ts";
+import { SENDER, type Timing } from "./run.ts";
+import { fixedWordIn, holdsSignatures, SCOPE_MAX, scopePartsOf } from "./signatures.ts";
 
 /** No instance has more rounds. A replica with asynchronous rounds gives up then, which breaks no promise. */
 export const MAX_ROUNDS = 1_000;

@@ -1,4 +1,4 @@
-import type { Classic, ClassicReplica } from "./interface.js";
+import type { Classic, ClassicReplica } from "./interface.ts";
 
 /** All that the rules of a replica can reach, as texts. Rules with equal snapshots act the same from then on. */
 export interface Snapshot {

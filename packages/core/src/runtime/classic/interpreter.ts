@@ -1,9 +1,9 @@
-import { range, without } from "../../base/collections.js";
-import { countOf, kindAwaited, MAX_ROUNDS, roundsOf, timingOf } from "./check.js";
-import { type Inbox, messageKey } from "./messages.js";
-import { ClassicMisuse } from "./misuse.js";
-import type { ClassicMessage, Told } from "./run.js";
-import { type ClassicState, type Coin, isFor, type Seat, Step } from "./step.js";
+import { range, without } from "../../base/collections.ts";
+import { countOf, kindAwaited, MAX_ROUNDS, roundsOf, timingOf } from "./check.ts";
+import { type Inbox, messageKey } from "./messages.ts";
+import { ClassicMisuse } from "./misuse.ts";
+import type { ClassicMessage, Told } from "./run.ts";
+import { type ClassicState, type Coin, isFor, type Seat, Step } from "./step.ts";
 
 // The search, the simulator, real replicas and the page all run a classic through these functions.
 // They throw a ClassicMisuse, or what the rules throw.

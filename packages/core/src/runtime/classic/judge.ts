@@ -1,7 +1,7 @@
-import { ascending, distinct, range, truthy, without } from "../../base/collections.js";
-import { replicasDo } from "../../base/wire/text.js";
-import type { Problem, Value } from "./interface.js";
-import { type ClassicRun, SENDER } from "./run.js";
+import { ascending, distinct, range, truthy, without } from "../../base/collections.ts";
+import { replicasDo } from "../../base/wire/text.ts";
+import type { Problem, Value } from "./interface.ts";
+import { type ClassicRun, SENDER } from "./run.ts";
 
 /** What a problem can demand of the correct replicas. */
 export type ClassicPromise = "agreement" | "validity" | "termination" | "totality";

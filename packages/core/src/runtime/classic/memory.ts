@@ -1,6 +1,6 @@
-import type { Signature } from "./interface.js";
-import { ClassicMisuse, isPlain, shown } from "./misuse.js";
-import { findSignature } from "./signatures.js";
+import type { Signature } from "./interface.ts";
+import { ClassicMisuse, isPlain, shown } from "./misuse.ts";
+import { findSignature } from "./signatures.ts";
 
 const DEPTH_MAX = 32;
 

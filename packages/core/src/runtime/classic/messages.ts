@@ -1,7 +1,7 @@
-import { ascending, distinct, isObject, range, without } from "../../base/collections.js";
-import type { Classic, ClassicFields, ClassicTable, Signature, Value } from "./interface.js";
-import { choicesFor, shown } from "./misuse.js";
-import type { ClassicMessage, FieldValue, Opening, Told } from "./run.js";
+import { ascending, distinct, isObject, range, without } from "../../base/collections.ts";
+import type { Classic, ClassicFields, ClassicTable, Signature, Value } from "./interface.ts";
+import { choicesFor, shown } from "./misuse.ts";
+import type { ClassicMessage, FieldValue, Opening, Told } from "./run.ts";
 import {
   distinctSignatures,
   hasSignatures,
@@ -12,7 +12,7 @@ import {
   scopePartsOf,
   signaturesIn,
   statementIn,
-} from "./signatures.js";
+} from "./signatures.ts";
 
 /** What limits the content of a field. */
 interface Context {

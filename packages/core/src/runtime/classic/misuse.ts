@@ -1,4 +1,4 @@
-import { nearest } from "../../base/nearest.js";
+import { nearest } from "../../base/nearest.ts";
 
 /** A use of the interface of classics that it doesn't allow. */
 export class ClassicMisuse extends TypeError {}

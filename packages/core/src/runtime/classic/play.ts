@@ -1,11 +1,11 @@
-import { distinct, range, without } from "../../base/collections.js";
-import { MAX_ROUNDS, timingOf } from "./check.js";
-import type { Classic, Value } from "./interface.js";
-import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "./interpreter.js";
-import { inboxOf, matches, readMessage, signaturesOfLiars } from "./messages.js";
-import type { Attack, ClassicRun, Loop, Opening, Output, Passage, Told, Toss } from "./run.js";
-import { includesSignature, scopeText, signaturesIn } from "./signatures.js";
-import type { ClassicState, Seat } from "./step.js";
+import { distinct, range, without } from "../../base/collections.ts";
+import { MAX_ROUNDS, timingOf } from "./check.ts";
+import type { Classic, Value } from "./interface.ts";
+import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "./interpreter.ts";
+import { inboxOf, matches, readMessage, signaturesOfLiars } from "./messages.ts";
+import type { Attack, ClassicRun, Loop, Opening, Output, Passage, Told, Toss } from "./run.ts";
+import { includesSignature, scopeText, signaturesIn } from "./signatures.ts";
+import type { ClassicState, Seat } from "./step.ts";
 
 /** A script with a lie that is malformed, or that needs a signature which the liars don't have. */
 export class ImpossibleLie extends RangeError {}

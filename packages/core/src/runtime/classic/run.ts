@@ -1,4 +1,4 @@
-import type { ClassicFields, ClassicSize, Problem, Value } from "./interface.js";
+import type { ClassicFields, ClassicSize, Problem, Value } from "./interface.ts";
 
 /** The sender of each broadcast. */
 export const SENDER = 0;

@@ -1,7 +1,7 @@
-import { isObject } from "../../base/collections.js";
-import type { Classic, Signature, SignatureScope, Value } from "./interface.js";
-import { shown } from "./misuse.js";
-import type { ClassicMessage } from "./run.js";
+import { isObject } from "../../base/collections.ts";
+import type { Classic, Signature, SignatureScope, Value } from "./interface.ts";
+import { shown } from "./misuse.ts";
+import type { ClassicMessage } from "./run.ts";
 
 const SCOPED = "signatures for ";
 /** The most parts of a scope. */

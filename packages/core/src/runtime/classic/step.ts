@@ -1,5 +1,5 @@
-import { isObject } from "../../base/collections.js";
-import { roundsOf } from "./check.js";
+import { isObject } from "../../base/collections.ts";
+import { roundsOf } from "./check.ts";
 import type {
   Classic,
   ClassicReplica,
@@ -9,11 +9,11 @@ import type {
   SignatureScope,
   UponRules,
   Value,
-} from "./interface.js";
-import { copyOf, signaturesKept } from "./memory.js";
-import { type Heard, type Inbox, isReplica, matches, messageKey, readMessage, readPattern } from "./messages.js";
-import { ClassicMisuse, isPlain, shown } from "./misuse.js";
-import type { ClassicMessage } from "./run.js";
+} from "./interface.ts";
+import { copyOf, signaturesKept } from "./memory.ts";
+import { type Heard, type Inbox, isReplica, matches, messageKey, readMessage, readPattern } from "./messages.ts";
+import { ClassicMisuse, isPlain, shown } from "./misuse.ts";
+import type { ClassicMessage } from "./run.ts";
 import {
   distinctSignatures,
   hasScopes,
@@ -22,7 +22,7 @@ import {
   scopeText,
   signaturesIn,
   statementOf,
-} from "./signatures.js";
+} from "./signatures.ts";
 
 /** The most that a replica can tell one other replica in one round, or without rounds, in one instance. */
 export const MAX_TOLD = 1_024;

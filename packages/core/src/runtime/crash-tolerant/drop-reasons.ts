@@ -1,4 +1,4 @@
-import { bound, fault, repeat, timing } from "../replication/explanations.js";
+import { bound, fault, repeat, timing } from "../replication/explanations.ts";
 
 /** To add a reason, follow the comment in raft/drop-reasons.ts. */
 export const SHARED_REASONS = {

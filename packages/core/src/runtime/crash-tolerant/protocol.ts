@@ -1,6 +1,6 @@
-import { majorityQuorums, majorityReplicas, type QuorumSystem } from "../../base/quorum.js";
-import type { ClientRules } from "../replication/client-types.js";
-import { WIRE_LIMITS } from "../replication/messages.js";
+import { majorityQuorums, majorityReplicas, type QuorumSystem } from "../../base/quorum.ts";
+import type { ClientRules } from "../replication/client-types.ts";
+import { WIRE_LIMITS } from "../replication/messages.ts";
 
 export const CRASH_TOLERANT = {
   toleratesLies: false,

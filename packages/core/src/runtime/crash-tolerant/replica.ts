@@ -1,12 +1,12 @@
-import type { ClientId, Principal, ReplicaId, View } from "../../base/ids.js";
-import type { MessageBase, Signed } from "../../base/messages.js";
-import type { Machine, MachineStatus } from "../machine.js";
-import { joinRequest, regainVote, type TrustedAgain, wantsToJoin } from "../replication/joining.js";
-import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
-import { announceLeader } from "../replication/new-leader.js";
-import { type Leadership, onFetchSession, onRequest, reasonToDropRequest, whyNotPooled } from "../replication/requests.js";
-import { plainStatus } from "../replication/status.js";
-import type { CrashState } from "./state.js";
+import type { ClientId, Principal, ReplicaId, View } from "../../base/ids.ts";
+import type { MessageBase, Signed } from "../../base/messages.ts";
+import type { Machine, MachineStatus } from "../machine.ts";
+import { joinRequest, regainVote, type TrustedAgain, wantsToJoin } from "../replication/joining.ts";
+import type { ClientMessage, FetchSession, Request } from "../replication/messages.ts";
+import { announceLeader } from "../replication/new-leader.ts";
+import { type Leadership, onFetchSession, onRequest, reasonToDropRequest, whyNotPooled } from "../replication/requests.ts";
+import { plainStatus } from "../replication/status.ts";
+import type { CrashState } from "./state.ts";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
 

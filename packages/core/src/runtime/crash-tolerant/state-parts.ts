@@ -1,12 +1,12 @@
-import type { Digest } from "../../base/ids.js";
-import type { Ports } from "../../base/messages.js";
-import type { Service } from "../../state/service.js";
-import { hasUsableCode } from "../../state/service-code.js";
-import { type Hash, leafGroups, rootDigest, withLeaves } from "../../state/store/merkle.js";
-import { MerkleStore } from "../../state/store/store.js";
-import type { Snapshot } from "../../state/store/trie.js";
-import type { StateAt } from "../replication/replica-base.js";
-import { isUsable } from "../replication/replicated-state.js";
+import type { Digest } from "../../base/ids.ts";
+import type { Ports } from "../../base/messages.ts";
+import type { Service } from "../../state/service.ts";
+import { hasUsableCode } from "../../state/service-code.ts";
+import { type Hash, leafGroups, rootDigest, withLeaves } from "../../state/store/merkle.ts";
+import { MerkleStore } from "../../state/store/store.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
+import type { StateAt } from "../replication/replica-base.ts";
+import { isUsable } from "../replication/replicated-state.ts";
 
 /** Each part has about one mebibyte, so this limits a snapshot to about 4 GiB. */
 export const PARTS_MAX = 4096;

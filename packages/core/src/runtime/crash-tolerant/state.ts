@@ -1,11 +1,11 @@
-import { clamp, range, without } from "../../base/collections.js";
-import { type Digest, INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { MessageBase, Ports } from "../../base/messages.js";
-import { encodeWire, wireInteger } from "../../base/wire/cbor.js";
-import { makeValue, readValue, type Value } from "../replication/batch.js";
-import { epochOf, firstViewOf } from "../replication/epochs.js";
-import { RecoveryError, ReplicaBase, type StateAt } from "../replication/replica-base.js";
+import { clamp, range, without } from "../../base/collections.ts";
+import { type Digest, INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { MessageBase, Ports } from "../../base/messages.ts";
+import { encodeWire, wireInteger } from "../../base/wire/cbor.ts";
+import { makeValue, readValue, type Value } from "../replication/batch.ts";
+import { epochOf, firstViewOf } from "../replication/epochs.ts";
+import { RecoveryError, ReplicaBase, type StateAt } from "../replication/replica-base.ts";
 
 /** Whether to resend a message that was first sent `ticks` ticks ago. The pauses grow, because links can be slow. */
 export function due(ticks: number): boolean {

@@ -1,16 +1,16 @@
-import { isObject } from "../../base/collections.js";
-import { type Principal, type ReplicaId, replicaPrincipal, type View } from "../../base/ids.js";
-import { bytes, codecOf, list, type Message as Shaped, shape, struct, text } from "../../base/wire/schema.js";
-import { type Effect, type Input, type Machine, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../machine.js";
-import { Guard } from "../one-file/guard.js";
-import type { Message, Proof, Protocol, Replica, Rules } from "../one-file/interface.js";
-import { fieldsIn } from "../one-file/json.js";
-import { Batch, makeBatch, readBatch, slotOf } from "../replication/batch.js";
-import type { HeldStates } from "../replication/held-states.js";
-import { CLIENT_MESSAGES, type ClientMessage, claim, claimOf } from "../replication/messages.js";
-import { RecoveryError, type ReplicaBase, type SavedState } from "../replication/replica-base.js";
-import { executeRequests, onFetchSession, onRequest, reasonToDropRequest, reply } from "../replication/requests.js";
-import { plainStatus } from "../replication/status.js";
+import { isObject } from "../../base/collections.ts";
+import { type Principal, type ReplicaId, replicaPrincipal, type View } from "../../base/ids.ts";
+import { bytes, codecOf, list, type Message as Shaped, shape, struct, text } from "../../base/wire/schema.ts";
+import { type Effect, type Input, type Machine, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../machine.ts";
+import { Guard } from "../one-file/guard.ts";
+import type { Message, Proof, Protocol, Replica, Rules } from "../one-file/interface.ts";
+import { fieldsIn } from "../one-file/json.ts";
+import { Batch, makeBatch, readBatch, slotOf } from "../replication/batch.ts";
+import type { HeldStates } from "../replication/held-states.ts";
+import { CLIENT_MESSAGES, type ClientMessage, claim, claimOf } from "../replication/messages.ts";
+import { RecoveryError, type ReplicaBase, type SavedState } from "../replication/replica-base.ts";
+import { executeRequests, onFetchSession, onRequest, reasonToDropRequest, reply } from "../replication/requests.ts";
+import { plainStatus } from "../replication/status.ts";
 
 const own = {
   name: text(100),

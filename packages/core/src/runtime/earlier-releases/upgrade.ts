@@ -1,10 +1,10 @@
-import { range } from "../../base/collections.js";
-import type { ReplicaId, SeqNum, SessionId } from "../../base/ids.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import type { ClientTable } from "../replication/client-table.js";
-import type { ReplicaConfig } from "../replication/config.js";
-import { joinerId } from "../replication/epochs.js";
-import type { ReplicatedState } from "../replication/replicated-state.js";
+import { range } from "../../base/collections.ts";
+import type { ReplicaId, SeqNum, SessionId } from "../../base/ids.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import type { ClientTable } from "../replication/client-table.ts";
+import type { ReplicaConfig } from "../replication/config.ts";
+import { joinerId } from "../replication/epochs.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
 
 // Some rules decide what replicas execute, and earlier releases don't have them. These are the later rules:
 // - The replicas of a protocol of one file change seats in each epoch (one-file/replica/seats.ts).

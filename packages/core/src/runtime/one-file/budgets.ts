@@ -1,9 +1,9 @@
-import { isObject, mapFields } from "../../base/collections.js";
-import { isNatural } from "../../base/ids.js";
-import { byzantineQuorums, type QuorumSystem } from "../../base/quorum.js";
-import { whyNotStakes } from "../../base/stake-lists.js";
-import { totalStake } from "../../base/stakes.js";
-import type { CertificateRule, Protocol, StakeShares } from "./interface.js";
+import { isObject, mapFields } from "../../base/collections.ts";
+import { isNatural } from "../../base/ids.ts";
+import { byzantineQuorums, type QuorumSystem } from "../../base/quorum.ts";
+import { whyNotStakes } from "../../base/stake-lists.ts";
+import { totalStake } from "../../base/stakes.ts";
+import type { CertificateRule, Protocol, StakeShares } from "./interface.ts";
 
 /** What follows from `crashes`, or from percentages in `stakes`. All numbers are amounts of stake. */
 export interface Budgets {

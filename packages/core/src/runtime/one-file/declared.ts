@@ -9,9 +9,9 @@ import type {
   Replica,
   ReplicaState,
   Row,
-} from "./interface.js";
+} from "./interface.ts";
 
-export type * from "./interface.js";
+export type * from "./interface.ts";
 
 // The types of a protocol that declares its messages:
 //

@@ -1,4 +1,4 @@
-import type { DecisionRule, Message, Protocol, Rules } from "./interface.js";
+import type { DecisionRule, Message, Protocol, Rules } from "./interface.ts";
 
 /** One way to decide. The first of its certificates names the batch. */
 export interface Path {

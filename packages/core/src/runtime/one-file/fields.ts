@@ -1,8 +1,8 @@
-import { isObject } from "../../base/collections.js";
-import { nearest } from "../../base/nearest.js";
-import { isClassic, unknownPartIn } from "../classic/check.js";
-import { hasShares } from "./budgets.js";
-import type { CertificateRule, ChainRule, Protocol, Rules } from "./interface.js";
+import { isObject } from "../../base/collections.ts";
+import { nearest } from "../../base/nearest.ts";
+import { isClassic, unknownPartIn } from "../classic/check.ts";
+import { hasShares } from "./budgets.ts";
+import type { CertificateRule, ChainRule, Protocol, Rules } from "./interface.ts";
 
 // The runtime skips a field that it can't use, because a stored cluster must start with its copy of a module, whatever
 // that copy declares. A file that a user names must not have such a field: `bft` would run and test another protocol

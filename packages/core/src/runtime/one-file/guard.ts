@@ -1,4 +1,4 @@
-import { FAILED } from "../replication/explanations.js";
+import { FAILED } from "../replication/explanations.ts";
 
 const FAILURES_MAX = 10;
 const KEPT_CHARACTERS = 100;

@@ -1,4 +1,4 @@
-import { isObject } from "../../base/collections.js";
+import { isObject } from "../../base/collections.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,9 +1,9 @@
-import { moreThanFaulty, mostMissing, type QuorumSystem, votesNeeded } from "../../base/quorum.js";
-import { totalStake } from "../../base/stakes.js";
-import type { Protocol } from "../replication/protocol.js";
-import { hasShares } from "./budgets.js";
-import type { RuntimeProtocol } from "./expanded.js";
-import type { CertificateRule } from "./interface.js";
+import { moreThanFaulty, mostMissing, type QuorumSystem, votesNeeded } from "../../base/quorum.ts";
+import { totalStake } from "../../base/stakes.ts";
+import type { Protocol } from "../replication/protocol.ts";
+import { hasShares } from "./budgets.ts";
+import type { RuntimeProtocol } from "./expanded.ts";
+import type { CertificateRule } from "./interface.ts";
 
 type Sizes = Pick<Protocol, "replicasFor" | "quorums">;
 type Size = Readonly<{ name: string; of: string; needed: number; isKept: boolean }>;

@@ -1,7 +1,7 @@
-import { moreThanFaulty, mostMissing, type QuorumSystem, votesNeeded } from "../../base/quorum.js";
-import { totalStake } from "../../base/stakes.js";
-import type { RuntimeProtocol } from "./expanded.js";
-import { mustMeet } from "./quorums.js";
+import { moreThanFaulty, mostMissing, type QuorumSystem, votesNeeded } from "../../base/quorum.ts";
+import { totalStake } from "../../base/stakes.ts";
+import type { RuntimeProtocol } from "./expanded.ts";
+import { mustMeet } from "./quorums.ts";
 
 /** An amount of stake for the first and for the second kind of votes in `phases`. Null if no amount does it. */
 export type ByPhase = Readonly<{ first: number | null; second: number | null }>;

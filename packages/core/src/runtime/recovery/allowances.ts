@@ -1,7 +1,7 @@
-import type { ReplicaId } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import type { Batch } from "../replication/batch.js";
-import { type ReplicaConfig, signaturesMax } from "../replication/config.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import type { Batch } from "../replication/batch.ts";
+import { type ReplicaConfig, signaturesMax } from "../replication/config.ts";
 
 /** The signature checks that each account is paid in a status interval, even if nothing is decided. */
 const PER_INTERVAL = 256;

@@ -1,5 +1,5 @@
-import { joinRequest, regainVote, wantsToJoin } from "../replication/joining.js";
-import type { Checkpointing } from "./replica.js";
+import { joinRequest, regainVote, wantsToJoin } from "../replication/joining.ts";
+import type { Checkpointing } from "./replica.ts";
 
 /**
  * A replica that has lost its votes executes requests, but does not vote.

@@ -1,6 +1,6 @@
-import { clamp, range } from "../../base/collections.js";
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import type { Checkpointing, Mark } from "./replica.js";
+import { clamp, range } from "../../base/collections.ts";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import type { Checkpointing, Mark } from "./replica.ts";
 
 const TIMEOUT_INTERVALS_MAX = 64;
 

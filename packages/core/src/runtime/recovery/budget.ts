@@ -1,7 +1,7 @@
-import { type Principal, principalName, type ReplicaId } from "../../base/ids.js";
-import type { Input } from "../machine.js";
-import type { Request } from "../replication/messages.js";
-import type { Checkpointing } from "./replica.js";
+import { type Principal, principalName, type ReplicaId } from "../../base/ids.ts";
+import type { Input } from "../machine.ts";
+import type { Request } from "../replication/messages.ts";
+import type { Checkpointing } from "./replica.ts";
 
 /**
  * The work that each replica can cause per status interval. One unit is about two signature checks.

@@ -1,12 +1,12 @@
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import type { Input } from "../machine.js";
-import { answerBytes } from "../replication/config.js";
-import { wantsToJoin } from "../replication/joining.js";
-import { MEMORY_BOUNDS } from "../replication/memory-bounds.js";
-import { backOff, NOT_WAITED, quickestFirst, settled, timeoutFor } from "./asking.js";
-import { prove } from "./checkpoint.js";
-import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
-import type { Checkpointing, Decided, Reported } from "./replica.js";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import type { Input } from "../machine.ts";
+import { answerBytes } from "../replication/config.ts";
+import { wantsToJoin } from "../replication/joining.ts";
+import { MEMORY_BOUNDS } from "../replication/memory-bounds.ts";
+import { backOff, NOT_WAITED, quickestFirst, settled, timeoutFor } from "./asking.ts";
+import { prove } from "./checkpoint.ts";
+import type { CheckpointVotes, StableCheckpoint } from "./messages.ts";
+import type { Checkpointing, Decided, Reported } from "./replica.ts";
 
 /** The most batches in one answer. */
 export const ANSWER_SLOTS_MAX = 32;

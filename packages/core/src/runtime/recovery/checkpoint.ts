@@ -1,15 +1,15 @@
-import { getOrCreate } from "../../base/collections.js";
-import type { ReplicaId } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { Signed } from "../../base/messages.js";
-import { stakeIn } from "../../base/stakes.js";
-import { digestSome, rootDigest } from "../../state/store/merkle.js";
-import type { Snapshot } from "../../state/store/trie.js";
-import { MEMORY_BOUNDS } from "../replication/memory-bounds.js";
-import { claimOf } from "../replication/messages.js";
-import { giveUpOn, isAwaited } from "./asking.js";
-import { type Checkpoint, checkCheckpoints, type StableCheckpoint, type StableCheckpointMessage } from "./messages.js";
-import type { Checkpointing, StateReason } from "./replica.js";
+import { getOrCreate } from "../../base/collections.ts";
+import type { ReplicaId } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { Signed } from "../../base/messages.ts";
+import { stakeIn } from "../../base/stakes.ts";
+import { digestSome, rootDigest } from "../../state/store/merkle.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
+import { MEMORY_BOUNDS } from "../replication/memory-bounds.ts";
+import { claimOf } from "../replication/messages.ts";
+import { giveUpOn, isAwaited } from "./asking.ts";
+import { type Checkpoint, checkCheckpoints, type StableCheckpoint, type StableCheckpointMessage } from "./messages.ts";
+import type { Checkpointing, StateReason } from "./replica.ts";
 
 /** Other replicas can fetch the states from this sequence number on. */
 export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoint): number {

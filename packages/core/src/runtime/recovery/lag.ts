@@ -1,7 +1,7 @@
-import type { ReplicaId, SeqNum } from "../../base/ids.js";
-import type { StateFetch } from "../../state/store/state-fetch.js";
-import type { StableCheckpoint } from "./messages.js";
-import { Turns } from "./turns.js";
+import type { ReplicaId, SeqNum } from "../../base/ids.ts";
+import type { StateFetch } from "../../state/store/state-fetch.ts";
+import type { StableCheckpoint } from "./messages.ts";
+import { Turns } from "./turns.ts";
 
 /**
  * How far a replica is behind (TOCS '02 §5.2, §5.3.2). `ahead` is the latest stable checkpoint that it has not adopted.

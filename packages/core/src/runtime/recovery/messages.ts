@@ -1,6 +1,6 @@
-import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../base/ids.js";
-import type { MessageBase } from "../../base/messages.js";
-import { stakeOf } from "../../base/stakes.js";
+import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../base/ids.ts";
+import type { MessageBase } from "../../base/messages.ts";
+import { stakeOf } from "../../base/stakes.ts";
 import {
   bytes,
   codecOf,
@@ -12,9 +12,9 @@ import {
   struct,
   text,
   type UnionOf,
-} from "../../base/wire/schema.js";
-import { type Claimed, claimed, seq, WIRE_LIMITS } from "../replication/messages.js";
-import type { ReplicaBase } from "../replication/replica-base.js";
+} from "../../base/wire/schema.ts";
+import { type Claimed, claimed, seq, WIRE_LIMITS } from "../replication/messages.ts";
+import type { ReplicaBase } from "../replication/replica-base.ts";
 
 const { nodeBytesMax, pathLengthMax, pathsMax, replicasMax } = WIRE_LIMITS;
 

@@ -1,19 +1,19 @@
-import { sum } from "../../base/collections.js";
-import type { Digest, ReplicaId, SeqNum } from "../../base/ids.js";
-import type { MessageBase, Ports, Signed, SignedOf } from "../../base/messages.js";
-import { moreThanFaulty } from "../../base/quorum.js";
-import { mostVoters, stakeOfOne } from "../../base/stakes.js";
-import type { Snapshot } from "../../state/store/trie.js";
-import type { MachineStatus } from "../machine.js";
-import type { Batch } from "../replication/batch.js";
-import { JoinLimits } from "../replication/joining.js";
-import type { Request } from "../replication/messages.js";
-import { ReplicaBase } from "../replication/replica-base.js";
-import { plainStatus } from "../replication/status.js";
-import { Allowances } from "./allowances.js";
-import { Lag } from "./lag.js";
-import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from "./messages.js";
-import { Resting } from "./resting.js";
+import { sum } from "../../base/collections.ts";
+import type { Digest, ReplicaId, SeqNum } from "../../base/ids.ts";
+import type { MessageBase, Ports, Signed, SignedOf } from "../../base/messages.ts";
+import { moreThanFaulty } from "../../base/quorum.ts";
+import { mostVoters, stakeOfOne } from "../../base/stakes.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
+import type { MachineStatus } from "../machine.ts";
+import type { Batch } from "../replication/batch.ts";
+import { JoinLimits } from "../replication/joining.ts";
+import type { Request } from "../replication/messages.ts";
+import { ReplicaBase } from "../replication/replica-base.ts";
+import { plainStatus } from "../replication/status.ts";
+import { Allowances } from "./allowances.ts";
+import { Lag } from "./lag.ts";
+import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from "./messages.ts";
+import { Resting } from "./resting.ts";
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {

@@ -1,6 +1,6 @@
-import { bytesEqual } from "../../base/bytes.js";
-import { range } from "../../base/collections.js";
-import type { ReplicaId } from "../../base/ids.js";
+import { bytesEqual } from "../../base/bytes.ts";
+import { range } from "../../base/collections.ts";
+import type { ReplicaId } from "../../base/ids.ts";
 
 /** Once in this many status intervals, one replica gets the status without a reason. The replicas take turns. */
 const REMINDER_INTERVALS = 32;

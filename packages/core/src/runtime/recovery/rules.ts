@@ -1,9 +1,9 @@
-import type { ReplicaId } from "../../base/ids.js";
-import type { MessageBase, Signed } from "../../base/messages.js";
-import { onCheckpoint, onStable, reasonToDropCheckpoint, reasonToDropStable } from "./checkpoint.js";
-import type { StateMessage } from "./messages.js";
-import type { Checkpointing, StateReason } from "./replica.js";
-import { onFetchState, onStateNodes, reasonToDropNodes } from "./state-transfer.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import type { MessageBase, Signed } from "../../base/messages.ts";
+import { onCheckpoint, onStable, reasonToDropCheckpoint, reasonToDropStable } from "./checkpoint.ts";
+import type { StateMessage } from "./messages.ts";
+import type { Checkpointing, StateReason } from "./replica.ts";
+import { onFetchState, onStateNodes, reasonToDropNodes } from "./state-transfer.ts";
 
 export interface Rule<R, M extends MessageBase, Reason> {
   reasonToDrop?(r: R, message: M, from: ReplicaId): Reason | null;

@@ -1,17 +1,17 @@
-import type { ReplicaId } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { moreThanFaulty } from "../../base/quorum.js";
-import { itemAtStake, stakeOf } from "../../base/stakes.js";
-import { nodesAt, StateFetch } from "../../state/store/state-fetch.js";
-import { answerBytes } from "../replication/config.js";
-import { MEMORY_BOUNDS } from "../replication/memory-bounds.js";
-import { WIRE_LIMITS } from "../replication/messages.js";
-import { backOff, NOT_WAITED, noteDelay, quickestFirst, timeoutFor } from "./asking.js";
-import { pullFrom } from "./catch-up.js";
-import { installState, oldestOffered, prove } from "./checkpoint.js";
-import type { Transfer } from "./lag.js";
-import type { FetchState, StableCheckpoint, StateNodes } from "./messages.js";
-import type { Checkpointing, StateReason } from "./replica.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { moreThanFaulty } from "../../base/quorum.ts";
+import { itemAtStake, stakeOf } from "../../base/stakes.ts";
+import { nodesAt, StateFetch } from "../../state/store/state-fetch.ts";
+import { answerBytes } from "../replication/config.ts";
+import { MEMORY_BOUNDS } from "../replication/memory-bounds.ts";
+import { WIRE_LIMITS } from "../replication/messages.ts";
+import { backOff, NOT_WAITED, noteDelay, quickestFirst, timeoutFor } from "./asking.ts";
+import { pullFrom } from "./catch-up.ts";
+import { installState, oldestOffered, prove } from "./checkpoint.ts";
+import type { Transfer } from "./lag.ts";
+import type { FetchState, StableCheckpoint, StateNodes } from "./messages.ts";
+import type { Checkpointing, StateReason } from "./replica.ts";
 
 /**
  * A transfer without progress switches to a newer checkpoint after `min` intervals.

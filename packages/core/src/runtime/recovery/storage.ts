@@ -1,12 +1,12 @@
-import type { SeqNum } from "../../base/ids.js";
-import type { MessageBase } from "../../base/messages.js";
-import type { MessageCodec } from "../../base/wire/schema.js";
-import { RecoveryError, type SavedState } from "../replication/replica-base.js";
-import { refuseUnknownKind } from "../start-up/releases.js";
-import { adoptStable, installState } from "./checkpoint.js";
-import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
-import type { Checkpointing } from "./replica.js";
-import { fetchFirstState } from "./state-transfer.js";
+import type { SeqNum } from "../../base/ids.ts";
+import type { MessageBase } from "../../base/messages.ts";
+import type { MessageCodec } from "../../base/wire/schema.ts";
+import { RecoveryError, type SavedState } from "../replication/replica-base.ts";
+import { refuseUnknownKind } from "../start-up/releases.ts";
+import { adoptStable, installState } from "./checkpoint.ts";
+import type { CheckpointVotes, StableCheckpoint } from "./messages.ts";
+import type { Checkpointing } from "./replica.ts";
+import { fetchFirstState } from "./state-transfer.ts";
 
 /** Earlier versions of bft wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
 type CheckpointRecord = Readonly<{ kind: "stable" | "installed"; checkpoints: CheckpointVotes }>;

@@ -1,4 +1,4 @@
-import type { ReplicaId } from "../../base/ids.js";
+import type { ReplicaId } from "../../base/ids.ts";
 
 /** A turn lasts for this many ends of status intervals, so for one whole interval at least. */
 const TURN_INTERVALS = 2;

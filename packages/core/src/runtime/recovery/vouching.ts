@@ -1,11 +1,11 @@
-import type { ReplicaId } from "../../base/ids.js";
-import { moreThanFaulty } from "../../base/quorum.js";
-import { mostVoters, stakeOf } from "../../base/stakes.js";
-import type { Batch } from "../replication/batch.js";
-import { authorOf, isKnownAuthor } from "../replication/epochs.js";
-import { type Claimed, isCopy, type Request } from "../replication/messages.js";
-import { requestKey } from "../replication/request-pool.js";
-import type { Checkpointing } from "./replica.js";
+import type { ReplicaId } from "../../base/ids.ts";
+import { moreThanFaulty } from "../../base/quorum.ts";
+import { mostVoters, stakeOf } from "../../base/stakes.ts";
+import type { Batch } from "../replication/batch.ts";
+import { authorOf, isKnownAuthor } from "../replication/epochs.ts";
+import { type Claimed, isCopy, type Request } from "../replication/messages.ts";
+import { requestKey } from "../replication/request-pool.ts";
+import type { Checkpointing } from "./replica.ts";
 
 // Clients must have signed the requests in a batch.
 // A replica vouches for these signatures by proposing the batch or voting for it.

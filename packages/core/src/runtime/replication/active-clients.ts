@@ -1,8 +1,8 @@
-import { LatestMap, sum } from "../../base/collections.js";
-import type { ClientId, ReplicaId, SeqNum } from "../../base/ids.js";
-import { stakeIn } from "../../base/stakes.js";
-import { utf8Length } from "../../base/wire/text.js";
-import type { ClientConfig, Outcome, ServedLoad } from "./client-types.js";
+import { LatestMap, sum } from "../../base/collections.ts";
+import type { ClientId, ReplicaId, SeqNum } from "../../base/ids.ts";
+import { stakeIn } from "../../base/stakes.ts";
+import { utf8Length } from "../../base/wire/text.ts";
+import type { ClientConfig, Outcome, ServedLoad } from "./client-types.ts";
 
 // A late answer doesn't tell a client whether the cluster is busy with other clients, or whether a liar has waited.
 // So a replica attaches to each reply the load that it has served since the previous batch with a request of that

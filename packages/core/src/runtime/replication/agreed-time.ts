@@ -1,4 +1,4 @@
-import { itemAtStake, totalStake } from "../../base/stakes.js";
+import { itemAtStake, totalStake } from "../../base/stakes.ts";
 
 /**
  * Returns the midpoint of the replicas' `times`, or null if there are fewer than 2f+1.

@@ -1,10 +1,10 @@
-import { compactBytes } from "../../base/bytes.js";
-import type { Digest } from "../../base/ids.js";
-import type { Ports } from "../../base/messages.js";
-import { encodeWire } from "../../base/wire/cbor.js";
-import { decodeBytes, type Field, list, struct, viewedBytes } from "../../base/wire/schema.js";
-import type { SlotStatus } from "../machine.js";
-import { authorOf } from "./epochs.js";
+import { compactBytes } from "../../base/bytes.ts";
+import type { Digest } from "../../base/ids.ts";
+import type { Ports } from "../../base/messages.ts";
+import { encodeWire } from "../../base/wire/cbor.ts";
+import { decodeBytes, type Field, list, struct, viewedBytes } from "../../base/wire/schema.ts";
+import type { SlotStatus } from "../machine.ts";
+import { authorOf } from "./epochs.ts";
 import {
   type Claimed,
   type Command,
@@ -14,9 +14,9 @@ import {
   command,
   type Request,
   WIRE_LIMITS,
-} from "./messages.js";
-import type { CarriedBatch } from "./protocol.js";
-import { namesOf } from "./request-pool.js";
+} from "./messages.ts";
+import type { CarriedBatch } from "./protocol.ts";
+import { namesOf } from "./request-pool.ts";
 
 type Summary = Pick<SlotStatus, "requests" | "operations" | "contains">;
 

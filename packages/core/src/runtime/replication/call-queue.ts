@@ -1,9 +1,9 @@
-import { sum } from "../../base/collections.js";
-import { utf8Length } from "../../base/wire/text.js";
-import type { OperationResult } from "../../state/service.js";
-import { dependsOnStepsLeft } from "../../state/services/kv/kv.js";
-import type { BatchLimits } from "./config.js";
-import { isCrowdedOut } from "./shared-request.js";
+import { sum } from "../../base/collections.ts";
+import { utf8Length } from "../../base/wire/text.ts";
+import type { OperationResult } from "../../state/service.ts";
+import { dependsOnStepsLeft } from "../../state/services/kv/kv.ts";
+import type { BatchLimits } from "./config.ts";
+import { isCrowdedOut } from "./shared-request.ts";
 
 /** A shared request takes at most a quarter of a default batch, so the batch has room for other clients. */
 const SHARED_MAX = { calls: 256, bytes: 1 << 16 } as const;

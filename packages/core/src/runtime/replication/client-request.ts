@@ -1,10 +1,10 @@
-import { ascending, clamp, distinct, range, without } from "../../base/collections.js";
-import type { ReplicaId, SessionId, View } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { firstWith, stakeOfOne } from "../../base/stakes.js";
-import type { ReportedLoad } from "./active-clients.js";
-import type { ClientConfig } from "./client-types.js";
-import type { Reply, Request } from "./messages.js";
+import { ascending, clamp, distinct, range, without } from "../../base/collections.ts";
+import type { ReplicaId, SessionId, View } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { firstWith, stakeOfOne } from "../../base/stakes.ts";
+import type { ReportedLoad } from "./active-clients.ts";
+import type { ClientConfig } from "./client-types.ts";
+import type { Reply, Request } from "./messages.ts";
 
 export interface Pending {
   readonly inOrder: boolean;

@@ -1,10 +1,10 @@
-import { type ClientId, isNatural, type SeqNum, type SessionId, type Timestamp } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { arrayIn } from "../../base/wire/text.js";
-import type { OperationResult } from "../../state/service.js";
-import type { Store } from "../../state/store/store.js";
-import type { SkippedRequest } from "../trace/events.js";
-import type { LastSession, Request } from "./messages.js";
+import { type ClientId, isNatural, type SeqNum, type SessionId, type Timestamp } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { arrayIn } from "../../base/wire/text.ts";
+import type { OperationResult } from "../../state/service.ts";
+import type { Store } from "../../state/store/store.ts";
+import type { SkippedRequest } from "../trace/events.ts";
+import type { LastSession, Request } from "./messages.ts";
 
 export type CachedReply = Readonly<{ timestamp: Timestamp; seq: SeqNum; results: readonly OperationResult[] }>;
 

@@ -1,9 +1,9 @@
-import type { ClientId, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../../base/ids.js";
-import type { Ports, Signed, SignedOf } from "../../base/messages.js";
-import type { Staked } from "../../base/stakes.js";
-import type { OperationResult } from "../../state/service.js";
-import type { ClientMessage } from "./messages.js";
-import type { Beginning, Successor } from "./reconfiguration-messages.js";
+import type { ClientId, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../../base/ids.ts";
+import type { Ports, Signed, SignedOf } from "../../base/messages.ts";
+import type { Staked } from "../../base/stakes.ts";
+import type { OperationResult } from "../../state/service.ts";
+import type { ClientMessage } from "./messages.ts";
+import type { Beginning, Successor } from "./reconfiguration-messages.ts";
 
 /** What a client believes. The numbers are amounts of stake. */
 export interface ClientRules extends Staked {

@@ -1,15 +1,15 @@
-import { range, sum, without } from "../../base/collections.js";
-import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../../base/ids.js";
-import type { Ports, Signed, SignedOf } from "../../base/messages.js";
-import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.js";
-import { isWireText } from "../../base/wire/text.js";
-import { confirmedLoad, LoadTotal, loadIn } from "./active-clients.js";
-import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.js";
-import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
-import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
-import { announcedView } from "./new-leader.js";
-import { provenBeginning, type Successor } from "./reconfiguration-messages.js";
-import { isShared, markedOldest, sessionAfter } from "./shared-request.js";
+import { range, sum, without } from "../../base/collections.ts";
+import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../../base/ids.ts";
+import type { Ports, Signed, SignedOf } from "../../base/messages.ts";
+import { itemAtStake, stakeIn, stakeOf, stakeOfOne } from "../../base/stakes.ts";
+import { isWireText } from "../../base/wire/text.ts";
+import { confirmedLoad, LoadTotal, loadIn } from "./active-clients.ts";
+import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers, viewOfReplies } from "./client-request.ts";
+import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.ts";
+import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.ts";
+import { announcedView } from "./new-leader.ts";
+import { provenBeginning, type Successor } from "./reconfiguration-messages.ts";
+import { isShared, markedOldest, sessionAfter } from "./shared-request.ts";
 
 const SESSION_TIMER = "session";
 

@@ -1,7 +1,7 @@
-import { type Digest, isNatural, type ReplicaId, type SeqNum } from "../../base/ids.js";
-import type { Staked } from "../../base/stakes.js";
-import { CLIENTS_MAX } from "./epochs.js";
-import { WIRE_LIMITS } from "./messages.js";
+import { type Digest, isNatural, type ReplicaId, type SeqNum } from "../../base/ids.ts";
+import type { Staked } from "../../base/stakes.ts";
+import { CLIENTS_MAX } from "./epochs.ts";
+import { WIRE_LIMITS } from "./messages.ts";
 
 /** Only `self` differs between the replicas of a cluster. */
 export interface ReplicaConfig extends Staked {

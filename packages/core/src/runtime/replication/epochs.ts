@@ -7,7 +7,7 @@ import {
   replicaPrincipal,
   type SeqNum,
   type View,
-} from "../../base/ids.js";
+} from "../../base/ids.ts";
 
 /**
  * An epoch ends when a replica that lost its disk joins again, or when the members change.

@@ -1,4 +1,4 @@
-import type { Statement } from "../trace/statements.js";
+import type { Statement } from "../trace/statements.ts";
 
 type PhaseWords = Readonly<{ name: string; shows: "prePrepared" | "prepares" | "commits" }>;
 type NamesOfStatements = { readonly [K in Statement["kind"]]?: string };

@@ -1,5 +1,5 @@
-import type { ClientId } from "../../base/ids.js";
-import type { Snapshot } from "../../state/store/trie.js";
+import type { ClientId } from "../../base/ids.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
 
 /** Who has asked for a state: a client with a no-op, or the operator directly. */
 type Holder = ClientId | "operator";

@@ -1,11 +1,11 @@
-import type { ReplicaId, SeqNum, Timestamp } from "../../base/ids.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import { changeRulesIfAllAgree, markedSession, missingMarks, type Origin } from "../earlier-releases/upgrade.js";
-import type { ClientTable, Place } from "./client-table.js";
-import { joinerId } from "./epochs.js";
-import type { Request } from "./messages.js";
-import type { ReplicaBase } from "./replica-base.js";
-import type { ReplicatedState } from "./replicated-state.js";
+import type { ReplicaId, SeqNum, Timestamp } from "../../base/ids.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import { changeRulesIfAllAgree, markedSession, missingMarks, type Origin } from "../earlier-releases/upgrade.ts";
+import type { ClientTable, Place } from "./client-table.ts";
+import { joinerId } from "./epochs.ts";
+import type { Request } from "./messages.ts";
+import type { ReplicaBase } from "./replica-base.ts";
+import type { ReplicatedState } from "./replicated-state.ts";
 
 type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state"> & {
   readonly config?: Origin;

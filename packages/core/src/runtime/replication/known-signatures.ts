@@ -1,6 +1,6 @@
-import { bytesEqual } from "../../base/bytes.js";
-import { isSamePrincipal, type Principal } from "../../base/ids.js";
-import type { Ports } from "../../base/messages.js";
+import { bytesEqual } from "../../base/bytes.ts";
+import { isSamePrincipal, type Principal } from "../../base/ids.ts";
+import type { Ports } from "../../base/messages.ts";
 
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
 

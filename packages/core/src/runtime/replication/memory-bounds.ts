@@ -1,9 +1,9 @@
-import { sum } from "../../base/collections.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import { mostFaulty } from "../../base/stakes.js";
-import { LINK_LIMITS } from "../../base/wire/link-limits.js";
-import { answerBytes, answerBytesMax, largestBatch, proposalBytesMax, type ReplicaConfig, signaturesMax } from "./config.js";
-import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.js";
+import { sum } from "../../base/collections.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import { mostFaulty } from "../../base/stakes.ts";
+import { LINK_LIMITS } from "../../base/wire/link-limits.ts";
+import { answerBytes, answerBytesMax, largestBatch, proposalBytesMax, type ReplicaConfig, signaturesMax } from "./config.ts";
+import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.ts";
 
 // Everything that lying replicas and clients can make a correct replica keep in memory. The code that keeps a thing
 // takes its limit from here. Some rows instead follow from the window and a rule, such as "one vote for each number".

@@ -1,6 +1,6 @@
-import type { Signed } from "../../base/messages.js";
-import { listed } from "../../base/wire/text.js";
-import type { Protocol } from "./protocol.js";
+import type { Signed } from "../../base/messages.ts";
+import { listed } from "../../base/wire/text.ts";
+import type { Protocol } from "./protocol.ts";
 
 /** These never travel from one replica to another. A request does, because replicas relay it. */
 const OF_CLIENTS = ["reply", "fetch-session", "last-session"];

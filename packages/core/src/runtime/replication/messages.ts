@@ -1,7 +1,7 @@
-import { bytesEqual } from "../../base/bytes.js";
-import type { ClientId, Principal, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../../base/ids.js";
-import type { Codec, MessageBase, Ports, Signed } from "../../base/messages.js";
-import { LINK_LIMITS } from "../../base/wire/link-limits.js";
+import { bytesEqual } from "../../base/bytes.ts";
+import type { ClientId, Principal, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../../base/ids.ts";
+import type { Codec, MessageBase, Ports, Signed } from "../../base/messages.ts";
+import { LINK_LIMITS } from "../../base/wire/link-limits.ts";
 import {
   BadShape,
   boolean,
@@ -16,7 +16,7 @@ import {
   type Struct,
   struct,
   text,
-} from "../../base/wire/schema.js";
+} from "../../base/wire/schema.ts";
 
 /** Limits for every message. A cluster's configuration can only be stricter. */
 export const WIRE_LIMITS = {

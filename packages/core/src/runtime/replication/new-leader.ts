@@ -1,6 +1,6 @@
-import { type ClientId, isNatural, type View } from "../../base/ids.js";
-import type { ClientMessage } from "./messages.js";
-import type { ReplicaBase } from "./replica-base.js";
+import { type ClientId, isNatural, type View } from "../../base/ids.ts";
+import type { ClientMessage } from "./messages.ts";
+import type { ReplicaBase } from "./replica-base.ts";
 
 // In Raft and Multi-Paxos, only the leader keeps requests. Unlike in the papers (Raft §8), a new leader tells the
 // clients that it leads, because they would otherwise find it only with their next resend, up to two seconds later.

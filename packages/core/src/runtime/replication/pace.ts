@@ -1,5 +1,5 @@
-import { bytesOfAnswer, bytesOfRequest, FIXED_BYTES } from "./active-clients.js";
-import type { Outcome } from "./client-types.js";
+import { bytesOfAnswer, bytesOfRequest, FIXED_BYTES } from "./active-clients.ts";
+import type { Outcome } from "./client-types.ts";
 
 // A request that waits in the cluster causes more work, because its client resends it and the replicas relay it. A call
 // that waits in its client costs nothing. So a client limits the bytes in its unanswered requests to a window

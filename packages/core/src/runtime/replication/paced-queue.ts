@@ -1,5 +1,5 @@
-import { type Call, type CallLimits, CallQueue, type CallRequest, type Choice } from "./call-queue.js";
-import { Pace, type PacedOutcome, type SentRequest } from "./pace.js";
+import { type Call, type CallLimits, CallQueue, type CallRequest, type Choice } from "./call-queue.ts";
+import { Pace, type PacedOutcome, type SentRequest } from "./pace.ts";
 
 // Under a lasting overload, the oldest waiting call is always about to time out. If the client sent it, the cluster
 // would work only for programs that have stopped waiting. So the client sheds such calls: they fail without being sent.

@@ -1,16 +1,16 @@
-import type { MessageBase, Ports, Signed } from "../../base/messages.js";
-import type { CertificateSize, QuorumSystem } from "../../base/quorum.js";
-import type { MessageCodec } from "../../base/wire/schema.js";
-import type { Service } from "../../state/service.js";
-import type { Classic } from "../classic/interface.js";
-import type { Machine } from "../machine.js";
-import type { RuntimeProtocol } from "../one-file/expanded.js";
-import type { MessageTable } from "../one-file/table/table.js";
-import type { Telling } from "../trace/telling.js";
-import type { ClientRules } from "./client-types.js";
-import type { BatchLimits, ReplicaConfig } from "./config.js";
-import type { Explanations, ProtocolWords } from "./explanations.js";
-import type { SavedState } from "./replica-base.js";
+import type { MessageBase, Ports, Signed } from "../../base/messages.ts";
+import type { CertificateSize, QuorumSystem } from "../../base/quorum.ts";
+import type { MessageCodec } from "../../base/wire/schema.ts";
+import type { Service } from "../../state/service.ts";
+import type { Classic } from "../classic/interface.ts";
+import type { Machine } from "../machine.ts";
+import type { RuntimeProtocol } from "../one-file/expanded.ts";
+import type { MessageTable } from "../one-file/table/table.ts";
+import type { Telling } from "../trace/telling.ts";
+import type { ClientRules } from "./client-types.ts";
+import type { BatchLimits, ReplicaConfig } from "./config.ts";
+import type { Explanations, ProtocolWords } from "./explanations.ts";
+import type { SavedState } from "./replica-base.ts";
 
 export type ProtocolName = string;
 

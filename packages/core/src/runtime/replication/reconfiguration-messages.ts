@@ -1,7 +1,7 @@
-import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../base/ids.js";
-import type { MessageBase, Ports, Signed } from "../../base/messages.js";
-import { moreThanFaulty, type QuorumSystem } from "../../base/quorum.js";
-import { encodeWire } from "../../base/wire/cbor.js";
+import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../base/ids.ts";
+import type { MessageBase, Ports, Signed } from "../../base/messages.ts";
+import { moreThanFaulty, type QuorumSystem } from "../../base/quorum.ts";
+import { encodeWire } from "../../base/wire/cbor.ts";
 import {
   codecOf,
   digest,
@@ -12,9 +12,9 @@ import {
   shape,
   text,
   type UnionOf,
-} from "../../base/wire/schema.js";
-import { type Claimed, claimed, claimOf, seq, WIRE_LIMITS } from "./messages.js";
-import { type Reconfiguration, readReconfiguration } from "./reconfiguration.js";
+} from "../../base/wire/schema.ts";
+import { type Claimed, claimed, claimOf, seq, WIRE_LIMITS } from "./messages.ts";
+import { type Reconfiguration, readReconfiguration } from "./reconfiguration.ts";
 
 const end = { seq, stateDigest: digest, order: digest };
 /**

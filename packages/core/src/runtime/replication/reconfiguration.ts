@@ -1,9 +1,9 @@
-import { isNatural } from "../../base/ids.js";
-import { byzantineReplicas, majorityReplicas, moreThanFaulty, type QuorumSystem } from "../../base/quorum.js";
-import { jsonIn, splitOnce } from "../../base/wire/text.js";
-import type { Service } from "../../state/service.js";
-import { joinerIn } from "./epochs.js";
-import type { Command } from "./messages.js";
+import { isNatural } from "../../base/ids.ts";
+import { byzantineReplicas, majorityReplicas, moreThanFaulty, type QuorumSystem } from "../../base/quorum.ts";
+import { jsonIn, splitOnce } from "../../base/wire/text.ts";
+import type { Service } from "../../state/service.ts";
+import { joinerIn } from "./epochs.ts";
+import type { Command } from "./messages.ts";
 
 /**
  * The members of a cluster and its f never change. Instead, the cluster ends, and a new cluster continues with its

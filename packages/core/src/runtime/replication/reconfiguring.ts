@@ -1,15 +1,15 @@
-import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, replicaPrincipal } from "../../base/ids.js";
-import type { MessageBase, Ports, Signed } from "../../base/messages.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import type { MessageCodec } from "../../base/wire/schema.js";
-import { rootDigest } from "../../state/store/merkle.js";
-import type { Arrival, Effect, Input, Machine } from "../machine.js";
-import { tellingOf } from "../trace/telling.js";
-import { type ReplicaConfig, startOf } from "./config.js";
-import { fault, repeat, timing } from "./explanations.js";
-import { type ClientMessage, clientCodec, signAs } from "./messages.js";
-import type { Protocol } from "./protocol.js";
-import { type Reconfiguration, readReconfiguration } from "./reconfiguration.js";
+import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, replicaPrincipal } from "../../base/ids.ts";
+import type { MessageBase, Ports, Signed } from "../../base/messages.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import type { MessageCodec } from "../../base/wire/schema.ts";
+import { rootDigest } from "../../state/store/merkle.ts";
+import type { Arrival, Effect, Input, Machine } from "../machine.ts";
+import { tellingOf } from "../trace/telling.ts";
+import { type ReplicaConfig, startOf } from "./config.ts";
+import { fault, repeat, timing } from "./explanations.ts";
+import { type ClientMessage, clientCodec, signAs } from "./messages.ts";
+import type { Protocol } from "./protocol.ts";
+import { type Reconfiguration, readReconfiguration } from "./reconfiguration.ts";
 import {
   type Beginning,
   digestOfOrder,
@@ -21,8 +21,8 @@ import {
   reconfigurationCodec,
   type Successor,
   successorOf,
-} from "./reconfiguration-messages.js";
-import { endOf, successorState } from "./replicated-state.js";
+} from "./reconfiguration-messages.ts";
+import { endOf, successorState } from "./replicated-state.ts";
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";

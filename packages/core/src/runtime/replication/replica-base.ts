@@ -6,23 +6,23 @@ import {
   replicaPrincipal,
   type SeqNum,
   type SessionId,
-} from "../../base/ids.js";
-import type { Codec, MessageBase, Ports, Signed, SignedOf } from "../../base/messages.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import type { MessageCodec } from "../../base/wire/schema.js";
-import { bytes, list } from "../../base/wire/schema.js";
-import type { Service } from "../../state/service.js";
-import { rootDigest, withLeaves } from "../../state/store/merkle.js";
-import type { Snapshot } from "../../state/store/trie.js";
-import { beginsWithLaterRules } from "../earlier-releases/upgrade.js";
-import type { Effect } from "../machine.js";
-import { refuseUnknownKind } from "../start-up/releases.js";
-import { ActiveClients } from "./active-clients.js";
-import { type ReplicaConfig, startOf, windowOf } from "./config.js";
-import { signAs } from "./messages.js";
-import { ReplicatedState } from "./replicated-state.js";
-import { RequestPool, requestKey } from "./request-pool.js";
-import { eventInLog, noteLoss, type Standing, type StandingEvent, standingAfter } from "./standing.js";
+} from "../../base/ids.ts";
+import type { Codec, MessageBase, Ports, Signed, SignedOf } from "../../base/messages.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import type { MessageCodec } from "../../base/wire/schema.ts";
+import { bytes, list } from "../../base/wire/schema.ts";
+import type { Service } from "../../state/service.ts";
+import { rootDigest, withLeaves } from "../../state/store/merkle.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
+import { beginsWithLaterRules } from "../earlier-releases/upgrade.ts";
+import type { Effect } from "../machine.ts";
+import { refuseUnknownKind } from "../start-up/releases.ts";
+import { ActiveClients } from "./active-clients.ts";
+import { type ReplicaConfig, startOf, windowOf } from "./config.ts";
+import { signAs } from "./messages.ts";
+import { ReplicatedState } from "./replicated-state.ts";
+import { RequestPool, requestKey } from "./request-pool.ts";
+import { eventInLog, noteLoss, type Standing, type StandingEvent, standingAfter } from "./standing.ts";
 
 export class RecoveryError extends Error {
   override readonly name = "RecoveryError";

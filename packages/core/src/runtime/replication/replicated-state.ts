@@ -1,16 +1,16 @@
-import { type Digest, isNatural, type SeqNum } from "../../base/ids.js";
-import { arrayIn } from "../../base/wire/text.js";
-import { isRemembered } from "../../state/service-calls.js";
-import { forgetCode } from "../../state/service-code.js";
-import type { Hash } from "../../state/store/merkle.js";
-import { MerkleStore, PrefixStore } from "../../state/store/store.js";
-import { type Snapshot, trieGet, trieScan } from "../../state/store/trie.js";
-import type { Machine } from "../machine.js";
-import { ClientTable, isReadable } from "./client-table.js";
-import { CLIENTS_MAX, EPOCHS_MAX, type Epoch, epochAfter, FIRST_EPOCH, nextWithRemainder } from "./epochs.js";
-import { HeldStates } from "./held-states.js";
-import { readReconfiguration } from "./reconfiguration.js";
-import { type Standing, standingInNextCluster } from "./standing.js";
+import { type Digest, isNatural, type SeqNum } from "../../base/ids.ts";
+import { arrayIn } from "../../base/wire/text.ts";
+import { isRemembered } from "../../state/service-calls.ts";
+import { forgetCode } from "../../state/service-code.ts";
+import type { Hash } from "../../state/store/merkle.ts";
+import { MerkleStore, PrefixStore } from "../../state/store/store.ts";
+import { type Snapshot, trieGet, trieScan } from "../../state/store/trie.ts";
+import type { Machine } from "../machine.ts";
+import { ClientTable, isReadable } from "./client-table.ts";
+import { CLIENTS_MAX, EPOCHS_MAX, type Epoch, epochAfter, FIRST_EPOCH, nextWithRemainder } from "./epochs.ts";
+import { HeldStates } from "./held-states.ts";
+import { readReconfiguration } from "./reconfiguration.ts";
+import { type Standing, standingInNextCluster } from "./standing.ts";
 
 /** In epoch 0, the state has no entry with this key, so that states from earlier releases of bft keep their digests. */
 const EPOCH = "e/epoch";

@@ -1,10 +1,10 @@
-import { getOrCreate, groupBy, range } from "../../base/collections.js";
-import type { ClientId, ReplicaId } from "../../base/ids.js";
-import type { Signed } from "../../base/messages.js";
-import { NAMES_SHOWN, type RequestName } from "../machine.js";
-import type { ReplicaConfig } from "./config.js";
-import { MEMORY_BOUNDS } from "./memory-bounds.js";
-import type { Request } from "./messages.js";
+import { getOrCreate, groupBy, range } from "../../base/collections.ts";
+import type { ClientId, ReplicaId } from "../../base/ids.ts";
+import type { Signed } from "../../base/messages.ts";
+import { NAMES_SHOWN, type RequestName } from "../machine.ts";
+import type { ReplicaConfig } from "./config.ts";
+import { MEMORY_BOUNDS } from "./memory-bounds.ts";
+import type { Request } from "./messages.ts";
 
 interface Waiting {
   readonly request: Signed<Request>;

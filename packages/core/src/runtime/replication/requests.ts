@@ -1,21 +1,21 @@
-import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, type SeqNum, type View } from "../../base/ids.js";
-import type { MessageBase, Signed } from "../../base/messages.js";
-import { utf8Length } from "../../base/wire/text.js";
-import { type OperationResult, REQUEST_STEPS_MAX, refused, StepBudget, succeeded } from "../../state/service.js";
-import { callOrdered, NO_OPERATION } from "../../state/service-calls.js";
-import type { Arrival, ExecutedRequest } from "../machine.js";
-import type { SkippedRequest } from "../trace/events.js";
-import { operationName } from "../trace/telling.js";
-import { bytesOfAnswer, bytesOfRequest } from "./active-clients.js";
-import type { CachedReply, Place } from "./client-table.js";
-import type { ReplicaConfig } from "./config.js";
-import { authorOf, isKnownAuthor, joinerIn } from "./epochs.js";
-import { executeJoin } from "./joining.js";
-import type { ClientMessage, FetchSession, Request } from "./messages.js";
-import { orderIn } from "./reconfiguration.js";
-import type { ReplicaBase } from "./replica-base.js";
-import { requestKey } from "./request-pool.js";
-import { isShared } from "./shared-request.js";
+import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, type SeqNum, type View } from "../../base/ids.ts";
+import type { MessageBase, Signed } from "../../base/messages.ts";
+import { utf8Length } from "../../base/wire/text.ts";
+import { type OperationResult, REQUEST_STEPS_MAX, refused, StepBudget, succeeded } from "../../state/service.ts";
+import { callOrdered, NO_OPERATION } from "../../state/service-calls.ts";
+import type { Arrival, ExecutedRequest } from "../machine.ts";
+import type { SkippedRequest } from "../trace/events.ts";
+import { operationName } from "../trace/telling.ts";
+import { bytesOfAnswer, bytesOfRequest } from "./active-clients.ts";
+import type { CachedReply, Place } from "./client-table.ts";
+import type { ReplicaConfig } from "./config.ts";
+import { authorOf, isKnownAuthor, joinerIn } from "./epochs.ts";
+import { executeJoin } from "./joining.ts";
+import type { ClientMessage, FetchSession, Request } from "./messages.ts";
+import { orderIn } from "./reconfiguration.ts";
+import type { ReplicaBase } from "./replica-base.ts";
+import { requestKey } from "./request-pool.ts";
+import { isShared } from "./shared-request.ts";
 
 type AnyReplica = Pick<
   ReplicaBase<ClientMessage>,

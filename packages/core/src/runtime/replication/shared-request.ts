@@ -1,8 +1,8 @@
-import type { SessionId, Timestamp } from "../../base/ids.js";
-import type { OperationResult } from "../../state/service.js";
-import { lacksRoom } from "../../state/service-calls.js";
-import type { ExecutedRequest } from "../trace/events.js";
-import type { Command } from "./messages.js";
+import type { SessionId, Timestamp } from "../../base/ids.ts";
+import type { OperationResult } from "../../state/service.ts";
+import { lacksRoom } from "../../state/service-calls.ts";
+import type { ExecutedRequest } from "../trace/events.ts";
+import type { Command } from "./messages.ts";
 
 // In a shared request, each operation is a separate call of a program (docs/adr/0114). Replicas execute it like any
 // other request, so its mark must never influence the state. The mark only tells observers where a call ends.

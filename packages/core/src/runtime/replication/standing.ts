@@ -1,4 +1,4 @@
-import type { MachineStatus } from "../machine.js";
+import type { MachineStatus } from "../machine.ts";
 
 /**
  * Whether a replica may vote (docs/adr/0024). In every standing, it follows the others and executes what they decide.

@@ -1,8 +1,8 @@
-import type { MessageBase } from "../../base/messages.js";
-import { missingMarks } from "../earlier-releases/upgrade.js";
-import type { MachineStatus } from "../machine.js";
-import type { ReplicaBase } from "./replica-base.js";
-import { namesOf } from "./request-pool.js";
+import type { MessageBase } from "../../base/messages.ts";
+import { missingMarks } from "../earlier-releases/upgrade.ts";
+import type { MachineStatus } from "../machine.ts";
+import type { ReplicaBase } from "./replica-base.ts";
+import { namesOf } from "./request-pool.ts";
 
 export function plainStatus(
   r: Pick<ReplicaBase<MessageBase>, "self" | "config" | "system" | "pool" | "lastExecuted" | "standing" | "state">,

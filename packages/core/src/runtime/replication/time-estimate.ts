@@ -1,6 +1,6 @@
-import { ascending } from "../../base/collections.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import { agreedTime } from "./agreed-time.js";
+import { ascending } from "../../base/collections.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import { agreedTime } from "./agreed-time.ts";
 
 /** Clocks that are this close count as showing the same time. */
 const CLOSE_MS = 1_000;

@@ -1,6 +1,6 @@
-import { INTEGER_MAX } from "../../base/ids.js";
-import type { QuorumSystem } from "../../base/quorum.js";
-import type { Superblock } from "./superblock.js";
+import { INTEGER_MAX } from "../../base/ids.ts";
+import type { QuorumSystem } from "../../base/quorum.ts";
+import type { Superblock } from "./superblock.ts";
 
 /**
  * On several hosts, a replica without a record asks the other replicas whether it is new (docs/adr/0024).

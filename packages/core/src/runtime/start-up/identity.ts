@@ -1,7 +1,7 @@
-import { getOrCreate } from "../../base/collections.js";
-import type { Machine } from "../machine.js";
-import { RecoveryError, type SavedState } from "../replication/replica-base.js";
-import { endOf, type InheritedState, inheritedStateOf, isUsable } from "../replication/replicated-state.js";
+import { getOrCreate } from "../../base/collections.ts";
+import type { Machine } from "../machine.ts";
+import { RecoveryError, type SavedState } from "../replication/replica-base.ts";
+import { endOf, type InheritedState, inheritedStateOf, isUsable } from "../replication/replicated-state.ts";
 import {
   type Change,
   type Decision,
@@ -13,7 +13,7 @@ import {
   type Superblock,
   withoutEarlierLogs,
   withoutPlace,
-} from "./superblock.js";
+} from "./superblock.ts";
 
 /** `message` is a clause that says what is wrong. */
 export class DamageError extends Error {

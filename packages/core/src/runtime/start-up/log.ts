@@ -1,6 +1,6 @@
-import type { SeqNum } from "../../base/ids.js";
-import type { Snapshot } from "../../state/store/trie.js";
-import type { Effect, SavedCheckpoint } from "../machine.js";
+import type { SeqNum } from "../../base/ids.ts";
+import type { Snapshot } from "../../state/store/trie.ts";
+import type { Effect, SavedCheckpoint } from "../machine.ts";
 
 /** Entries must stay in order, because a checkpoint replaces all earlier entries. */
 export type LogEntry = Extract<Effect, { kind: "persist" | "checkpoint-stable" }>;

@@ -1,4 +1,4 @@
-import { NEEDED_RELEASE, understands } from "./releases.js";
+import { NEEDED_RELEASE, understands } from "./releases.ts";
 
 /**
  * One small record per replica says whether the replica is new, knows its votes, or has lost them (docs/adr/0024).

@@ -1,6 +1,6 @@
-import { isObject } from "../../base/collections.js";
-import type { ClassicMessage, FieldValue } from "../classic/run.js";
-import { boolean, field, kind, list, natural, orNull, text } from "./schema.js";
+import { isObject } from "../../base/collections.ts";
+import type { ClassicMessage, FieldValue } from "../classic/run.ts";
+import { boolean, field, kind, list, natural, orNull, text } from "./schema.ts";
 
 const WORD = /^[\w-]{1,20}$/;
 

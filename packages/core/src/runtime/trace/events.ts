@@ -1,9 +1,9 @@
-import { isObject } from "../../base/collections.js";
-import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../../base/ids.js";
-import { quoted } from "../../base/wire/text.js";
-import type { OperationResult } from "../../state/service.js";
-import { viewName, withViewNames } from "../replication/epochs.js";
-import { CLASSIC_REPORTS } from "./classic-events.js";
+import { isObject } from "../../base/collections.ts";
+import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../../base/ids.ts";
+import { quoted } from "../../base/wire/text.ts";
+import type { OperationResult } from "../../state/service.ts";
+import { viewName, withViewNames } from "../replication/epochs.ts";
+import { CLASSIC_REPORTS } from "./classic-events.ts";
 import {
   boolean,
   type Field,
@@ -21,8 +21,8 @@ import {
   text,
   time,
   type UnionOf,
-} from "./schema.js";
-import { shortDigest, statement } from "./statements.js";
+} from "./schema.ts";
+import { shortDigest, statement } from "./statements.ts";
 
 const seq = natural as Field<SeqNum>;
 const view = natural as Field<View>;

@@ -1,6 +1,6 @@
-import { isIdempotencyOperation, NO_OPERATION } from "../../state/service-calls.js";
-import { isCodeOperation } from "../../state/service-code.js";
-import { isReconfiguration } from "../replication/reconfiguration.js";
+import { isIdempotencyOperation, NO_OPERATION } from "../../state/service-calls.ts";
+import { isCodeOperation } from "../../state/service-code.ts";
+import { isReconfiguration } from "../replication/reconfiguration.ts";
 
 /** Replaces bft's internal operations by a description, because people cannot read their encoding. */
 export function operationText(operation: string): string {

@@ -1,5 +1,5 @@
-import { isObject, mapFields } from "../../base/collections.js";
-import { isNatural } from "../../base/ids.js";
+import { isObject, mapFields } from "../../base/collections.ts";
+import { isNatural } from "../../base/ids.ts";
 
 /** Describes a value in a trace. Traces are JSON lines from files that anybody can write. */
 export interface Field<T> {

@@ -1,5 +1,5 @@
-import { viewName } from "../replication/epochs.js";
-import { kind, list, natural, optional, type Struct, struct, text, type UnionOf, union } from "./schema.js";
+import { viewName } from "../replication/epochs.ts";
+import { kind, list, natural, optional, type Struct, struct, text, type UnionOf, union } from "./schema.ts";
 
 const slot = { seq: natural, digest: text };
 const vote = { view: natural, ...slot };

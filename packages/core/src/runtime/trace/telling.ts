@@ -1,11 +1,11 @@
-import { toHex } from "../../base/bytes.js";
-import { range, without } from "../../base/collections.js";
-import { isSamePrincipal, principalName, type ReplicaId } from "../../base/ids.js";
-import type { MessageBase, Signed } from "../../base/messages.js";
-import type { Effect, Input } from "../machine.js";
-import type { Reply, Request } from "../replication/messages.js";
-import { type BatchName, isReport, type UntimedReplicaEvent } from "./events.js";
-import { type Statement, shortDigest } from "./statements.js";
+import { toHex } from "../../base/bytes.ts";
+import { range, without } from "../../base/collections.ts";
+import { isSamePrincipal, principalName, type ReplicaId } from "../../base/ids.ts";
+import type { MessageBase, Signed } from "../../base/messages.ts";
+import type { Effect, Input } from "../machine.ts";
+import type { Reply, Request } from "../replication/messages.ts";
+import { type BatchName, isReport, type UntimedReplicaEvent } from "./events.ts";
+import { type Statement, shortDigest } from "./statements.ts";
 
 /** Converts inputs and effects to trace events. Null means that traces leave them out. */
 export interface Telling<M extends MessageBase> {

@@ -1,5 +1,5 @@
-import { type OperationResult, refused, type Service, succeeded } from "../service.js";
-import type { Store } from "../store/store.js";
+import { type OperationResult, refused, type Service, succeeded } from "../service.ts";
+import type { Store } from "../store/store.ts";
 
 const USAGE = "open <account> <amount> | balance <account> | transfer <from> <to> <amount> | total";
 const PAGE = 1_000;

@@ -1,4 +1,4 @@
-import { refused, type Service, succeeded } from "../service.js";
+import { refused, type Service, succeeded } from "../service.ts";
 
 const KEY = "count";
 

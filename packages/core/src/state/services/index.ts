@@ -1,8 +1,8 @@
-import { metered, type Service } from "../service.js";
-import { bank } from "./bank.js";
-import { counter } from "./counter.js";
-import { kv } from "./kv/kv.js";
-import { withWatches } from "./kv/watches.js";
+import { metered, type Service } from "../service.ts";
+import { bank } from "./bank.ts";
+import { counter } from "./counter.ts";
+import { kv } from "./kv/kv.ts";
+import { withWatches } from "./kv/watches.ts";
 
 /**
  * Increase this if your change makes an operation behave differently than in the latest release.

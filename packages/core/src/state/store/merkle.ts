@@ -1,10 +1,10 @@
-import { toHex, writeHex } from "../../base/bytes.js";
-import type { Digest } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import type { Decoded } from "../../base/messages.js";
-import { encodeWire, encodeWireBriefly } from "../../base/wire/cbor.js";
-import { BadShape, bytes, decodeBytes, integer, list, struct, text } from "../../base/wire/schema.js";
-import { type Branch, LEAF_ENTRIES_MAX, type Leaf, leaf, SLOTS, type Snapshot, trieAppend, triePut } from "./trie.js";
+import { toHex, writeHex } from "../../base/bytes.ts";
+import type { Digest } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import type { Decoded } from "../../base/messages.ts";
+import { encodeWire, encodeWireBriefly } from "../../base/wire/cbor.ts";
+import { BadShape, bytes, decodeBytes, integer, list, struct, text } from "../../base/wire/schema.ts";
+import { type Branch, LEAF_ENTRIES_MAX, type Leaf, leaf, SLOTS, type Snapshot, trieAppend, triePut } from "./trie.ts";
 
 /**
  * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its

@@ -1,7 +1,7 @@
-import type { Digest } from "../../base/ids.js";
-import { invariant } from "../../base/invariant.js";
-import { contentDigest, decodeNode, encodeNode, type Hash, type NodeContent, rootDigest } from "./merkle.js";
-import { branch, type Snapshot, type TrieNode } from "./trie.js";
+import type { Digest } from "../../base/ids.ts";
+import { invariant } from "../../base/invariant.ts";
+import { contentDigest, decodeNode, encodeNode, type Hash, type NodeContent, rootDigest } from "./merkle.ts";
+import { branch, type Snapshot, type TrieNode } from "./trie.ts";
 
 /** In a path, the letter `a` stands for the first slot of a branch. */
 const FIRST_STEP = "a".charCodeAt(0);

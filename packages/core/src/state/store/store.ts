@@ -1,7 +1,7 @@
-import type { Digest } from "../../base/ids.js";
-import { isWireText } from "../../base/wire/text.js";
-import { type Hash, rootDigest } from "./merkle.js";
-import { type Entry, type Snapshot, sizeOf, trieDelete, trieGet, triePut, trieScan } from "./trie.js";
+import type { Digest } from "../../base/ids.ts";
+import { isWireText } from "../../base/wire/text.ts";
+import { type Hash, rootDigest } from "./merkle.ts";
+import { type Entry, type Snapshot, sizeOf, trieDelete, trieGet, triePut, trieScan } from "./trie.ts";
 
 /** The replicated state, as services see it. Keys are ordered by UTF-16 code units, as with JavaScript's `<`. */
 export interface Store {

@@ -1,5 +1,5 @@
-import { sameItems, sum } from "../../base/collections.js";
-import type { Digest } from "../../base/ids.js";
+import { sameItems, sum } from "../../base/collections.ts";
+import type { Digest } from "../../base/ids.ts";
 
 /**
  * A persistent radix tree over strings. Its shape depends only on its contents, so equal contents have equal Merkle

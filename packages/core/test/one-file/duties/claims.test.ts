@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Message, Rules } from "../../../src/runtime/one-file/interface.js";
-import { Certified } from "../../../src/runtime/one-file/replica/values.js";
-import { load, type Own, resentBy, running } from "../../support/duties.js";
-import { certified, reasonsIn, saying } from "../../support/hosted.js";
+import type { Message, Rules } from "../../../src/runtime/one-file/interface.ts";
+import { Certified } from "../../../src/runtime/one-file/replica/values.ts";
+import { load, type Own, resentBy, running } from "../../support/duties.ts";
+import { certified, reasonsIn, saying } from "../../support/hosted.ts";
 
 const timeout = (qcView: number) => ({ kind: "timeout", seq: 1, view: 5, qcView });
 const qcOf = (view: number) => certified("qc", { kind: "vote", view });

@@ -1,8 +1,8 @@
 import { expect } from "chai";
-import type { Header } from "../../../src/runtime/one-file/interface.js";
-import { fromThree, proofsOf, running } from "../../support/duties.js";
-import { batchNamed } from "../../support/forge.js";
-import { certified, reasonsIn } from "../../support/hosted.js";
+import type { Header } from "../../../src/runtime/one-file/interface.ts";
+import { fromThree, proofsOf, running } from "../../support/duties.ts";
+import { batchNamed } from "../../support/forge.ts";
+import { certified, reasonsIn } from "../../support/hosted.ts";
 
 const [a, b, c] = [batchNamed("a"), batchNamed("b", 2), batchNamed("c", 3)];
 

@@ -1,9 +1,9 @@
 import { enoughForProgress, thresholdsOf } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import twoPaths from "../../../src/protocols/one-file/two-paths.js";
-import { ignoredFieldOf } from "../../../src/runtime/one-file/fields.js";
-import { load } from "../../support/duties.js";
+import twoPaths from "../../../src/protocols/one-file/two-paths.ts";
+import { ignoredFieldOf } from "../../../src/runtime/one-file/fields.ts";
+import { load } from "../../support/duties.ts";
 
 const ballot = { seq: "number", view: "number", digest: "digest" };
 const same = ["seq", "view", "digest"];

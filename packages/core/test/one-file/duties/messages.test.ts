@@ -1,9 +1,9 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import type { Rules } from "../../../src/runtime/one-file/interface.js";
-import { RESENT_MAX } from "../../../src/runtime/one-file/replica/interpreter.js";
-import { fromThree, type Own, resentBy, running } from "../../support/duties.js";
-import { certified, reasonsIn } from "../../support/hosted.js";
+import type { Rules } from "../../../src/runtime/one-file/interface.ts";
+import { RESENT_MAX } from "../../../src/runtime/one-file/replica/interpreter.ts";
+import { fromThree, type Own, resentBy, running } from "../../support/duties.ts";
+import { certified, reasonsIn } from "../../support/hosted.ts";
 
 describe("A message with attached evidence", () => {
   // Without `attached`, this table would have no limit, because a vote would contain votes.

@@ -1,9 +1,9 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { POOL_MAX } from "../../../src/runtime/one-file/duties/pool.js";
-import { fromThree, type Own, resentBy, running } from "../../support/duties.js";
-import { batchNamed } from "../../support/forge.js";
-import { certified } from "../../support/hosted.js";
+import { POOL_MAX } from "../../../src/runtime/one-file/duties/pool.ts";
+import { fromThree, type Own, resentBy, running } from "../../support/duties.ts";
+import { batchNamed } from "../../support/forge.ts";
+import { certified } from "../../support/hosted.ts";
 
 const a = batchNamed("a");
 const ballot = { seq: "number", view: "number", digest: "digest | null" };

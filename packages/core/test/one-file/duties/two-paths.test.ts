@@ -1,8 +1,8 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import twoPaths from "../../../src/protocols/one-file/two-paths.js";
-import { batchNamed } from "../../support/forge.js";
-import { OneFileReplica } from "../../support/hosted.js";
+import twoPaths from "../../../src/protocols/one-file/two-paths.ts";
+import { batchNamed } from "../../support/forge.ts";
+import { OneFileReplica } from "../../support/hosted.ts";
 
 /** A replica in view 2 that has no certificates, and whose disk has these further fields. */
 function votesOfReplicaWith(saved: object) {

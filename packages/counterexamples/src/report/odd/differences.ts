@@ -1,5 +1,5 @@
 import { listed } from "@bft/core";
-import type { Trait, Traits } from "./traits.js";
+import type { Trait, Traits } from "./traits.ts";
 
 // A check that is missing has no line, but the message that it lets through is unlike those of correct replicas.
 // This guesses what all of those have in common, in the way of Daikon (Ernst et al., 2001).

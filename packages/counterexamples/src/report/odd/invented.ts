@@ -2,11 +2,11 @@
 // a report tells them even where no further run can show that they matter, as for a hang.
 import { distinct, groupBy, listed, truthy, without } from "@bft/core";
 import { escaped, type InventedMessage, isCueFor, type LieCue, type Place, phrasesOfLie, wrappingText } from "@bft/sim";
-import type { Letter } from "../../recording/notes.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { dependsOnChance, harmName, isHarmless, needsMessages } from "../counterfactual.js";
-import { type BeatDraft, draft, type ViolationCause, WEIGHTS } from "../drafts.js";
-import { countText, type ReportNames } from "../names.js";
+import type { Letter } from "../../recording/notes.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { dependsOnChance, harmName, isHarmless, needsMessages } from "../counterfactual.ts";
+import { type BeatDraft, draft, type ViolationCause, WEIGHTS } from "../drafts.ts";
+import { countText, type ReportNames } from "../names.ts";
 
 /** Each lie that a report tells takes a run to test. */
 const LIES_MAX = 4;

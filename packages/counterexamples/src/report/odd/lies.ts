@@ -1,15 +1,15 @@
 import { capital, distinct, groupBy } from "@bft/core";
 import { contentOf, leavesIn } from "@bft/sim";
-import type { Letter } from "../../recording/notes.js";
-import { keyOf } from "../../recording/recording.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { dependsOnChance, harmName, needsMessages } from "../counterfactual.js";
-import { type BeatDraft, draft, type SourceQuestion, type ViolationCause, WEIGHTS } from "../drafts.js";
-import { ids, type ReportNames } from "../names.js";
-import { whyAccepted } from "../questions.js";
-import { type BrokenHabit, differencesOf, isDoubtful, isFirm } from "./differences.js";
-import { traitsOf, votesInside } from "./traits.js";
-import { usualMessages } from "./usual.js";
+import type { Letter } from "../../recording/notes.ts";
+import { keyOf } from "../../recording/recording.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { dependsOnChance, harmName, needsMessages } from "../counterfactual.ts";
+import { type BeatDraft, draft, type SourceQuestion, type ViolationCause, WEIGHTS } from "../drafts.ts";
+import { ids, type ReportNames } from "../names.ts";
+import { whyAccepted } from "../questions.ts";
+import { type BrokenHabit, differencesOf, isDoubtful, isFirm } from "./differences.ts";
+import { traitsOf, votesInside } from "./traits.ts";
+import { usualMessages } from "./usual.ts";
 
 /** Each kind of lie that is tested takes a run. */
 const TESTS_MAX = 5;

@@ -1,8 +1,8 @@
 import { groupBy, range, type Signed } from "@bft/core";
 import { ask, at, cut, type Flight, HEAL_LINKS, kill, type Plan, quietPlan, type Step, World } from "@bft/sim";
-import { keyOf } from "../../recording/recording.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { type Traits, traitsOf } from "./traits.js";
+import { keyOf } from "../../recording/recording.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { type Traits, traitsOf } from "./traits.ts";
 
 /** A finding is short, so further runs show what is usual. In each, this share of the messages misses a timeout. */
 const LATE_SHARES = [0.15, 0.4];

@@ -1,14 +1,14 @@
 import { ascending, capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
 import { timeText } from "@bft/sim";
-import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
-import { hasBatch, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../drafts.js";
-import { isStep, lastStepOf } from "../last-step.js";
-import { idsText } from "../marks.js";
-import { BARE, ids, type ReportNames, sendersOf } from "../names.js";
-import { holdersOf } from "./holders.js";
-import { lateKindsOf } from "./ruling.js";
-import { absenceOf } from "./turn.js";
+import { hasCertificate, thresholdOf } from "../../recording/certificates.ts";
+import { hasBatch, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../drafts.ts";
+import { isStep, lastStepOf } from "../last-step.ts";
+import { idsText } from "../marks.ts";
+import { BARE, ids, type ReportNames, sendersOf } from "../names.ts";
+import { holdersOf } from "./holders.ts";
+import { lateKindsOf } from "./ruling.ts";
+import { absenceOf } from "./turn.ts";
 
 // A stall in which the replicas have fallen silent, told from their messages.
 

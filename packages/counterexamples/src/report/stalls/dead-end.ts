@@ -1,18 +1,18 @@
 import { groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, type GridMark, type SourceQuestion, WEIGHTS } from "../drafts.js";
-import type { RuleCall } from "../evaluations.js";
-import { placeOf } from "../evaluations.js";
-import { unsharedOf } from "../kept.js";
-import { countText, ids, type ReportNames, sendersOf } from "../names.js";
-import { ReplicaObstacles } from "../obstacles.js";
-import { type Tracer, trace } from "../tracer.js";
-import { absentOf, lastMarksOf, memoryText, positions, type StallSection, viewsAtRest, waitingText } from "./at-rest.js";
-import { holdersOf } from "./holders.js";
-import { ignoredDraft, ignoredIn } from "./ignored.js";
-import { missingBatchesOf } from "./missing-batches.js";
-import { absenceOf } from "./turn.js";
-import { fits, type ReadLetter, type ReplicaWait, type ShortBallot, saidIn, waitsOf } from "./waits.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, type GridMark, type SourceQuestion, WEIGHTS } from "../drafts.ts";
+import type { RuleCall } from "../evaluations.ts";
+import { placeOf } from "../evaluations.ts";
+import { unsharedOf } from "../kept.ts";
+import { countText, ids, type ReportNames, sendersOf } from "../names.ts";
+import { ReplicaObstacles } from "../obstacles.ts";
+import { type Tracer, trace } from "../tracer.ts";
+import { absentOf, lastMarksOf, memoryText, positions, type StallSection, viewsAtRest, waitingText } from "./at-rest.ts";
+import { holdersOf } from "./holders.ts";
+import { ignoredDraft, ignoredIn } from "./ignored.ts";
+import { missingBatchesOf } from "./missing-batches.ts";
+import { absenceOf } from "./turn.ts";
+import { fits, type ReadLetter, type ReplicaWait, type ShortBallot, saidIn, waitsOf } from "./waits.ts";
 
 // What each replica waits for, who could send it, and the lines that keep that one from sending it.
 

@@ -1,9 +1,9 @@
 import { groupBy, plural, viewInEpoch, viewName } from "@bft/core";
-import type { Letter, RecordedReaction } from "../../recording/notes.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.js";
-import { idsDo, type ReportNames } from "../names.js";
-import { lieText } from "./moves.js";
+import type { Letter, RecordedReaction } from "../../recording/notes.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.ts";
+import { idsDo, type ReportNames } from "../names.ts";
+import { lieText } from "./moves.ts";
 
 // How the replicas leave the views of a loop: which views they skip, and which line ends a view if no timer does.
 

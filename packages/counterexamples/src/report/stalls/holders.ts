@@ -1,8 +1,8 @@
 import { groupBy, truthy, viewInEpoch, without } from "@bft/core";
-import { certificatesIn, hasCertificate, isEnough, isMadeOf } from "../../recording/certificates.js";
-import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
-import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
-import { ids, idsDo, type ReportNames } from "../names.js";
+import { certificatesIn, hasCertificate, isEnough, isMadeOf } from "../../recording/certificates.ts";
+import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.ts";
+import { type BeatDraft, draft, WEIGHTS } from "../drafts.ts";
+import { ids, idsDo, type ReportNames } from "../names.ts";
 
 /**
  * A missing rule has no line. It often shows as votes of which one correct replica holds enough, while others in that

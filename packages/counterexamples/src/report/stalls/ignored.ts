@@ -1,8 +1,8 @@
 import { listed } from "@bft/core";
-import { certificatesIn } from "../../recording/certificates.js";
-import { hasBatch, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, WEIGHTS } from "../drafts.js";
-import { ids, type ReportNames, sendersOf } from "../names.js";
+import { certificatesIn } from "../../recording/certificates.ts";
+import { hasBatch, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, WEIGHTS } from "../drafts.ts";
+import { ids, type ReportNames, sendersOf } from "../names.ts";
 
 // A missing rule has no line, but it often shows as a message that could move a stuck replica on, and doesn't. Most
 // messages without effect are harmless, such as votes short of a quorum. So this looks only at messages of correct

@@ -1,15 +1,15 @@
 import { capital, groupBy, listed, plural, range, truthy } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { draft, type LeaderLoop, WEIGHTS } from "../drafts.js";
-import type { Locks } from "../locks.js";
-import { countText, type ReportNames } from "../names.js";
-import { absentOf, type StallSection } from "./at-rest.js";
-import { departuresIn, skipsOf, withDeparture } from "./departures.js";
-import type { Lap } from "./lasso.js";
-import { likenessOf, likenessText } from "./loop.js";
-import { movesIn } from "./moves.js";
-import { failuresIn, streakOf, turnOf } from "./turn.js";
-import { type HeldLock, wayInText } from "./way-in.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { draft, type LeaderLoop, WEIGHTS } from "../drafts.ts";
+import type { Locks } from "../locks.ts";
+import { countText, type ReportNames } from "../names.ts";
+import { absentOf, type StallSection } from "./at-rest.ts";
+import { departuresIn, skipsOf, withDeparture } from "./departures.ts";
+import type { Lap } from "./lasso.ts";
+import { likenessOf, likenessText } from "./loop.ts";
+import { movesIn } from "./moves.ts";
+import { failuresIn, streakOf, turnOf } from "./turn.ts";
+import { type HeldLock, wayInText } from "./way-in.ts";
 
 /** A loop through several views: the way in, one turn with the adversary's moves, and what is the same afterwards. */
 export function lapOf(slice: TraceSlice, names: ReportNames, locks: Locks, core: readonly number[], lap: Lap): StallSection {

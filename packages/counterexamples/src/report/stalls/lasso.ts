@@ -1,9 +1,9 @@
 import { epochOf, isObject, range, VIEWS_PER_EPOCH } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
 import { lyingReplicas, type Move, type Plan, situationOf } from "@bft/sim";
-import { memoryIn } from "../../recording/memory-in.js";
-import type { Restart, ToldMove } from "../../recording/notes.js";
-import type { RunRecording } from "../../recording/recording.js";
+import { memoryIn } from "../../recording/memory-in.ts";
+import type { Restart, ToldMove } from "../../recording/notes.ts";
+import type { RunRecording } from "../../recording/recording.ts";
 
 // Which part of a run is one turn of its loop. The witness says when the memory repeats, and the plan when the
 // moves do.

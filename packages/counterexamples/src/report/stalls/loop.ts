@@ -1,8 +1,8 @@
 import { capital, distinct, listed, plural, range } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import type { LeaderLoop } from "../drafts.js";
-import type { Locks } from "../locks.js";
-import { countText, type ReportNames } from "../names.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import type { LeaderLoop } from "../drafts.ts";
+import type { Locks } from "../locks.ts";
+import { countText, type ReportNames } from "../names.ts";
 
 /** A report has room for so many leaders. */
 const LEADERS_MAX = 6;

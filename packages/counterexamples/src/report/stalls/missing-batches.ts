@@ -1,7 +1,7 @@
 import { groupBy } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
-import type { ReportNames } from "../names.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { type BeatDraft, draft, WEIGHTS } from "../drafts.ts";
+import type { ReportNames } from "../names.ts";
 
 /** A sentence each for so many batches. */
 const BATCHES_MAX = 2;

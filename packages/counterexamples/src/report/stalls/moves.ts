@@ -1,11 +1,11 @@
 import { capital, distinct, groupBy, listed, viewInEpoch } from "@bft/core";
 import { type Occasion, timeText, turnAt } from "@bft/sim";
-import type { Letter, ToldMove } from "../../recording/notes.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { draft, type PlacedDraft, type TurnStep, WEIGHTS } from "../drafts.js";
-import { ids, type ReportNames } from "../names.js";
-import { extrasOf } from "../talk.js";
-import type { Lap } from "./lasso.js";
+import type { Letter, ToldMove } from "../../recording/notes.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { draft, type PlacedDraft, type TurnStep, WEIGHTS } from "../drafts.ts";
+import { ids, type ReportNames } from "../names.ts";
+import { extrasOf } from "../talk.ts";
+import type { Lap } from "./lasso.ts";
 
 // What the adversary does in one turn of a loop. These are the lines of the transcript that the run has carried out.
 

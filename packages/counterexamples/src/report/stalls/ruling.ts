@@ -1,11 +1,11 @@
 import { capital, distinct, listed, plural, truthy } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
 import { HORIZON_MS, limitsOf, ONLY_REPEATS, oneWayReplicas, shortTimeoutText, timeText } from "@bft/sim";
-import type { RunRecording } from "../../recording/recording.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
-import { countText } from "../names.js";
-import { turnIn } from "./lasso.js";
+import type { RunRecording } from "../../recording/recording.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { type BeatDraft, draft, WEIGHTS } from "../drafts.ts";
+import { countText } from "../names.ts";
+import { turnIn } from "./lasso.ts";
 
 // Why the judge of a run without a deadline has ended it.
 

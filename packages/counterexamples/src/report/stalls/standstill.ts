@@ -1,14 +1,14 @@
 import { groupBy, truthy } from "@bft/core";
 import { timeText } from "@bft/sim";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { draft, type GridMark, type SourceQuestion, WEIGHTS } from "../drafts.js";
-import { countText, ids, type ReportNames } from "../names.js";
-import type { Tracer } from "../tracer.js";
-import type { StallSection } from "./at-rest.js";
-import { deadEndOf } from "./dead-end.js";
-import type { Standstill } from "./lasso.js";
-import { liesOf, lieText } from "./moves.js";
-import { wayInText } from "./way-in.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { draft, type GridMark, type SourceQuestion, WEIGHTS } from "../drafts.ts";
+import { countText, ids, type ReportNames } from "../names.ts";
+import type { Tracer } from "../tracer.ts";
+import type { StallSection } from "./at-rest.ts";
+import { deadEndOf } from "./dead-end.ts";
+import type { Standstill } from "./lasso.ts";
+import { liesOf, lieText } from "./moves.ts";
+import { wayInText } from "./way-in.ts";
 
 /** A loop within one view. The replicas wait as in a dead end, and messages put off the timer that would free them. */
 export function standstillOf(

@@ -1,21 +1,21 @@
 import { distinct, listed, plural, truthy, without } from "@bft/core";
 import { isSteered } from "@bft/sim";
-import type { MessageFields } from "../../recording/notes.js";
-import { isStillActive, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.js";
-import { draft, type LastSection, WEIGHTS } from "../drafts.js";
-import type { Locks } from "../locks.js";
-import type { Claim, ReportNames } from "../names.js";
-import type { Tracer } from "../tracer.js";
-import { absentOf, positions, SHOWN_MAX, type StallSection, silent } from "./at-rest.js";
-import { deadEndOf } from "./dead-end.js";
-import { ignoredDraft, ignoredIn } from "./ignored.js";
-import { lapOf } from "./lap.js";
-import type { Lasso } from "./lasso.js";
-import { likenessText, loopOf } from "./loop.js";
-import { missingBatchDrafts } from "./missing-batches.js";
-import { isStillDeciding, lateKindsOf } from "./ruling.js";
-import { standstillOf } from "./standstill.js";
-import { failuresIn, streakOf, turnOf } from "./turn.js";
+import type { MessageFields } from "../../recording/notes.ts";
+import { isStillActive, type SliceMessage, type TraceSlice } from "../../recording/trace-slice.ts";
+import { draft, type LastSection, WEIGHTS } from "../drafts.ts";
+import type { Locks } from "../locks.ts";
+import type { Claim, ReportNames } from "../names.ts";
+import type { Tracer } from "../tracer.ts";
+import { absentOf, positions, SHOWN_MAX, type StallSection, silent } from "./at-rest.ts";
+import { deadEndOf } from "./dead-end.ts";
+import { ignoredDraft, ignoredIn } from "./ignored.ts";
+import { lapOf } from "./lap.ts";
+import type { Lasso } from "./lasso.ts";
+import { likenessText, loopOf } from "./loop.ts";
+import { missingBatchDrafts } from "./missing-batches.ts";
+import { isStillDeciding, lateKindsOf } from "./ruling.ts";
+import { standstillOf } from "./standstill.ts";
+import { failuresIn, streakOf, turnOf } from "./turn.ts";
 
 /** What the report of a stall needs besides its slice. */
 export type StallEvidence = Readonly<{ lasso: Lasso | null; tracer: Tracer | undefined }>;

@@ -1,13 +1,13 @@
 import { capital, groupBy, plural, truthy, without } from "@bft/core";
-import { hasCertificate, isEnough, thresholdOf } from "../../recording/certificates.js";
-import { NIL } from "../../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
-import { arrowsOf, type BeatDraft, draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.js";
-import type { Locks } from "../locks.js";
-import { isReport } from "../marks.js";
-import { countText, ids, idsDo, type ReportNames, sendersOf } from "../names.js";
-import { whySent } from "../questions.js";
-import { basisText } from "../talk.js";
+import { hasCertificate, isEnough, thresholdOf } from "../../recording/certificates.ts";
+import { NIL } from "../../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.ts";
+import { arrowsOf, type BeatDraft, draft, type LeaderLoop, type PlacedDraft, type SourceQuestion, WEIGHTS } from "../drafts.ts";
+import type { Locks } from "../locks.ts";
+import { isReport } from "../marks.ts";
+import { countText, ids, idsDo, type ReportNames, sendersOf } from "../names.ts";
+import { whySent } from "../questions.ts";
+import { basisText } from "../talk.ts";
 
 // If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
 

@@ -10,14 +10,14 @@ import {
   VIEWS_PER_EPOCH,
   viewInEpoch,
 } from "@bft/core";
-import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
-import type { Letter, MessageFields } from "../../recording/notes.js";
-import { NIL, type Saying } from "../../recording/reading.js";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import type { RuleCall } from "../evaluations.js";
-import { lastStepOf } from "../last-step.js";
-import { sendersOf } from "../names.js";
-import type { ReplicaObstacles } from "../obstacles.js";
+import { hasCertificate, thresholdOf } from "../../recording/certificates.ts";
+import type { Letter, MessageFields } from "../../recording/notes.ts";
+import { NIL, type Saying } from "../../recording/reading.ts";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import type { RuleCall } from "../evaluations.ts";
+import { lastStepOf } from "../last-step.ts";
+import { sendersOf } from "../names.ts";
+import type { ReplicaObstacles } from "../obstacles.ts";
 
 // What a replica in a dead end waits for. Its rules say that best. Without a tracer, its last vote has to do.
 

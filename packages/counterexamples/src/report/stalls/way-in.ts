@@ -1,6 +1,6 @@
 import { capital, groupBy } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import { type Claim, idsDo, type ReportNames } from "../names.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import { type Claim, idsDo, type ReportNames } from "../names.ts";
 
 /** A lock with which a replica enters a loop, and the view and tick in which it has set that. */
 export type HeldLock = Readonly<{ replica: number; claim: Claim; setIn: number; tick: number }>;

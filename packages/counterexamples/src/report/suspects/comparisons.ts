@@ -1,9 +1,9 @@
 // The comparison in a quoted line that a reader should look at, with the values of both sides.
 import { distinct, listed, truthy } from "@bft/core";
-import type { Quote } from "../counterexample.js";
-import type { Comparison, Evaluation } from "../evaluations.js";
-import type { ReportNames } from "../names.js";
-import type { RuleHabits } from "./habits.js";
+import type { Quote } from "../counterexample.ts";
+import type { Comparison, Evaluation } from "../evaluations.ts";
+import type { ReportNames } from "../names.ts";
+import type { RuleHabits } from "./habits.ts";
 
 const LEADER = /(^|\.)(id|self|me)\d*$|leader|primary|proposer/i;
 const THRESHOLD = /quorum|faults|replicas|stake|threshold|majority|needed/i;

@@ -2,7 +2,7 @@
 // run goes another way than they do (spectrum-based fault localization; Renieris and Reiss, 2003). An outcome is the
 // result of a statement, of one of its operands or comparisons, or the way in which it changes a field. Correct code
 // for rare situations is just as unusual, so rarity only shifts the ranks.
-import type { Evaluation, RuleCall } from "../evaluations.js";
+import type { Evaluation, RuleCall } from "../evaluations.ts";
 
 /** An outcome is not rare at all if so many steps of the ordinary runs have it. */
 const COMMON_STEPS = 1_000;

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import type { RuleCall } from "../evaluations.js";
+import type { RuleCall } from "../evaluations.ts";
 
 /** Something that the rules of a correct replica have done in the step `tick`. */
 export type TracedCall = Readonly<{ replica: number; tick: number; call: RuleCall }>;

@@ -1,16 +1,16 @@
 import { harmOf } from "@bft/observe";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import type { SourceQuestion } from "../drafts.js";
-import type { RuleCall } from "../evaluations.js";
-import type { ReportNames } from "../names.js";
-import { ReplicaObstacles } from "../obstacles.js";
-import { ordinaryPlansOf, runBriefly } from "../odd/usual.js";
-import { isAnswer } from "../questions.js";
-import { TRACED_STEPS_MAX, type Tracer, trace } from "../tracer.js";
-import { RuleHabits } from "./habits.js";
-import { RuleHistory } from "./history.js";
-import { lateVotesIn, otherStepsIn } from "./steps.js";
-import type { Technique } from "./techniques.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import type { SourceQuestion } from "../drafts.ts";
+import type { RuleCall } from "../evaluations.ts";
+import type { ReportNames } from "../names.ts";
+import { ReplicaObstacles } from "../obstacles.ts";
+import { ordinaryPlansOf, runBriefly } from "../odd/usual.ts";
+import { isAnswer } from "../questions.ts";
+import { TRACED_STEPS_MAX, type Tracer, trace } from "../tracer.ts";
+import { RuleHabits } from "./habits.ts";
+import { RuleHistory } from "./history.ts";
+import { lateVotesIn, otherStepsIn } from "./steps.ts";
+import type { Technique } from "./techniques.ts";
 
 /** A question with its answer. Its `origin` is the report's sentences, or one of the techniques. */
 export type AnsweredQuestion = SourceQuestion & Readonly<{ calls: readonly RuleCall[]; origin: "report" | "late vote" | "step" }>;

@@ -1,13 +1,13 @@
 // Gives each statement in the slice of each question a score: the sum of the signs that speak for or against it. No
 // sign knows the correct version of the file, or the names in any protocol.
 import { sum } from "@bft/core";
-import { type Evaluation, placeOf, type QuotedSource } from "../evaluations.js";
-import type { ReportNames } from "../names.js";
-import { isLink } from "../odd/traits.js";
-import { asksWhoLeads } from "./comparisons.js";
-import type { AnsweredQuestion, Inquiry } from "./inquiry.js";
-import { type Reached, sliceOf } from "./source-slice.js";
-import { valueText } from "./values.js";
+import { type Evaluation, placeOf, type QuotedSource } from "../evaluations.ts";
+import type { ReportNames } from "../names.ts";
+import { isLink } from "../odd/traits.ts";
+import { asksWhoLeads } from "./comparisons.ts";
+import type { AnsweredQuestion, Inquiry } from "./inquiry.ts";
+import { type Reached, sliceOf } from "./source-slice.ts";
+import { valueText } from "./values.ts";
 
 /** A line that has a part in the answer to a question. */
 export type Candidate = Reached &

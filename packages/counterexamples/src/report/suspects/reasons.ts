@@ -1,7 +1,7 @@
 // Why a line is a suspect: the step that the report asks about, and the part that the line has in that step.
 import { capital, distinct, listed, truthy } from "@bft/core";
-import type { Candidate } from "./ranking.js";
-import type { Reached } from "./source-slice.js";
+import type { Candidate } from "./ranking.ts";
+import type { Reached } from "./source-slice.ts";
 
 /** Of a longer way from a value to its step, a reason names only the first lines. */
 const LINES_MAX = 3;

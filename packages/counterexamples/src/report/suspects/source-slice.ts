@@ -2,8 +2,8 @@
 // that acts, follow what it has read and the conditions under which it ran. A field of the memory leads to the line
 // that has last written it, however many steps before. The nearest statements are visited first, and only so many.
 import { getOrCreate } from "@bft/core";
-import type { SourceQuestion } from "../drafts.js";
-import type { Evaluation } from "../evaluations.js";
+import type { SourceQuestion } from "../drafts.ts";
+import type { Evaluation } from "../evaluations.ts";
 
 /** The length of each link in a slice. These are whole numbers. */
 const LINKS = { input: 1, condition: 1, guard: 2, test: 2, caller: 3, writer: 2 };

@@ -1,10 +1,10 @@
 import { groupBy } from "@bft/core";
-import { NIL } from "../../recording/reading.js";
-import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
-import type { SourceQuestion } from "../drafts.js";
-import type { ReportNames } from "../names.js";
-import { isAnswer, whySent } from "../questions.js";
-import type { RuleHistory, TracedCall } from "./history.js";
+import { NIL } from "../../recording/reading.ts";
+import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.ts";
+import type { SourceQuestion } from "../drafts.ts";
+import type { ReportNames } from "../names.ts";
+import { isAnswer, whySent } from "../questions.ts";
+import type { RuleHistory, TracedCall } from "./history.ts";
 
 /**
  * Questions about the steps that the report's sentences don't blame: all that correct replicas have sent or executed,

@@ -2,19 +2,19 @@
 // the same steps follow as their context, above all the declarations that a suspect reads, the conditions under which
 // it stands, and the definitions of the thresholds in all those.
 import { range, truthy } from "@bft/core";
-import type { TraceSlice } from "../../recording/trace-slice.js";
-import type { Quote, Suspect } from "../counterexample.js";
-import { type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "../drafts.js";
-import { placeOf } from "../evaluations.js";
-import type { ReportNames } from "../names.js";
-import type { Tracer } from "../tracer.js";
-import { shownComparisonOf, thresholdsBehind } from "./comparisons.js";
-import type { RuleHabits } from "./habits.js";
-import { inquire } from "./inquiry.js";
-import { type Candidate, candidatesOf } from "./ranking.js";
-import { reasonFor } from "./reasons.js";
-import type { Technique } from "./techniques.js";
-import { restartText, resultText } from "./values.js";
+import type { TraceSlice } from "../../recording/trace-slice.ts";
+import type { Quote, Suspect } from "../counterexample.ts";
+import { type BeatDraft, draft, type SourceQuestion, WEIGHTS } from "../drafts.ts";
+import { placeOf } from "../evaluations.ts";
+import type { ReportNames } from "../names.ts";
+import type { Tracer } from "../tracer.ts";
+import { shownComparisonOf, thresholdsBehind } from "./comparisons.ts";
+import type { RuleHabits } from "./habits.ts";
+import { inquire } from "./inquiry.ts";
+import { type Candidate, candidatesOf } from "./ranking.ts";
+import { reasonFor } from "./reasons.ts";
+import type { Technique } from "./techniques.ts";
+import { restartText, resultText } from "./values.ts";
 
 const SUSPECTS_MAX = 3;
 /** Of all suspects together. */

@@ -1,8 +1,8 @@
 import { distinct, isObject, listed, truthy } from "@bft/core";
-import type { MessageFields } from "../../recording/notes.js";
-import type { Evaluation, RuleCall } from "../evaluations.js";
-import { ids, type ReportNames, votesWithin } from "../names.js";
-import { isLink } from "../odd/traits.js";
+import type { MessageFields } from "../../recording/notes.ts";
+import type { Evaluation, RuleCall } from "../evaluations.ts";
+import { ids, type ReportNames, votesWithin } from "../names.ts";
+import { isLink } from "../odd/traits.ts";
 
 // What a quoted line gave, in the report's words.
 

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
-import type { SourceFile } from "../build.js";
-import type { Warn } from "./inspection.js";
-import { fieldOf, isStrict, type Located, ownerOf, type Script } from "./script.js";
+import type { SourceFile } from "../build.ts";
+import type { Warn } from "./inspection.ts";
+import { fieldOf, isStrict, type Located, ownerOf, type Script } from "./script.ts";
 
 // The bundler lets a file mix ES modules and CommonJS, and imitates only a part of CommonJS.
 

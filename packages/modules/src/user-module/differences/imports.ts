@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { groupBy, jsonIn } from "@bft/core";
-import type { ParsedFile } from "./formats.js";
-import type { Warn } from "./inspection.js";
+import type { ParsedFile } from "./formats.ts";
+import type { Warn } from "./inspection.ts";
 
 // The bundler finds files and exports that Node.js doesn't find. The rules are many, so this asks Node.js itself.
 

@@ -1,11 +1,11 @@
-import type { Bundle, SourceFile } from "../build.js";
-import { findInCommonJs, findInModule, findStrictness, type ParsedFile } from "./formats.js";
-import { findInImports } from "./imports.js";
-import { Inspection, type Probe, type Warn } from "./inspection.js";
-import { Script, useOf } from "./script.js";
-import { findLeniency, probeLeniency } from "./strict-mode.js";
-import { findUnrepeatable, MENTIONS, probeUnrepeatable } from "./unrepeatable.js";
-import { probeEarlyUses } from "./variables.js";
+import type { Bundle, SourceFile } from "../build.ts";
+import { findInCommonJs, findInModule, findStrictness, type ParsedFile } from "./formats.ts";
+import { findInImports } from "./imports.ts";
+import { Inspection, type Probe, type Warn } from "./inspection.ts";
+import { Script, useOf } from "./script.ts";
+import { findLeniency, probeLeniency } from "./strict-mode.ts";
+import { findUnrepeatable, MENTIONS, probeUnrepeatable } from "./unrepeatable.ts";
+import { probeEarlyUses } from "./variables.ts";
 
 // Finds where a built module differs from its files in Node.js. The module still runs as it is built (docs/adr/0071).
 

@@ -1,8 +1,8 @@
 import type { AnyNode } from "acorn";
 import MagicString from "magic-string";
-import type { SourceFile } from "../build.js";
-import { type Origin, splitOrigin, withOrigin } from "../origin.js";
-import { type Located, Script } from "./script.js";
+import type { SourceFile } from "../build.ts";
+import { type Origin, splitOrigin, withOrigin } from "../origin.ts";
+import { type Located, Script } from "./script.ts";
 
 /** A function that the user's code calls while it runs. */
 export type Probe = (...args: never[]) => unknown;

@@ -1,6 +1,6 @@
 import { type AnyNode, type Options, type Position, parse } from "acorn";
 import { fullAncestor } from "acorn-walk";
-import { isInLibrary, type Origin, Places } from "../origin.js";
+import { isInLibrary, type Origin, Places } from "../origin.ts";
 
 /** A node with its parents, the nearest first. `file` and `place` are empty for the bundler's helpers. */
 export interface Located<Node = AnyNode> {

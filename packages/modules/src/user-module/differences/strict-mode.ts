@@ -1,7 +1,7 @@
 import { types } from "node:util";
 import type { MemberExpression } from "acorn";
-import type { Inspection } from "./inspection.js";
-import { fieldOf, isStrict, type Located, ownerOf, rootOf, useOf } from "./script.js";
+import type { Inspection } from "./inspection.ts";
+import { fieldOf, isStrict, type Located, ownerOf, rootOf, useOf } from "./script.ts";
 
 // Node.js runs an ES module in strict mode. A built protocol or lie is a script, which usually is not strict.
 

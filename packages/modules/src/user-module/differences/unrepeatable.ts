@@ -1,8 +1,8 @@
 import type { AnyNode } from "acorn";
-import { isUnlistedMember, unlistedAmong, unlistedText } from "../globals.js";
-import { isInLibrary } from "../origin.js";
-import type { Inspection, Probe } from "./inspection.js";
-import { fieldOf, type Located, useOf } from "./script.js";
+import { isUnlistedMember, unlistedAmong, unlistedText } from "../globals.ts";
+import { isInLibrary } from "../origin.ts";
+import type { Inspection, Probe } from "./inspection.ts";
+import { fieldOf, type Located, useOf } from "./script.ts";
 
 // A replay gives a protocol or a lie the same inputs again. Random numbers and the time are not among these inputs.
 

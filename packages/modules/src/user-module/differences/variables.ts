@@ -1,5 +1,5 @@
-import type { Inspection } from "./inspection.js";
-import { useOf } from "./script.js";
+import type { Inspection } from "./inspection.ts";
+import { useOf } from "./script.ts";
 
 // The bundler puts the top-level variables of all files into one scope. It declares them with `var`, and gives each a
 // name that no other variable has.

@@ -1,10 +1,10 @@
 import { groupBy } from "@bft/core";
 import type { AnyNode, Identifier } from "acorn";
-import type { Bundle } from "../build.js";
-import { Inspection } from "../differences/inspection.js";
-import { fieldOf, type Located, useOf } from "../differences/script.js";
-import { unrepeatableUsesIn } from "../differences/unrepeatable.js";
-import { STATELESS_MODULES } from "./built-ins.js";
+import type { Bundle } from "../build.ts";
+import { Inspection } from "../differences/inspection.ts";
+import { fieldOf, type Located, useOf } from "../differences/script.ts";
+import { unrepeatableUsesIn } from "../differences/unrepeatable.ts";
+import { STATELESS_MODULES } from "./built-ins.ts";
 
 /** A built module that tells `bftWatch.roots` how to read each variable that can outlast a call. */
 export interface Exposed {

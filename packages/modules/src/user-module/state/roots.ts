@@ -1,6 +1,6 @@
 import { types } from "node:util";
 import type { Snapshot } from "@bft/core/classics";
-import type { BuiltIns } from "./built-ins.js";
+import type { BuiltIns } from "./built-ins.ts";
 
 /** The kinds of objects whose fields show all of their state. */
 const TRANSPARENT = /^\[object (Object|Array|Arguments|Error|\w+\d+\w*Array)\]$/;

@@ -1,9 +1,9 @@
 import { clientId, MerkleStore, OperationError, type OperationResult, StepBudget, type Store, seqNum } from "@bft/core";
 import { parse } from "acorn";
 import MagicString from "magic-string";
-import { instrument } from "../../../src/user-service/build.js";
-import { wrappersFor } from "../../../src/user-service/built-in-loops.js";
-import { LISTED_ONLY, UserService } from "../../../src/user-service/user-service.js";
+import { instrument } from "../../../src/user-service/build.ts";
+import { wrappersFor } from "../../../src/user-service/built-in-loops.ts";
+import { LISTED_ONLY, UserService } from "../../../src/user-service/user-service.ts";
 
 /**
  * Creates a service from the statements of its module. The last statement returns the default export. The code is instrumented,

@@ -1,8 +1,8 @@
 import { epochOf, getOrCreate, LatestMap, viewName } from "@bft/core";
-import { intersection } from "../agreement.js";
-import { type Checker, checkerOf, type EventOf, type Finding, finding, setOf, short } from "../checker.js";
-import { deferred, type Knowledge } from "../knowledge.js";
-import { isEarlier, signersSeenBy, type VoteStatement, votesIn } from "../votes.js";
+import { intersection } from "../agreement.ts";
+import { type Checker, checkerOf, type EventOf, type Finding, finding, setOf, short } from "../checker.ts";
+import { deferred, type Knowledge } from "../knowledge.ts";
+import { isEarlier, signersSeenBy, type VoteStatement, votesIn } from "../votes.ts";
 
 type Certificate = Readonly<{ view: number; digest: string; signers: readonly number[] }>;
 

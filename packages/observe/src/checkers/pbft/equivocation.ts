@@ -1,7 +1,7 @@
 import { getOrCreate, LatestMap, type Statement, viewName } from "@bft/core";
-import { type Checker, checkerOf, type EventOf, type Finding, finding, short } from "../checker.js";
-import type { Knowledge } from "../knowledge.js";
-import { votesIn } from "../votes.js";
+import { type Checker, checkerOf, type EventOf, type Finding, finding, short } from "../checker.ts";
+import type { Knowledge } from "../knowledge.ts";
+import { votesIn } from "../votes.ts";
 
 /**
  * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one

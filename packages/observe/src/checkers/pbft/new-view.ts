@@ -1,7 +1,7 @@
 import { epochOf, getOrCreate, LatestMap, range, type Statement, type ViewChangeClaim, viewName } from "@bft/core";
-import { type Checker, checkerOf, finding, short } from "../checker.js";
-import type { Knowledge } from "../knowledge.js";
-import { isSame } from "./equivocation.js";
+import { type Checker, checkerOf, finding, short } from "../checker.ts";
+import type { Knowledge } from "../knowledge.ts";
+import { isSame } from "./equivocation.ts";
 
 const VIEWS_KEPT = 1_000;
 /**

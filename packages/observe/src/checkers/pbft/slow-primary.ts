@@ -1,6 +1,6 @@
 import { range, requestText, viewName } from "@bft/core";
-import { type Checker, checkerOf, finding } from "../checker.js";
-import type { Knowledge } from "../knowledge.js";
+import { type Checker, checkerOf, finding } from "../checker.ts";
+import type { Knowledge } from "../knowledge.ts";
 
 /** A backup judges its primary after this many requests. Each view change can double the number. */
 const REQUESTS_JUDGED = 16;

@@ -1,8 +1,8 @@
-import { type Edn, ednText, HistoryError, isAtom, itemsIn, NIL, nameIn, pairIn, shown, typeOf } from "../notation/values.js";
-import { type Call, valueField } from "./calls.js";
-import type { Entry } from "./entries.js";
-import type { Access } from "./registers.js";
-import { KINDS, otherModel, type Workload } from "./workload.js";
+import { type Edn, ednText, HistoryError, isAtom, itemsIn, NIL, nameIn, pairIn, shown, typeOf } from "../notation/values.ts";
+import { type Call, valueField } from "./calls.ts";
+import type { Entry } from "./entries.ts";
+import type { Access } from "./registers.ts";
+import { KINDS, otherModel, type Workload } from "./workload.ts";
 
 /** What a call does to one register, as the file has it. */
 export interface RegisterStep {

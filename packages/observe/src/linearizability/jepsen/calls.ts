@@ -1,7 +1,7 @@
-import { ENTRIES_MAX } from "../file.js";
-import { compareDecimals, type Decimal, decimalIn } from "../notation/decimal.js";
-import { type Edn, ednText, HistoryError, NIL, shown } from "../notation/values.js";
-import type { Entry } from "./entries.js";
+import { ENTRIES_MAX } from "../file.ts";
+import { compareDecimals, type Decimal, decimalIn } from "../notation/decimal.ts";
+import { type Edn, ednText, HistoryError, NIL, shown } from "../notation/values.ts";
+import type { Entry } from "./entries.ts";
 
 /** An entry with its position in the history. */
 interface Placed extends Entry {

@@ -1,9 +1,9 @@
 import { distinct } from "@bft/core";
-import { type Edn, ednText, isAtom, mapIn, NIL, pairIn, shown, typeOf } from "../notation/values.js";
-import type { RegisterStep } from "./accesses.js";
-import { type Call, orderedBy, valueField } from "./calls.js";
-import type { Format } from "./entries.js";
-import { hasPair, isRead, KNOWN_MODELS, valuesOfField, type Workload } from "./workload.js";
+import { type Edn, ednText, isAtom, mapIn, NIL, pairIn, shown, typeOf } from "../notation/values.ts";
+import type { RegisterStep } from "./accesses.ts";
+import { type Call, orderedBy, valueField } from "./calls.ts";
+import type { Format } from "./entries.ts";
+import { hasPair, isRead, KNOWN_MODELS, valuesOfField, type Workload } from "./workload.ts";
 
 /** One way to understand a file. */
 export interface Reading {

@@ -1,5 +1,5 @@
-import { Reader } from "../notation/reader.js";
-import { type Edn, HistoryError, mapIn, NIL, nameIn, shown } from "../notation/values.js";
+import { Reader } from "../notation/reader.ts";
+import { type Edn, HistoryError, mapIn, NIL, nameIn, shown } from "../notation/values.ts";
 
 const TYPES = ["invoke", "ok", "fail", "info"] as const;
 

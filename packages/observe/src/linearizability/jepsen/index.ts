@@ -1,3 +1,3 @@
-export { valueText } from "../notation/reader.js";
-export { formatOf } from "./entries.js";
-export { checkJepsen, type JepsenVerdict } from "./jepsen.js";
+export { valueText } from "../notation/reader.ts";
+export { formatOf } from "./entries.ts";
+export { checkJepsen, type JepsenVerdict } from "./jepsen.ts";

@@ -1,6 +1,6 @@
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { getOrCreate, groupBy, succeeded } from "@bft/core";
-import { Budget, type Watch } from "../budget.js";
+import { Budget, type Watch } from "../budget.ts";
 import {
   type CheckLimits,
   checkAgainst,
@@ -9,16 +9,16 @@ import {
   type LinearizabilityVerdict,
   listText,
   type Words,
-} from "../check.js";
-import { TEXT_LENGTH_MAX } from "../file.js";
-import { answered, clipped, type History, type HistoryOperation } from "../history.js";
-import { HistoryError, itemsIn, NIL, nameIn } from "../notation/values.js";
-import { accessOfStep, accessText, comparable, type RegisterStep, stepsOf } from "./accesses.js";
-import { type Call, callsOf, valueField } from "./calls.js";
-import { isChanged, otherKeys, otherOrders, type Reading, signOfOtherModel } from "./doubts.js";
-import { entriesIn, type Format } from "./entries.js";
-import { type Access, type AccessOf, DONE, factsOfRegisters, registersOf } from "./registers.js";
-import { workloadOf, workloadText } from "./workload.js";
+} from "../check.ts";
+import { TEXT_LENGTH_MAX } from "../file.ts";
+import { answered, clipped, type History, type HistoryOperation } from "../history.ts";
+import { HistoryError, itemsIn, NIL, nameIn } from "../notation/values.ts";
+import { accessOfStep, accessText, comparable, type RegisterStep, stepsOf } from "./accesses.ts";
+import { type Call, callsOf, valueField } from "./calls.ts";
+import { isChanged, otherKeys, otherOrders, type Reading, signOfOtherModel } from "./doubts.ts";
+import { entriesIn, type Format } from "./entries.ts";
+import { type Access, type AccessOf, DONE, factsOfRegisters, registersOf } from "./registers.ts";
+import { workloadOf, workloadText } from "./workload.ts";
 
 /** The verdict on a history that Jepsen has written (docs/reference/history-format.md). */
 export interface JepsenVerdict {

@@ -1,9 +1,9 @@
 import { getOrCreate, MerkleStore, type OperationResult, sameResults, succeeded } from "@bft/core";
-import type { Budget } from "../budget.js";
-import { type Exchange, type Fact, factName, type ServiceFacts, usesIn } from "../facts.js";
-import type { History, HistoryOperation } from "../history.js";
-import type { Model, State } from "../model.js";
-import { NIL } from "../notation/values.js";
+import type { Budget } from "../budget.ts";
+import { type Exchange, type Fact, factName, type ServiceFacts, usesIn } from "../facts.ts";
+import type { History, HistoryOperation } from "../history.ts";
+import type { Model, State } from "../model.ts";
+import { NIL } from "../notation/values.ts";
 
 /** What a call does to one register. Keys and values are texts from `ednText`. */
 export type Access = { readonly key: string } & Readonly<

@@ -1,9 +1,9 @@
 import { manualPage } from "@bft/basics/manual";
 import { distinct } from "@bft/core";
-import { type Edn, ednText, HistoryError, itemsIn, NIL, nameIn, pairIn, shown } from "../notation/values.js";
-import { type Call, valueField } from "./calls.js";
-import type { Entry } from "./entries.js";
-import type { Access } from "./registers.js";
+import { type Edn, ednText, HistoryError, itemsIn, NIL, nameIn, pairIn, shown } from "../notation/values.ts";
+import { type Call, valueField } from "./calls.ts";
+import type { Entry } from "./entries.ts";
+import type { Access } from "./registers.ts";
 
 /**
  * How the calls of a history name their registers. A file doesn't say so.

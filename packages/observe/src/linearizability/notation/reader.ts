@@ -1,5 +1,5 @@
-import { clipped } from "../history.js";
-import { characterAtom, type Edn, ednAtom, ednText, HistoryError, isAtom, jsonAtom, shown, taggedValue } from "./values.js";
+import { clipped } from "../history.ts";
+import { characterAtom, type Edn, ednAtom, ednText, HistoryError, isAtom, jsonAtom, shown, taggedValue } from "./values.ts";
 
 const DEPTH_MAX = 100;
 const CLOSERS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}", "#{": "}" };

@@ -1,5 +1,5 @@
-import { clipped } from "../history.js";
-import { decimalIn, decimalText } from "./decimal.js";
+import { clipped } from "../history.ts";
+import { decimalIn, decimalText } from "./decimal.ts";
 
 /**
  * A value in the Extensible Data Notation of Clojure (github.com/edn-format/edn), or in JSON.

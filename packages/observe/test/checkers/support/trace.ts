@@ -1,6 +1,6 @@
 import type { ExecutedRequest, OperationResult, Retained, Statement, TraceEvent, UntimedEvent, ViewChangeClaim } from "@bft/core";
-import type { ClusterFacts, Violation } from "../../../src/checkers/checker.js";
-import { Checks } from "../../../src/protocols/checks.js";
+import type { ClusterFacts, Violation } from "../../../src/checkers/checker.ts";
+import { Checks } from "../../../src/protocols/checks.ts";
 
 export const FACTS: ClusterFacts = {
   protocol: "pbft",

@@ -1,8 +1,8 @@
 import { distinct, range, truthy } from "@bft/core";
 import type { BoardPicture, BoardRow, CellTally, Chip, PictureCell, ViewRows } from "@bft/counterexamples/board";
-import { personIn } from "../../board/captions.js";
-import { countText, nameInSentence, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
-import type { BoardState, Drawn, OpenPlace } from "../../board/state.js";
+import { personIn } from "../../board/captions.ts";
+import { countText, nameInSentence, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.ts";
+import type { BoardState, Drawn, OpenPlace } from "../../board/state.ts";
 
 const COLOURS = 6;
 

@@ -1,8 +1,8 @@
 import type { BoardPicture, CellInspection, PictureCell } from "@bft/counterexamples/board";
-import { personIn } from "../../board/captions.js";
-import type { Place } from "../../board/questions.js";
-import type { BoardState } from "../../board/state.js";
-import { Button } from "../drawing.js";
+import { personIn } from "../../board/captions.ts";
+import type { Place } from "../../board/questions.ts";
+import type { BoardState } from "../../board/state.ts";
+import { Button } from "../drawing.tsx";
 
 export type PanelProps = Readonly<{
   board: BoardState;

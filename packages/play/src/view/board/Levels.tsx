@@ -1,7 +1,7 @@
-import { addressOfBoard } from "../../board/address.js";
-import { BOARD_LEVELS, type BoardLevel } from "../../board/levels.js";
-import { progress } from "../../board/progress.js";
-import type { BoardState } from "../../board/state.js";
+import { addressOfBoard } from "../../board/address.ts";
+import { BOARD_LEVELS, type BoardLevel } from "../../board/levels.ts";
+import { progress } from "../../board/progress.ts";
+import type { BoardState } from "../../board/state.ts";
 
 type Props = Readonly<{ board: BoardState; level: BoardLevel }>;
 

@@ -1,8 +1,8 @@
 import { range, replicaList } from "@bft/core";
 import type { LieForm as Form } from "@bft/counterexamples/board";
 import { useState } from "preact/hooks";
-import { Button } from "../drawing.js";
-import type { PanelProps } from "./Inspector.js";
+import { Button } from "../drawing.tsx";
+import type { PanelProps } from "./Inspector.tsx";
 
 /** The levels ask for the fields of their messages in words. Null hides a field that no attack needs. */
 const LEVEL_LABELS: ReadonlyMap<string, string | null> = new Map([

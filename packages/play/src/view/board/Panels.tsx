@@ -1,8 +1,8 @@
 import type { Beat, Counterexample } from "@bft/counterexamples";
 import type { BoardPicture, Listed } from "@bft/counterexamples/board";
-import type { BoardState, Drawn } from "../../board/state.js";
-import { Button } from "../drawing.js";
-import { colourOf } from "./Cell.js";
+import type { BoardState, Drawn } from "../../board/state.ts";
+import { Button } from "../drawing.tsx";
+import { colourOf } from "./Cell.tsx";
 
 type Props = Readonly<{ board: BoardState; drawn: Drawn }>;
 

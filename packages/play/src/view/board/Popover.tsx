@@ -1,7 +1,7 @@
 import { clamp } from "@bft/core";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
-import { Button } from "../drawing.js";
+import { Button } from "../drawing.tsx";
 
 const GAP = 8;
 

@@ -1,9 +1,9 @@
 import { capital, distinct, range, truthy } from "@bft/core";
 import type { BoardPicture, BoardRow, Incident, Interlude, ViewRows } from "@bft/counterexamples/board";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
-import { personIn } from "../../board/captions.js";
-import type { BoardState, Drawn } from "../../board/state.js";
-import { BoardCell, colourOf } from "./Cell.js";
+import { personIn } from "../../board/captions.ts";
+import type { BoardState, Drawn } from "../../board/state.ts";
+import { BoardCell, colourOf } from "./Cell.tsx";
 
 /** More replicas than this get narrow columns. */
 const ROOMY_REPLICAS = 5;

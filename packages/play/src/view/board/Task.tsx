@@ -1,9 +1,9 @@
 import { range } from "@bft/core";
-import { addressOfBoard } from "../../board/address.js";
-import { doubtAbout, isForked } from "../../board/captions.js";
-import { BOARD_LEVELS, type BoardLevel, type MoveKind } from "../../board/levels.js";
-import type { BoardState } from "../../board/state.js";
-import { Button } from "../drawing.js";
+import { addressOfBoard } from "../../board/address.ts";
+import { doubtAbout, isForked } from "../../board/captions.ts";
+import { BOARD_LEVELS, type BoardLevel, type MoveKind } from "../../board/levels.ts";
+import type { BoardState } from "../../board/state.ts";
+import { Button } from "../drawing.tsx";
 
 type Props = Readonly<{ board: BoardState }>;
 type LevelProps = Props & Readonly<{ level: BoardLevel }>;

@@ -6,18 +6,18 @@ import { holdsOnlyLitter, isLitter, syncFolder, textIfThere } from "@bft/basics/
 import { isPresent, takenError } from "@bft/basics/own-files";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
 import * as v from "valibot";
-import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
-import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";
-import { contentOf, refuseTaken, removeOwn } from "../../cluster/own-files.js";
-import { ClusterPaths, hasRun } from "../../cluster/paths.js";
-import { firstServiceOf } from "../../cluster/service.js";
-import { readWholeLog } from "../../disk/durable-log.js";
-import { segmentPath, segmentsIn } from "../../disk/segmented-log.js";
-import { givenPorts } from "../../ports.js";
-import { lockHolder } from "../../processes/lock.js";
-import { type Backup, restoreBackup } from "../../reconfiguration/backup.js";
-import { readTables } from "./lmdb.js";
-import { ReplayedState } from "./log.js";
+import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.ts";
+import { keepKeysOutOfGit } from "../../cluster/git-ignore.ts";
+import { contentOf, refuseTaken, removeOwn } from "../../cluster/own-files.ts";
+import { ClusterPaths, hasRun } from "../../cluster/paths.ts";
+import { firstServiceOf } from "../../cluster/service.ts";
+import { readWholeLog } from "../../disk/durable-log.ts";
+import { segmentPath, segmentsIn } from "../../disk/segmented-log.ts";
+import { givenPorts } from "../../ports.ts";
+import { lockHolder } from "../../processes/lock.ts";
+import { type Backup, restoreBackup } from "../../reconfiguration/backup.ts";
+import { readTables } from "./lmdb.ts";
+import { ReplayedState } from "./log.ts";
 
 const configSchema = v.looseObject({
   version: v.literal(2),

@@ -16,8 +16,8 @@ import {
   treeOf,
 } from "@bft/core";
 import * as v from "valibot";
-import type { KeptSettings } from "../../cluster/config.js";
-import { entriesIn } from "../../disk/state-file.js";
+import type { KeptSettings } from "../../cluster/config.ts";
+import { entriesIn } from "../../disk/state-file.ts";
 
 /** `decodeWire` returns large integers as bigints. */
 const integer = v.pipe(v.union([v.number(), v.bigint()]), v.transform(Number), natural);

@@ -1,10 +1,10 @@
 import { type AnyBlock, range, stakeOf } from "@bft/core";
 import { throwIfCut } from "@bft/sim";
-import type { Freedom } from "../../driver/freedoms.js";
-import { type Broken, brokenAfter } from "../../driver/invariants.js";
-import type { Message } from "../plain/envelopes.js";
-import { DagNode, type NodeSnapshot, newNode, type Sent } from "./node.js";
-import type { DagSetting } from "./setting.js";
+import type { Freedom } from "../../driver/freedoms.ts";
+import { type Broken, brokenAfter } from "../../driver/invariants.ts";
+import type { Message } from "../plain/envelopes.ts";
+import { DagNode, type NodeSnapshot, newNode, type Sent } from "./node.ts";
+import type { DagSetting } from "./setting.ts";
 
 /** An input of a correct replica. `fetched` is a liar's block that the correct replica `sender` passes on. */
 export type Step = Readonly<

@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { ascending, range } from "@bft/core";
 import { sampleWithin } from "@bft/sim";
-import { TUNING } from "../../tuning/table.js";
-import type { DagCluster, Snapshot } from "./cluster.js";
+import { TUNING } from "../../tuning/table.ts";
+import type { DagCluster, Snapshot } from "./cluster.ts";
 
 // A state is bivalent if a leader can still be decided in two ways (Fischer, Lynch and Paterson, JACM '85). A fork is
 // a decision in a bivalent state. So the search keeps a leader bivalent for as many rounds as it can. It can't read

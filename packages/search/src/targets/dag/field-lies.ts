@@ -1,7 +1,7 @@
 import type { MessageTable } from "@bft/core";
-import { FieldCounts, type MessageField } from "../../driver/field-counts.js";
-import { areEqual, type Message } from "../plain/envelopes.js";
-import { declaredFields, valuesAt } from "../plain/false-fields/paths.js";
+import { FieldCounts, type MessageField } from "../../driver/field-counts.ts";
+import { areEqual, type Message } from "../plain/envelopes.ts";
+import { declaredFields, valuesAt } from "../plain/false-fields/paths.ts";
 
 /** Counts the fields in which the messages of a DAG's liars differ from what their rules have said. */
 export class FieldLies {

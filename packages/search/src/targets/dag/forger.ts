@@ -2,9 +2,9 @@ import type { Random } from "@bft/basics/random";
 import { areAlike, Certified, enoughOf, type FieldType, isObject, LINK, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { Inventor } from "@bft/lies";
-import type { Message } from "../plain/envelopes.js";
-import type { DagCluster } from "./cluster.js";
-import { type DagNode, type Sent, UNSIGNED } from "./node.js";
+import type { Message } from "../plain/envelopes.ts";
+import type { DagCluster } from "./cluster.ts";
+import { type DagNode, type Sent, UNSIGNED } from "./node.ts";
 
 /** Fills the fields of a liar's message with anything of their types that the liar holds or can sign. */
 export class DagForger {

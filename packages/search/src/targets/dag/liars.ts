@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { type AnyBlock, LINK, type Link, withoutNull } from "@bft/core";
-import type { Strategy } from "../../driver/strategy.js";
-import type { Tuning } from "../../tuning/table.js";
-import type { Message } from "../plain/envelopes.js";
-import type { DagCluster } from "./cluster.js";
-import { DagForger } from "./forger.js";
-import type { Obstacles } from "./network.js";
-import { DagNode } from "./node.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import type { Message } from "../plain/envelopes.ts";
+import type { DagCluster } from "./cluster.ts";
+import { DagForger } from "./forger.ts";
+import type { Obstacles } from "./network.ts";
+import { DagNode } from "./node.ts";
 
 // A liar runs the protocol's own rules, once or as twins, and changes the links and other fields of their messages.
 // It knows only the table, and what `accepts` lets through.

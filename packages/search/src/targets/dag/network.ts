@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Strategy } from "../../driver/strategy.js";
-import type { DagCluster } from "./cluster.js";
-import type { DagNode, Sent } from "./node.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import type { DagCluster } from "./cluster.ts";
+import type { DagNode, Sent } from "./node.ts";
 
 /** How the network treats one node in one round. */
 export interface Treatment {

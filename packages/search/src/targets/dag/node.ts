@@ -17,9 +17,9 @@ import {
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import { countWork } from "@bft/sim";
-import { areEqual, type Fields, type Message, type Replica } from "../plain/envelopes.js";
-import type { Round, Timer } from "../plain/node-state.js";
-import type { DagSetting } from "./setting.js";
+import { areEqual, type Fields, type Message, type Replica } from "../plain/envelopes.ts";
+import type { Round, Timer } from "../plain/node-state.ts";
+import type { DagSetting } from "./setting.ts";
 
 /** A message without bytes or a signature. `to` is null for all replicas, and `block` if it has no links. */
 export type Sent = Readonly<{

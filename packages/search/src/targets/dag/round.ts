@@ -1,10 +1,10 @@
-import { Restarts } from "../../driver/restarts.js";
-import type { Strategy } from "../../driver/strategy.js";
-import { TUNING } from "../../tuning/table.js";
-import type { DagCluster } from "./cluster.js";
-import { prepareLiars } from "./liars.js";
-import { type Obstacles, type Treatment, treatmentsOf } from "./network.js";
-import type { DagNode, Sent } from "./node.js";
+import { Restarts } from "../../driver/restarts.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import { TUNING } from "../../tuning/table.ts";
+import type { DagCluster } from "./cluster.ts";
+import { prepareLiars } from "./liars.ts";
+import { type Obstacles, type Treatment, treatmentsOf } from "./network.ts";
+import type { DagNode, Sent } from "./node.ts";
 
 const TIMELY = TUNING.dag.timely;
 /** Ends a round whose messages or timers keep causing further ones. */

@@ -1,6 +1,6 @@
-import type { Score } from "../../driver/archive.js";
-import type { Tuning } from "../../tuning/table.js";
-import type { DagCluster } from "./cluster.js";
+import type { Score } from "../../driver/archive.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import type { DagCluster } from "./cluster.ts";
 
 /** A fork needs a replica that commits a leader, and another one that decides about it later, and in another way. */
 export function forkScoreOf({ correct, round }: DagCluster, weights: Tuning["dag"]["score"]): Omit<Score, "cell"> {

@@ -1,11 +1,11 @@
 import { Certified, FETCH_TIMER, isObject, mapFields, type ProtocolMessage, pack, type Signed } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { type Action, type Flight, type Plan, World } from "@bft/sim";
-import { actionsOfCause, DELAY_MS_MAX } from "../../driver/plan.js";
-import { arrivalOf, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.js";
-import type { Message } from "../plain/envelopes.js";
-import type { Snapshot, Step } from "./cluster.js";
-import type { DagSetting, Work } from "./setting.js";
+import { actionsOfCause, DELAY_MS_MAX } from "../../driver/plan.ts";
+import { arrivalOf, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.ts";
+import type { Message } from "../plain/envelopes.ts";
+import type { Snapshot, Step } from "./cluster.ts";
+import type { DagSetting, Work } from "./setting.ts";
 
 /** The longest interval that replicas allow. */
 const HOUR_MS = 3_600_000;

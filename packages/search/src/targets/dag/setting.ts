@@ -1,12 +1,12 @@
 import { type AnyBlock, blockOf, getOrCreate, linkedKindsOf, mostFaulty, range, type Signed } from "@bft/core";
 import { type Batch, claimOf, makeBatch } from "@bft/core/pbft";
 import { ask, at, type Pins, type Plan, unevenStakes } from "@bft/sim";
-import type { Allowed } from "../../driver/options.js";
-import { begun, processesOf } from "../../replicas/processes.js";
-import { TUNING, type Tuning } from "../../tuning/table.js";
-import type { Message } from "../plain/envelopes.js";
-import { Setting } from "../plain/setting.js";
-import { FieldLies } from "./field-lies.js";
+import type { Allowed } from "../../driver/options.ts";
+import { begun, processesOf } from "../../replicas/processes.ts";
+import { TUNING, type Tuning } from "../../tuning/table.ts";
+import type { Message } from "../plain/envelopes.ts";
+import { Setting } from "../plain/setting.ts";
+import { FieldLies } from "./field-lies.ts";
 
 /** Enough for two twins in each round. */
 const REQUESTS = 2 * TUNING.dag.tries.roundsMax + 4;

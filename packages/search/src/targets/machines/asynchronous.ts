@@ -1,14 +1,14 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed, without } from "@bft/core";
 import { kindOf } from "@bft/sim";
-import { Barrier } from "../../driver/barrier.js";
-import { LinkFaults } from "../../driver/link-faults.js";
-import type { Strategy } from "../../driver/strategy.js";
-import { arrivalOf, type Cause, firingOf } from "../../replicas/processes.js";
-import type { MachineCluster, MachineNode } from "./cluster.js";
-import { Crashes } from "./crashes.js";
-import { MachineLiars } from "./liars.js";
-import type { PbftForger } from "./pbft-forger.js";
+import { Barrier } from "../../driver/barrier.ts";
+import { LinkFaults } from "../../driver/link-faults.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import { arrivalOf, type Cause, firingOf } from "../../replicas/processes.ts";
+import type { MachineCluster, MachineNode } from "./cluster.ts";
+import { Crashes } from "./crashes.ts";
+import { MachineLiars } from "./liars.ts";
+import type { PbftForger } from "./pbft-forger.ts";
 
 const EVENTS_MAX = 300;
 /** A replica that is some views behind needs more than one timeout to lead. */

@@ -13,9 +13,9 @@ import {
   type UntimedAction,
   World,
 } from "@bft/sim";
-import type { Freedom } from "../../driver/freedoms.js";
-import { actionsOfCause, STEP_MS } from "../../driver/plan.js";
-import { type Cause, type Live, noteTimers, type Processes, run, START } from "../../replicas/processes.js";
+import type { Freedom } from "../../driver/freedoms.ts";
+import { actionsOfCause, STEP_MS } from "../../driver/plan.ts";
+import { type Cause, type Live, noteTimers, type Processes, run, START } from "../../replicas/processes.ts";
 
 /** A correct replica, or one of the two twins that a liar runs with the same key. */
 export interface MachineNode {

@@ -1,10 +1,10 @@
 import type { Random } from "@bft/basics/random";
 import type { Effect } from "@bft/core";
 import { kill, kindOf, MOMENTS, powerCut, restart, type UntimedAction } from "@bft/sim";
-import { Restarts } from "../../driver/restarts.js";
-import type { Strategy } from "../../driver/strategy.js";
-import type { Cause } from "../../replicas/processes.js";
-import type { MachineCluster, MachineNode } from "./cluster.js";
+import { Restarts } from "../../driver/restarts.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import type { Cause } from "../../replicas/processes.ts";
+import type { MachineCluster, MachineNode } from "./cluster.ts";
 
 /** The effects after which a replica has the most to lose. */
 const VULNERABLE = ["persist", "executed", "checkpoint-stable", "view-change-started", "view-entered"] as const;

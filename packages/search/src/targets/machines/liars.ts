@@ -1,8 +1,8 @@
 import { getOrCreate, type Signed } from "@bft/core";
-import type { Strategy } from "../../driver/strategy.js";
-import { signedBy } from "../../replicas/processes.js";
-import type { MachineCluster, MachineNode } from "./cluster.js";
-import type { PbftForger } from "./pbft-forger.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import { signedBy } from "../../replicas/processes.ts";
+import type { MachineCluster, MachineNode } from "./cluster.ts";
+import type { PbftForger } from "./pbft-forger.ts";
 
 /** What the liars do in one view on whole replicas, beyond running their twins. */
 export class MachineLiars {

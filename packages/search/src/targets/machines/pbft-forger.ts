@@ -14,8 +14,8 @@ import {
   type Vote,
 } from "@bft/core/pbft";
 import { orderFrom } from "@bft/observe";
-import { arrivalOf, type Processes, run, START, signedBy } from "../../replicas/processes.js";
-import type { Tuning } from "../../tuning/table.js";
+import { arrivalOf, type Processes, run, START, signedBy } from "../../replicas/processes.ts";
+import type { Tuning } from "../../tuning/table.ts";
 
 type Slot = Pick<Vote, "view" | "seq" | "digest">;
 type Certificate = ViewChange["prepared"][number];

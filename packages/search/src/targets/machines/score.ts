@@ -1,8 +1,8 @@
 import { ascending, getOrCreate, type MachineStatus, type SlotStatus, type TraceEvent } from "@bft/core";
 import { type VoteStatement, votesIn } from "@bft/observe";
 import type { Plan } from "@bft/sim";
-import type { Score } from "../../driver/archive.js";
-import type { Tuning } from "../../tuning/table.js";
+import type { Score } from "../../driver/archive.ts";
+import type { Tuning } from "../../tuning/table.ts";
 
 /** What the correct replicas have voted for in a run. Their statuses show only the votes of the latest view. */
 export class VoteHistory {

@@ -1,10 +1,10 @@
 import type { Signed } from "@bft/core";
 import { kindOf, viewIn } from "@bft/sim";
-import { LinkFaults } from "../../driver/link-faults.js";
-import type { Strategy } from "../../driver/strategy.js";
-import { arrivalOf } from "../../replicas/processes.js";
-import type { InTransit, MachineRun } from "./asynchronous.js";
-import { MachineLiars } from "./liars.js";
+import { LinkFaults } from "../../driver/link-faults.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import { arrivalOf } from "../../replicas/processes.ts";
+import type { InTransit, MachineRun } from "./asynchronous.ts";
+import { MachineLiars } from "./liars.ts";
 
 /** `stuck`: the views have stopped changing. `livelock`: they change, but decide nothing. */
 export type RecoveryEnding = "answered" | "violated" | "stuck" | "livelock";

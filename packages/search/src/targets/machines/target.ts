@@ -2,20 +2,20 @@ import { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, range, without } from "@bft/core";
 import { isOfUser } from "@bft/core/protocols";
 import { type Pins, type Plan, unlessCut } from "@bft/sim";
-import type { Target, Try, Variant } from "../../driver/contract.js";
-import { type Finding, failing } from "../../driver/finding.js";
-import { ALL_LINKS_HEAL, type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
-import type { Allowed } from "../../driver/options.js";
-import { DELAY_MS_MAX, planFor, TIMERS_MAX, withTimeLimit } from "../../driver/plan.js";
-import { Strategy } from "../../driver/strategy.js";
-import { type Processes, processesOf } from "../../replicas/processes.js";
-import { FOCUSED_PARTITIONS, FOCUSED_WITH_RESTARTS, ONLY_PARTITIONS } from "../../tuning/styles.js";
-import type { Changes, Tuning } from "../../tuning/table.js";
-import { AsynchronousMachineView, type MachineRun } from "./asynchronous.js";
-import { MachineCluster } from "./cluster.js";
-import { PbftForger } from "./pbft-forger.js";
-import { scoreOf, VoteHistory } from "./score.js";
-import { playAfterGst } from "./synchronous.js";
+import type { Target, Try, Variant } from "../../driver/contract.ts";
+import { type Finding, failing } from "../../driver/finding.ts";
+import { ALL_LINKS_HEAL, type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.ts";
+import type { Allowed } from "../../driver/options.ts";
+import { DELAY_MS_MAX, planFor, TIMERS_MAX, withTimeLimit } from "../../driver/plan.ts";
+import { Strategy } from "../../driver/strategy.ts";
+import { type Processes, processesOf } from "../../replicas/processes.ts";
+import { FOCUSED_PARTITIONS, FOCUSED_WITH_RESTARTS, ONLY_PARTITIONS } from "../../tuning/styles.ts";
+import type { Changes, Tuning } from "../../tuning/table.ts";
+import { AsynchronousMachineView, type MachineRun } from "./asynchronous.ts";
+import { MachineCluster } from "./cluster.ts";
+import { PbftForger } from "./pbft-forger.ts";
+import { scoreOf, VoteHistory } from "./score.ts";
+import { playAfterGst } from "./synchronous.ts";
 
 function freedomsOf(protocol: string): Freedoms {
   return {

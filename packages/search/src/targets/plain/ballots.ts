@@ -1,7 +1,7 @@
 import { getOrCreate, isObject, stakeIn, stakeOf, stakeOfOne } from "@bft/core";
-import type { Snapshot } from "./cluster.js";
-import { type Ballot, type Envelope, type Fields, partsIn } from "./envelopes.js";
-import type { Setting } from "./setting.js";
+import type { Snapshot } from "./cluster.ts";
+import { type Ballot, type Envelope, type Fields, partsIn } from "./envelopes.ts";
+import type { Setting } from "./setting.ts";
 
 /** The votes of the correct replicas in a run. Liars are assumed to vote for everything. */
 export interface Count {

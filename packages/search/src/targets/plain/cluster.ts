@@ -1,14 +1,14 @@
 import type { Random } from "@bft/basics/random";
 import type { Batch } from "@bft/core/pbft";
 import { throwIfCut } from "@bft/sim";
-import type { Freedom } from "../../driver/freedoms.js";
-import { type Broken, brokenAfter } from "../../driver/invariants.js";
-import { type Envelope, type Post, votesIn } from "./envelopes.js";
-import { PlainNode } from "./node.js";
-import { INITIAL_STATE, type NodeState } from "./node-state.js";
-import { Overheard } from "./overheard.js";
-import type { Roles } from "./setting.js";
-import type { SynchronyOf } from "./timely/plays.js";
+import type { Freedom } from "../../driver/freedoms.ts";
+import { type Broken, brokenAfter } from "../../driver/invariants.ts";
+import { type Envelope, type Post, votesIn } from "./envelopes.ts";
+import { PlainNode } from "./node.ts";
+import { INITIAL_STATE, type NodeState } from "./node-state.ts";
+import { Overheard } from "./overheard.ts";
+import type { Roles } from "./setting.ts";
+import type { SynchronyOf } from "./timely/plays.ts";
 
 /** One input of the node with the index `to`. The time `at` counts only once the network is timely. */
 export type Step = Readonly<{ to: number; at: number }> &

@@ -1,16 +1,16 @@
 import { distinct } from "@bft/core";
 import { inWords, type Move, type Plan, smallerClustersOf } from "@bft/sim";
-import { type Confirmation, type Finding, findingIn } from "../../driver/finding.js";
-import { breaking } from "../../driver/invariants.js";
-import { type Ending, type History, type Snapshot, type Step, stepsOf } from "./cluster.js";
-import { textOf } from "./envelopes.js";
-import { cellOf } from "./features.js";
-import { type Replayed, replayed, shortened } from "./replay.js";
-import { scriptOf, timelyScriptOf } from "./script.js";
-import { LassoShrinker } from "./timely/lasso.js";
-import type { Loop } from "./timely/loop.js";
-import { isUnfinished, lookOf, recoveryFrom } from "./timely/recovery.js";
-import type { Synchrony } from "./timely/synchrony.js";
+import { type Confirmation, type Finding, findingIn } from "../../driver/finding.ts";
+import { breaking } from "../../driver/invariants.ts";
+import { type Ending, type History, type Snapshot, type Step, stepsOf } from "./cluster.ts";
+import { textOf } from "./envelopes.ts";
+import { cellOf } from "./features.ts";
+import { type Replayed, replayed, shortened } from "./replay.ts";
+import { scriptOf, timelyScriptOf } from "./script.ts";
+import { LassoShrinker } from "./timely/lasso.ts";
+import type { Loop } from "./timely/loop.ts";
+import { isUnfinished, lookOf, recoveryFrom } from "./timely/recovery.ts";
+import type { Synchrony } from "./timely/synchrony.ts";
 
 // The search only suspects. These functions let the ordinary simulator decide, and return null if it finds nothing.
 

@@ -1,9 +1,9 @@
 import { Random } from "@bft/basics/random";
 import { getOrCreate, mapFields, type Tally } from "@bft/core";
-import type { Tuning } from "../../tuning/table.js";
-import { Certificate, isPlain } from "./envelopes.js";
-import type { Certificates } from "./forgery/certificates.js";
-import type { FalseMemory } from "./node.js";
+import type { Tuning } from "../../tuning/table.ts";
+import { Certificate, isPlain } from "./envelopes.ts";
+import type { Certificates } from "./forgery/certificates.ts";
+import type { FalseMemory } from "./node.ts";
 
 /** What a false memory is drawn from. */
 export interface Delusions {

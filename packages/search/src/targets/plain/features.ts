@@ -1,10 +1,10 @@
 import { distinct, getOrCreate } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import type { Traits } from "../../driver/rarities.js";
-import { ballotOf, type Count, countOf } from "./ballots.js";
-import { leaderIn, type Snapshot } from "./cluster.js";
-import { Certificate, type Fields } from "./envelopes.js";
-import type { NodeState } from "./node-state.js";
+import type { Traits } from "../../driver/rarities.ts";
+import { ballotOf, type Count, countOf } from "./ballots.ts";
+import { leaderIn, type Snapshot } from "./cluster.ts";
+import { Certificate, type Fields } from "./envelopes.ts";
+import type { NodeState } from "./node-state.ts";
 
 /** Replicas that are further behind count as this far behind. */
 const LAG_MAX = 2;

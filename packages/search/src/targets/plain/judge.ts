@@ -1,11 +1,11 @@
 import type { Plan } from "@bft/sim";
-import type { Try } from "../../driver/contract.js";
-import type { Confirmation, Finding } from "../../driver/finding.js";
-import type { Freedom } from "../../driver/freedoms.js";
-import { InvariantFindings } from "../../driver/invariants.js";
-import { countOf } from "./ballots.js";
-import type { Ending, Snapshot } from "./cluster.js";
-import { confirmEnding, confirmInvariant, hasHiddenState, inspect, unconfirmedScriptOf } from "./confirm.js";
+import type { Try } from "../../driver/contract.ts";
+import type { Confirmation, Finding } from "../../driver/finding.ts";
+import type { Freedom } from "../../driver/freedoms.ts";
+import { InvariantFindings } from "../../driver/invariants.ts";
+import { countOf } from "./ballots.ts";
+import type { Ending, Snapshot } from "./cluster.ts";
+import { confirmEnding, confirmInvariant, hasHiddenState, inspect, unconfirmedScriptOf } from "./confirm.ts";
 
 /** For a stall: its look (repeats.ts), and the correct replicas that have stopped for good, or its whole script. */
 type StallDetails = Readonly<{ look?: string | undefined; down?: readonly number[]; script?: () => Plan }>;

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { isPlain, textOf } from "./envelopes.js";
+import { isPlain, textOf } from "./envelopes.ts";
 
 interface Branch<Result> {
   readonly next: Map<unknown, Branch<Result>>;

@@ -1,5 +1,5 @@
-import type { Fields } from "./envelopes.js";
-import type { NodeState } from "./node-state.js";
+import type { Fields } from "./envelopes.ts";
+import type { NodeState } from "./node-state.ts";
 
 type Remembered = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 import { areAlike, enoughOf, type Filter, serves, type Tally } from "@bft/core";
-import { Certificate, type Envelope, type Fields, type Message } from "./envelopes.js";
-import type { NodeState } from "./node-state.js";
-import type { Setting } from "./setting.js";
+import { Certificate, type Envelope, type Fields, type Message } from "./envelopes.ts";
+import type { NodeState } from "./node-state.ts";
+import type { Setting } from "./setting.ts";
 
 const NONE: readonly never[] = [];
 const NOBODY: ReadonlyMap<number, Message> = new Map();

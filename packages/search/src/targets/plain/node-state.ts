@@ -1,5 +1,5 @@
 import type { Batch } from "@bft/core/pbft";
-import type { Certificate, Envelope, Fields, Post } from "./envelopes.js";
+import type { Certificate, Envelope, Fields, Post } from "./envelopes.ts";
 
 export type Round = number | string | undefined;
 

@@ -21,12 +21,12 @@ import {
   type Post,
   partsIn,
   type Replica,
-} from "./envelopes.js";
-import { type Misreading, NodeMemory } from "./node-memory.js";
-import { NodeMessages } from "./node-messages.js";
-import { copyOf, INITIAL_STATE, type NodeState, type Round, type Timer } from "./node-state.js";
-import { isAffected, type Question } from "./questions.js";
-import type { Setting } from "./setting.js";
+} from "./envelopes.ts";
+import { type Misreading, NodeMemory } from "./node-memory.ts";
+import { NodeMessages } from "./node-messages.ts";
+import { copyOf, INITIAL_STATE, type NodeState, type Round, type Timer } from "./node-state.ts";
+import { isAffected, type Question } from "./questions.ts";
+import type { Setting } from "./setting.ts";
 
 /** What a twin wrongly believes in each event, until it says something (false-memory.ts). */
 export interface FalseMemory {

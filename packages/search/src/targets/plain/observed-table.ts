@@ -1,6 +1,6 @@
 import { type FieldType, type RecordType, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { Certificate, type Message } from "./envelopes.js";
+import { Certificate, type Message } from "./envelopes.ts";
 
 /** The type of a field that has always been null. */
 const UNKNOWN: FieldType = { is: "nullable", of: { is: "simple", name: "integer" } };

@@ -1,10 +1,10 @@
 import { countWork } from "@bft/sim";
-import type { Try } from "../../driver/contract.js";
-import { favouring } from "../../driver/invariants.js";
-import { countOf } from "./ballots.js";
-import { executedIn, type Snapshot } from "./cluster.js";
-import { cellOf, featuresOf } from "./features.js";
-import { scoreOf } from "./score.js";
+import type { Try } from "../../driver/contract.ts";
+import { favouring } from "../../driver/invariants.ts";
+import { countOf } from "./ballots.ts";
+import { executedIn, type Snapshot } from "./cluster.ts";
+import { cellOf, featuresOf } from "./features.ts";
+import { scoreOf } from "./score.ts";
 
 /** Offers a state from before GST to the archive. Every adversary can then go on from there. */
 export function offer(attempt: Try<Snapshot>, state: Snapshot, isLast: boolean): void {

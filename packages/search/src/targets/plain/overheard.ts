@@ -1,5 +1,5 @@
 import { areAlike, getOrCreate, stakeOf, type Tally } from "@bft/core";
-import { type Envelope, type Post, votesIn } from "./envelopes.js";
+import { type Envelope, type Post, votesIn } from "./envelopes.ts";
 
 const NONE: readonly never[] = [];
 

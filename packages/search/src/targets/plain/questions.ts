@@ -1,5 +1,5 @@
 import { areAlike, type Tally } from "@bft/core";
-import { areEqual, type Envelope, type Fields, type Message } from "./envelopes.js";
+import { areEqual, type Envelope, type Fields, type Message } from "./envelopes.ts";
 
 /** Something that `advance` has asked about messages: a call of `heard`, a certificate that it lacks, or a batch. */
 export type Question = Readonly<

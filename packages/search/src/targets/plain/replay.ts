@@ -1,7 +1,7 @@
-import { beginningOf, Cluster, type Ending, NOBODY, type Snapshot, type Step } from "./cluster.js";
-import { Certificate, type Envelope, type Post, votesIn, withCertificates } from "./envelopes.js";
-import { isPublic } from "./overheard.js";
-import type { Roles } from "./setting.js";
+import { beginningOf, Cluster, type Ending, NOBODY, type Snapshot, type Step } from "./cluster.ts";
+import { Certificate, type Envelope, type Post, votesIn, withCertificates } from "./envelopes.ts";
+import { isPublic } from "./overheard.ts";
+import type { Roles } from "./setting.ts";
 
 /** A run from the beginning. */
 export interface Run {

@@ -1,9 +1,9 @@
 import { mostFaulty } from "@bft/core";
-import type { Tuning } from "../../tuning/table.js";
-import { batchAt, type Count } from "./ballots.js";
-import { leaderIn, type Snapshot } from "./cluster.js";
-import { type Ballot, Certificate, partsIn, textOf } from "./envelopes.js";
-import type { NodeState } from "./node-state.js";
+import type { Tuning } from "../../tuning/table.ts";
+import { batchAt, type Count } from "./ballots.ts";
+import { leaderIn, type Snapshot } from "./cluster.ts";
+import { type Ballot, Certificate, partsIn, textOf } from "./envelopes.ts";
+import type { NodeState } from "./node-state.ts";
 
 /** How close a snapshot is to a fork. Snapshots with the same `name` share the time that `weight` gives them. */
 export interface ForkScore {

@@ -1,11 +1,11 @@
 import { Certified, getOrCreate, inOrder, type MessageBase, type ProtocolMessage, pack, type Signed, without } from "@bft/core";
 import type { Move, Plan, UntimedAction } from "@bft/sim";
-import { actionsOfCause } from "../../driver/plan.js";
-import { arrivalOf, begun, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.js";
-import type { Step } from "./cluster.js";
-import { Certificate, type Envelope, withCertificates } from "./envelopes.js";
-import type { Replayed } from "./replay.js";
-import type { Setting } from "./setting.js";
+import { actionsOfCause } from "../../driver/plan.ts";
+import { arrivalOf, begun, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.ts";
+import type { Step } from "./cluster.ts";
+import { Certificate, type Envelope, withCertificates } from "./envelopes.ts";
+import type { Replayed } from "./replay.ts";
+import type { Setting } from "./setting.ts";
 
 /**
  * What a message says, whatever its bytes. Its body refers to certificates by numbers. Those are the same for different

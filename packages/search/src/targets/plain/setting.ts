@@ -19,12 +19,12 @@ import {
 } from "@bft/core";
 import { Batch, claimOf, makeBatch } from "@bft/core/pbft";
 import { type Invariant, invariantsOf, type Pins, type Plan } from "@bft/sim";
-import { planFor } from "../../driver/plan.js";
-import { processesOf } from "../../replicas/processes.js";
-import { Certificate, Envelope, isPlain, type Message, withCertificates } from "./envelopes.js";
-import { Memo } from "./memo.js";
-import { ObservedTable } from "./observed-table.js";
-import { Skips } from "./questions.js";
+import { planFor } from "../../driver/plan.ts";
+import { processesOf } from "../../replicas/processes.ts";
+import { Certificate, Envelope, isPlain, type Message, withCertificates } from "./envelopes.ts";
+import { Memo } from "./memo.ts";
+import { ObservedTable } from "./observed-table.ts";
+import { Skips } from "./questions.ts";
 
 const HASHES_MAX = 20_000;
 

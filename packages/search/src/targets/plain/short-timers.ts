@@ -1,5 +1,5 @@
-import type { Timer } from "./node-state.js";
-import type { Setting } from "./setting.js";
+import type { Timer } from "./node-state.ts";
+import type { Setting } from "./setting.ts";
 
 /** A timer below this share of `replica.timeout` is too short to detect a failure. */
 const SHORT_SHARE = 1 / 2;

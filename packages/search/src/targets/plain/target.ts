@@ -10,23 +10,23 @@
 import type { Random } from "@bft/basics/random";
 import { invariant, truthy } from "@bft/core";
 import type { Pins } from "@bft/sim";
-import type { Target, Try, Variant } from "../../driver/contract.js";
-import { FieldCounts } from "../../driver/field-counts.js";
-import type { Finding } from "../../driver/finding.js";
-import { ALL_LINKS_HEAL, type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
-import type { Allowed } from "../../driver/options.js";
-import type { Survey } from "../../driver/survey.js";
-import type { Shares } from "../../tuning/driver.js";
-import type { Tuning } from "../../tuning/table.js";
-import { type Adversary, isOrdinary } from "./adversaries/adversary.js";
-import { ADVERSARIES } from "./adversaries/table.js";
-import { beginningOf, Cluster, type Snapshot } from "./cluster.js";
-import { inspect as withAllCheckers } from "./confirm.js";
-import { countViews, Judge } from "./judge.js";
-import { offer as offerToArchive } from "./offer.js";
-import type { Roles } from "./setting.js";
-import { SmallSteps } from "./small-steps/small-steps.js";
-import { type Clusters, variantsOf } from "./variants.js";
+import type { Target, Try, Variant } from "../../driver/contract.ts";
+import { FieldCounts } from "../../driver/field-counts.ts";
+import type { Finding } from "../../driver/finding.ts";
+import { ALL_LINKS_HEAL, type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.ts";
+import type { Allowed } from "../../driver/options.ts";
+import type { Survey } from "../../driver/survey.ts";
+import type { Shares } from "../../tuning/driver.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import { type Adversary, isOrdinary } from "./adversaries/adversary.ts";
+import { ADVERSARIES } from "./adversaries/table.ts";
+import { beginningOf, Cluster, type Snapshot } from "./cluster.ts";
+import { inspect as withAllCheckers } from "./confirm.ts";
+import { countViews, Judge } from "./judge.ts";
+import { offer as offerToArchive } from "./offer.ts";
+import type { Roles } from "./setting.ts";
+import { SmallSteps } from "./small-steps/small-steps.ts";
+import { type Clusters, variantsOf } from "./variants.ts";
 
 /** For each fault of the model (driver/freedoms.ts explains them): this target draws it, or why it can't. */
 const FREEDOMS: Freedoms = {

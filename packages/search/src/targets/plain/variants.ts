@@ -1,8 +1,8 @@
 import { mostFaulty, range, without } from "@bft/core";
 import { areLiarsToTry, type Pins, unevenStakes } from "@bft/sim";
-import type { Allowed } from "../../driver/options.js";
-import type { Tuning } from "../../tuning/table.js";
-import { type Roles, Setting } from "./setting.js";
+import type { Allowed } from "../../driver/options.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import { type Roles, Setting } from "./setting.ts";
 
 type VariantName = keyof Tuning["variants"];
 

@@ -1,11 +1,11 @@
 import { getOrCreate } from "@bft/core";
 import { type Crossing, EVERY_TYPE, kill, lie, powerCut, restart } from "@bft/sim";
 import { idIn, type LieDraft, SUPPORT, type Topic } from "@bft/sim/program";
-import { REASONS, Round } from "./round.js";
-import { lineFor, TORN_RECORDS } from "./script.js";
-import { HOP_MS, powerOf } from "./setting.js";
-import { type Message, NIL, UNKNOWN } from "./sight.js";
-import type { ReactiveOpponent, Stage } from "./stage.js";
+import { REASONS, Round } from "./round.ts";
+import { lineFor, TORN_RECORDS } from "./script.ts";
+import { HOP_MS, powerOf } from "./setting.ts";
+import { type Message, NIL, UNKNOWN } from "./sight.ts";
+import type { ReactiveOpponent, Stage } from "./stage.ts";
 
 /** A replica that dies just after its step is back by then. */
 const RESTARTED_MS = 3;

@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import type { Step, World } from "@bft/sim";
-import type { Script } from "./script.js";
+import type { Script } from "./script.ts";
 
 /** A timer that is a little shorter than the measured timeout can still be that timeout. */
 const TIMEOUT_SHARE = 0.9;

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { lyingReplicas, type Step, type UntimedAction } from "@bft/sim";
 import type { Habits, Journal } from "@bft/sim/program";
-import type { Freedom } from "../../driver/freedoms.js";
+import type { Freedom } from "../../driver/freedoms.ts";
 
 /** Watches which kinds of crashes really happen in a run. One that is planned can come too late. */
 export class CrashWatch {

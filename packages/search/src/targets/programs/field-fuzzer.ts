@@ -2,8 +2,8 @@
 // So its liars run only once, and its network delivers nearly everything, which makes runs short. Some rounds lose
 // their proposal, because the liars can change round changes and their proofs only if such messages occur.
 import { type LieDraft, SUPPORT, type Topic } from "@bft/sim/program";
-import type { Strategy } from "../../driver/strategy.js";
-import { type Intercepted, Interceptor } from "./interceptor.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import { type Intercepted, Interceptor } from "./interceptor.ts";
 
 export class FieldFuzzer extends Interceptor {
   get #tuning() {

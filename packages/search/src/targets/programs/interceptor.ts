@@ -1,11 +1,11 @@
 import { getOrCreate } from "@bft/core";
 import type { Crossing } from "@bft/sim";
 import { isCueFor, type LieCue, type LieDraft, type Topic } from "@bft/sim/program";
-import type { Strategy } from "../../driver/strategy.js";
-import { lineFor } from "./script.js";
-import { powerOf } from "./setting.js";
-import type { Message } from "./sight.js";
-import type { ReactiveOpponent, Stage } from "./stage.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import { lineFor } from "./script.ts";
+import { powerOf } from "./setting.ts";
+import type { Message } from "./sight.ts";
+import type { ReactiveOpponent, Stage } from "./stage.ts";
 
 /** One message on one link. `strategy` is that of its round, or for a lie that of the true message's round. */
 export type Intercepted = Message & Readonly<{ to: number; crossing: Crossing; strategy: Strategy }>;

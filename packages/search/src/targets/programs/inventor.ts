@@ -6,10 +6,10 @@
 import { distinct, getOrCreate, groupBy, range } from "@bft/core";
 import type { Step } from "@bft/sim";
 import { fieldsChangedBy, fieldsShownBy, type Journal, type LieDraft, TWICE, UNSIGNED } from "@bft/sim/program";
-import { pickWeighted } from "../../driver/archive.js";
-import { FieldCounts, type MessageField } from "../../driver/field-counts.js";
-import type { Strategy } from "../../driver/strategy.js";
-import type { TypeGap } from "../../driver/survey.js";
+import { pickWeighted } from "../../driver/archive.ts";
+import { FieldCounts, type MessageField } from "../../driver/field-counts.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import type { TypeGap } from "../../driver/survey.ts";
 
 /** The keys of a map can make each message look new. */
 const SHAPES_MAX = 16;

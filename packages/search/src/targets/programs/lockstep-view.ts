@@ -1,11 +1,11 @@
 import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { ask, cutClient, type Ids, kill, restart } from "@bft/sim";
-import { LOCKSTEP } from "../../tuning/course.js";
-import { type Held, isVote, type Mail, type Sent } from "./mail.js";
-import { TORN_RECORDS } from "./script.js";
-import { powerOf, replicaOf, type Setting } from "./setting.js";
-import type { Stage } from "./stage.js";
+import { LOCKSTEP } from "../../tuning/course.ts";
+import { type Held, isVote, type Mail, type Sent } from "./mail.ts";
+import { TORN_RECORDS } from "./script.ts";
+import { powerOf, replicaOf, type Setting } from "./setting.ts";
+import type { Stage } from "./stage.ts";
 
 /** Moves of the adversary, with the milliseconds that pass between them. */
 export type Pauses<Result = void> = Generator<number, Result>;

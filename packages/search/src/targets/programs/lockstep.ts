@@ -2,13 +2,13 @@ import type { Random } from "@bft/basics/random";
 import { getOrCreate, range } from "@bft/core";
 import type { Crossing } from "@bft/sim";
 import { SAME_VOTE, type Topic } from "@bft/sim/program";
-import { LOCKSTEP } from "../../tuning/course.js";
-import { type Contest, LockstepView, type Pauses } from "./lockstep-view.js";
-import { isVote, Mail } from "./mail.js";
-import type { Temptation } from "./promises.js";
-import { HOP_MS } from "./setting.js";
-import { SplitView } from "./split-view.js";
-import type { Opponent, Stage } from "./stage.js";
+import { LOCKSTEP } from "../../tuning/course.ts";
+import { type Contest, LockstepView, type Pauses } from "./lockstep-view.ts";
+import { isVote, Mail } from "./mail.ts";
+import type { Temptation } from "./promises.ts";
+import { HOP_MS } from "./setting.ts";
+import { SplitView } from "./split-view.ts";
+import type { Opponent, Stage } from "./stage.ts";
 
 /**
  * The adversary for programs of the course, whose leaders take turns and whose timers may fire at any time.

@@ -1,9 +1,9 @@
 import { ascending, distinct, getOrCreate } from "@bft/core";
 import type { Crossing, Ids } from "@bft/sim";
 import { idIn, partsOf, type Said } from "@bft/sim/program";
-import { lineFor } from "./script.js";
-import { type Message, UNKNOWN } from "./sight.js";
-import type { Stage } from "./stage.js";
+import { lineFor } from "./script.ts";
+import { type Message, UNKNOWN } from "./sight.ts";
+import type { Stage } from "./stage.ts";
 
 /** A message with its role in PBFT. Proposals and the beginnings of views are among the `other` ones. */
 export interface Sent extends Message {

@@ -1,8 +1,8 @@
 import { type Action, endingSoonAfter, type Plan, unlessCut, withBriefProgramLimit, withShortLimit } from "@bft/sim";
 import { isInvented } from "@bft/sim/program";
-import { doing } from "../../driver/activity.js";
-import { type Finding, failing } from "../../driver/finding.js";
-import { withoutRecovery } from "../../driver/plan.js";
+import { doing } from "../../driver/activity.ts";
+import { type Finding, failing } from "../../driver/finding.ts";
+import { withoutRecovery } from "../../driver/plan.ts";
 
 export function isLiarsCrash({ plan, violation }: Finding): boolean {
   return violation.checker === "broke" && violation.replicas.some((id) => plan.twins.includes(id));

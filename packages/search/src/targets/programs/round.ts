@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, objectOf, without } from "@bft/core";
 import type { Ids } from "@bft/sim";
-import { pickWeighted } from "../../driver/archive.js";
-import { LinkFaults } from "../../driver/link-faults.js";
-import type { Strategy } from "../../driver/strategy.js";
-import { AIMS, type Aims } from "../../tuning/programs.js";
-import { HOP_MS, powerOf, replicaOf, type Setting, type Sides, sidesAround } from "./setting.js";
-import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
+import { pickWeighted } from "../../driver/archive.ts";
+import { LinkFaults } from "../../driver/link-faults.ts";
+import type { Strategy } from "../../driver/strategy.ts";
+import { AIMS, type Aims } from "../../tuning/programs.ts";
+import { HOP_MS, powerOf, replicaOf, type Setting, type Sides, sidesAround } from "./setting.ts";
+import { type Message, NIL, type Sight, UNKNOWN } from "./sight.ts";
 
 /**
  * Why a message is stopped. If the cluster is stuck, it gets them in this order: what is only `spare`, what keeps a

@@ -3,19 +3,19 @@ import { distinct, type TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
 import { factsOf, lie, type Plan, recover, shortLimitMs, World } from "@bft/sim";
 import { FILIBUSTER, type Journal, type ProgramRun, programRunOf, recoveryMs } from "@bft/sim/program";
-import type { Score } from "../../driver/archive.js";
-import { Strategy } from "../../driver/strategy.js";
-import { Adversary } from "./adversary.js";
-import { ChainAdversary } from "./chains/chain-adversary.js";
-import { Clocks } from "./clocks.js";
-import { CrashWatch } from "./crashes.js";
-import { FieldFuzzer } from "./field-fuzzer.js";
-import type { Inventor } from "./inventor.js";
-import { Lockstep } from "./lockstep.js";
-import { Script } from "./script.js";
-import { HOP_MS, type Setting } from "./setting.js";
-import { Sight } from "./sight.js";
-import type { ReactiveOpponent, Stage } from "./stage.js";
+import type { Score } from "../../driver/archive.ts";
+import { Strategy } from "../../driver/strategy.ts";
+import { Adversary } from "./adversary.ts";
+import { ChainAdversary } from "./chains/chain-adversary.ts";
+import { Clocks } from "./clocks.ts";
+import { CrashWatch } from "./crashes.ts";
+import { FieldFuzzer } from "./field-fuzzer.ts";
+import type { Inventor } from "./inventor.ts";
+import { Lockstep } from "./lockstep.ts";
+import { Script } from "./script.ts";
+import { HOP_MS, type Setting } from "./setting.ts";
+import { Sight } from "./sight.ts";
+import type { ReactiveOpponent, Stage } from "./stage.ts";
 
 /** A cluster at the beginning of a round. A deterministic program gets there again with the same strategies. */
 export interface Situation {

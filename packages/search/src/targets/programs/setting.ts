@@ -16,10 +16,10 @@ import {
   unevenStakes,
 } from "@bft/sim";
 import { type Habits, INVENTED, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
-import type { SampleOptions } from "../../driver/options.js";
-import { LOCKSTEP } from "../../tuning/course.js";
-import type { Tuning } from "../../tuning/table.js";
-import { drawTemptation, type Temptation } from "./promises.js";
+import type { SampleOptions } from "../../driver/options.ts";
+import { LOCKSTEP } from "../../tuning/course.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import { drawTemptation, type Temptation } from "./promises.ts";
 
 /** The adversary of an engine: that of adversary.ts, of chains/, or in two ways that of field-fuzzer.ts. */
 export type ProgramAttack = "rounds" | "chain" | "fields" | "lasting-lie";

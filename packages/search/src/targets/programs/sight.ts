@@ -1,9 +1,9 @@
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import type { Crossing, Ids, Step } from "@bft/sim";
 import { idIn, type Journal, type Topic } from "@bft/sim/program";
-import type { Score } from "../../driver/archive.js";
-import type { Tuning } from "../../tuning/table.js";
-import { powerOf, type Setting } from "./setting.js";
+import type { Score } from "../../driver/archive.ts";
+import type { Tuning } from "../../tuning/table.ts";
+import { powerOf, type Setting } from "./setting.ts";
 
 /** The value of a vote for nothing, and that of a message which doesn't show its value. */
 export const NIL = "nil";

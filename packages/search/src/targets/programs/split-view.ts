@@ -2,11 +2,11 @@ import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import type { Ids } from "@bft/sim";
 import { cut, cutClient, healLink } from "@bft/sim/program";
-import { LOCKSTEP } from "../../tuning/course.js";
-import { type Contest, LockstepView, type Pauses } from "./lockstep-view.js";
-import type { Held, Mail, Sent } from "./mail.js";
-import { HOP_MS, replicaOf, type Sides, sidesAround } from "./setting.js";
-import type { Stage } from "./stage.js";
+import { LOCKSTEP } from "../../tuning/course.ts";
+import { type Contest, LockstepView, type Pauses } from "./lockstep-view.ts";
+import type { Held, Mail, Sent } from "./mail.ts";
+import { HOP_MS, replicaOf, type Sides, sidesAround } from "./setting.ts";
+import type { Stage } from "./stage.ts";
 
 /**
  * A view in lockstep in which two quorums have only one correct replica in common, the pivot. It promises something to

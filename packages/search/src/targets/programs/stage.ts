@@ -1,11 +1,11 @@
 import type { Crossing } from "@bft/sim";
 import type { Journal, LieDraft, Topic } from "@bft/sim/program";
-import type { Strategy } from "../../driver/strategy.js";
-import type { Clocks } from "./clocks.js";
-import type { Inventor } from "./inventor.js";
-import type { Script } from "./script.js";
-import type { Setting } from "./setting.js";
-import type { Sight } from "./sight.js";
+import type { Strategy } from "../../driver/strategy.ts";
+import type { Clocks } from "./clocks.ts";
+import type { Inventor } from "./inventor.ts";
+import type { Script } from "./script.ts";
+import type { Setting } from "./setting.ts";
+import type { Sight } from "./sight.ts";
 
 /** What an adversary needs from its run. */
 export interface Stage {

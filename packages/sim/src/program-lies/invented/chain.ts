@@ -2,9 +2,9 @@
 // descendants to commit. The adapter names only hashes, so these functions find a certificate by its hash, and rounds
 // and heights by the usual names of their fields. If they guess wrongly, the lie is merely invalid.
 import { isObject } from "@bft/core";
-import { type BlockNames, blocksIn, type FieldAdapter } from "../../program/invention.js";
-import { changedAt } from "../../program/json.js";
-import type { Json } from "../../program/lines.js";
+import { type BlockNames, blocksIn, type FieldAdapter } from "../../program/invention.ts";
+import { changedAt } from "../../program/json.ts";
+import type { Json } from "../../program/lines.ts";
 import {
   digitsOf,
   fieldNamed,
@@ -17,7 +17,7 @@ import {
   type TreeField,
   withRound,
   withValues,
-} from "./tree.js";
+} from "./tree.ts";
 
 /** A message with its tree. After a change, `body` is still the original, and the others describe the lie. */
 export type ShownMessage = Readonly<{ body: Json; tree: Json; blocks: BlockNames }>;

@@ -2,8 +2,8 @@
 // whereas a message that is almost right, and signed, reaches the rules behind that check. Transcripts name the
 // changes, so the meaning of a name must stay.
 import { isObject, mapFields } from "@bft/core";
-import type { Json, JsonObject } from "../../program/lines.js";
-import { LARGE } from "./tree.js";
+import type { Json, JsonObject } from "../../program/lines.ts";
+import { LARGE } from "./tree.ts";
 
 /** Returns undefined if the change doesn't fit this kind of value. */
 type FieldChange = (value: Json) => Json | undefined;

@@ -11,14 +11,14 @@ import {
   type LieDraft,
   TWICE,
   type WrappedField,
-} from "../../program/invention.js";
-import { changedAt } from "../../program/json.js";
-import { canonical, type Json } from "../../program/lines.js";
-import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.js";
-import { FIELD_CHANGES } from "./changes.js";
-import { withoutPlaces } from "./field-names.js";
-import { gapsIn } from "./self-check.js";
-import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField, wrappedIn } from "./tree.js";
+} from "../../program/invention.ts";
+import { changedAt } from "../../program/json.ts";
+import { canonical, type Json } from "../../program/lines.ts";
+import { branched, FALSE_PROOFS, type ShownMessage, withInventedAncestors } from "./chain.ts";
+import { FIELD_CHANGES } from "./changes.ts";
+import { withoutPlaces } from "./field-names.ts";
+import { gapsIn } from "./self-check.ts";
+import { digitsOf, fieldNamed, fieldsOf, renamed, renaming, shifted, type TreeField, wrappedIn } from "./tree.ts";
 
 /** Votes for the false versions of the block that the true vote is for. */
 export const SUPPORT = "support()";

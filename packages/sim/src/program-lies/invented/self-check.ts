@@ -3,9 +3,9 @@
 // The check needs only `show` and `forge`, so it covers all languages, and the kits of earlier releases.
 
 import { distinct, isObject, truthy } from "@bft/core";
-import type { FieldAdapter, FieldGap } from "../../program/invention.js";
-import { canonical, type Json } from "../../program/lines.js";
-import { FIELDS_MAX, fieldsOf } from "./tree.js";
+import type { FieldAdapter, FieldGap } from "../../program/invention.ts";
+import { canonical, type Json } from "../../program/lines.ts";
+import { FIELDS_MAX, fieldsOf } from "./tree.ts";
 
 export function gapsIn(body: Json, adapter: FieldAdapter): readonly FieldGap[] {
   const tree = adapter.show(body);

@@ -1,7 +1,7 @@
 import { isObject, mapFields } from "@bft/core";
-import { escaped, type WrappedField } from "../../program/invention.js";
-import { changedAt } from "../../program/json.js";
-import type { Json } from "../../program/lines.js";
+import { escaped, type WrappedField } from "../../program/invention.ts";
+import { changedAt } from "../../program/json.ts";
+import type { Json } from "../../program/lines.ts";
 
 /** One part of a message's tree. `name` is its path as a lie writes it, such as `Block.QC.Signatures.0`. */
 export type TreeField = Readonly<{ name: string; path: readonly string[]; key: string; value: Json }>;

@@ -1,6 +1,6 @@
 // Says in plain words what the steps of an invented lie do (forger.ts). No id or transcript depends on these words.
 import { listed } from "@bft/core";
-import type { WrappedField } from "../../program/invention.js";
+import type { WrappedField } from "../../program/invention.ts";
 
 type Wording = (...parts: string[]) => string;
 

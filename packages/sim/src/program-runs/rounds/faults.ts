@@ -1,9 +1,9 @@
 import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import { at, clog, cut, HEAL_LINKS } from "../../plan/actions.js";
-import { EVERY_TYPE } from "../../plan/holds.js";
-import type { Action, Ids, UntimedAction } from "../../plan/plan.js";
-import type { Habits } from "./habits.js";
+import { at, clog, cut, HEAL_LINKS } from "../../plan/actions.ts";
+import { EVERY_TYPE } from "../../plan/holds.ts";
+import type { Action, Ids, UntimedAction } from "../../plan/plan.ts";
+import type { Habits } from "./habits.ts";
 
 /** The processes of a run. */
 export interface Cast {

@@ -1,13 +1,13 @@
 import { distinct, groupBy, messageIdOf, range } from "@bft/core";
-import { ask, at } from "../../plan/actions.js";
-import { blocksIn } from "../../program/invention.js";
-import type { Journal } from "../../program/journal.js";
-import type { Said as ProgramSaid } from "../../program/lines.js";
-import type { Topic } from "../../program/topic.js";
-import { simulate } from "../../run/simulate.js";
-import type { Step } from "../../world/environment.js";
-import { programRunOf, type World } from "../../world/world.js";
-import { type Trouble, worldOf } from "../worlds.js";
+import { ask, at } from "../../plan/actions.ts";
+import { blocksIn } from "../../program/invention.ts";
+import type { Journal } from "../../program/journal.ts";
+import type { Said as ProgramSaid } from "../../program/lines.ts";
+import type { Topic } from "../../program/topic.ts";
+import { simulate } from "../../run/simulate.ts";
+import type { Step } from "../../world/environment.ts";
+import { programRunOf, type World } from "../../world/world.ts";
+import { type Trouble, worldOf } from "../worlds.ts";
 
 /** What a program does when all is well, and when nothing is. Plans and the search use this to aim their faults. */
 export interface Habits {

@@ -1,14 +1,14 @@
 import { Random } from "@bft/basics/random";
 import { clamp, mostFaulty, mostVoters, quorumSize, range, totalStake, without } from "@bft/core";
-import { at, cutClient, kill, lie, restart } from "../../plan/actions.js";
-import type { Pins } from "../../plan/option-list.js";
-import type { Action, Plan } from "../../plan/plan.js";
-import { type Declaration, liesOffered } from "../../program/declaration.js";
-import { TWIN, VERSATILE } from "../../program/lie-effects.js";
-import { ANY, CALM } from "../../random-plans/options.js";
-import { randomPlan } from "../../random-plans/random-plan.js";
-import { type Cast, faultsByRound, faultsByTime } from "./faults.js";
-import type { Habits } from "./habits.js";
+import { at, cutClient, kill, lie, restart } from "../../plan/actions.ts";
+import type { Pins } from "../../plan/option-list.ts";
+import type { Action, Plan } from "../../plan/plan.ts";
+import { type Declaration, liesOffered } from "../../program/declaration.ts";
+import { TWIN, VERSATILE } from "../../program/lie-effects.ts";
+import { ANY, CALM } from "../../random-plans/options.ts";
+import { randomPlan } from "../../random-plans/random-plan.ts";
+import { type Cast, faultsByRound, faultsByTime } from "./faults.ts";
+import type { Habits } from "./habits.ts";
 
 /** The faults last for this many timeouts. Few heights with faults take less than one. */
 const TROUBLE_TIMEOUTS = 40;

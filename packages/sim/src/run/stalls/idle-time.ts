@@ -1,8 +1,8 @@
 import { isRuntimeTimer, STATUS_TIMER, timerKind } from "@bft/core";
-import type { RunningTimer } from "../../world/scheduler.js";
-import type { World } from "../../world/world.js";
-import { HORIZON_MS, type Limits } from "./limits.js";
-import type { Wait } from "./wait.js";
+import type { RunningTimer } from "../../world/scheduler.ts";
+import type { World } from "../../world/world.ts";
+import { HORIZON_MS, type Limits } from "./limits.ts";
+import type { Wait } from "./wait.ts";
 
 // Skips idle time, so that a timeout of a day costs no more than one of a second.
 //

@@ -1,16 +1,16 @@
 import { capital, type Effect, isRuntimeTimer, plural, STATUS_TIMER, type TraceEvent, timerKind, viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { oneWayTexts } from "../../plan/one-way.js";
-import { lyingReplicas, type Plan } from "../../plan/plan.js";
-import type { Step } from "../../world/environment.js";
-import { kindOf } from "../../world/limits.js";
-import type { World } from "../../world/world.js";
-import { type LivenessJudge, viewIn } from "../fruitless-views.js";
-import { carriedForward } from "./counters.js";
-import { type CoreTimer, IdleTime, type Watched } from "./idle-time.js";
-import { HORIZON_MS, type Limits, limitsOf } from "./limits.js";
-import type { Moment } from "./loop.js";
-import { Standstill, type Timeout, Wait } from "./wait.js";
+import { oneWayTexts } from "../../plan/one-way.ts";
+import { lyingReplicas, type Plan } from "../../plan/plan.ts";
+import type { Step } from "../../world/environment.ts";
+import { kindOf } from "../../world/limits.ts";
+import type { World } from "../../world/world.ts";
+import { type LivenessJudge, viewIn } from "../fruitless-views.ts";
+import { carriedForward } from "./counters.ts";
+import { type CoreTimer, IdleTime, type Watched } from "./idle-time.ts";
+import { HORIZON_MS, type Limits, limitsOf } from "./limits.ts";
+import type { Moment } from "./loop.ts";
+import { Standstill, type Timeout, Wait } from "./wait.ts";
 import {
   fruitlessViews,
   hasFailedAllViews,
@@ -20,7 +20,7 @@ import {
   standstill,
   TURNS_MIN,
   type Words,
-} from "./witness.js";
+} from "./witness.ts";
 
 // Judges the liveness of a one-file protocol, without a deadline (docs/adr/0180-stalls.md). After the faults, a run
 // goes on until its requests are answered, or until this judge ends it. There are three jobs:

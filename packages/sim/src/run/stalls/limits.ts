@@ -1,6 +1,6 @@
 import { protocolNamed } from "@bft/core/protocols";
-import type { Plan } from "../../plan/plan.js";
-import { HEALED_WITHIN_MS } from "../../random-plans/random-plan.js";
+import type { Plan } from "../../plan/plan.ts";
+import { HEALED_WITHIN_MS } from "../../random-plans/random-plan.ts";
 
 /** A correct protocol needs about f+1 views once its timeouts suffice. Large clusters get four for each replica. */
 const VIEWS = 100;

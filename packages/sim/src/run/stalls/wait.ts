@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
-import { timeText } from "../../base/time-text.js";
-import type { Limits } from "./limits.js";
-import type { Moment } from "./loop.js";
+import { timeText } from "../../base/time-text.ts";
+import type { Limits } from "./limits.ts";
+import type { Moment } from "./loop.ts";
 
 // What the judge knows about the correct replicas since the faults ended, or since one of them last executed a request.
 // This file defines the two terms on which all verdicts rest.

@@ -1,9 +1,9 @@
 import { plural, truthy, viewName } from "@bft/core";
 import type { Witness } from "@bft/observe";
-import { timeText } from "../../base/time-text.js";
-import type { Limits } from "./limits.js";
-import { loopIn } from "./loop.js";
-import type { FruitlessView, Wait } from "./wait.js";
+import { timeText } from "../../base/time-text.ts";
+import type { Limits } from "./limits.ts";
+import { loopIn } from "./loop.ts";
+import type { FruitlessView, Wait } from "./wait.ts";
 
 // Recognises a stall. No finite run can prove that a cluster will never answer, so each witness assumes something:
 //

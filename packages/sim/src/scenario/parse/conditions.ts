@@ -1,8 +1,8 @@
 import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import * as v from "valibot";
-import type { Selector } from "../selector.js";
-import { expected, quoted } from "./mistakes.js";
-import { fields, listOf, oneOf, reads } from "./schemas.js";
+import type { Selector } from "../selector.ts";
+import { expected, quoted } from "./mistakes.ts";
+import { fields, listOf, oneOf, reads } from "./schemas.ts";
 
 /**
  * The phases of a slot at a replica, in order (PBFT §4.2). Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`.

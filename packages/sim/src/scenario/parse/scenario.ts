@@ -18,14 +18,14 @@ import {
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import * as v from "valibot";
-import { CLIENTS_MAX } from "../../plan/plan.js";
-import { TOPICS } from "../play/topics.js";
-import type { Action, ScenarioStep, Show, SimSettings, Submission } from "../scenario.js";
-import { selectorsFor } from "../selector.js";
-import { conditionSchemas, requestReader } from "./conditions.js";
-import { expected, notOneOf, quoted } from "./mistakes.js";
-import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.js";
-import { type Path, type Problem, YamlFile } from "./yaml-file.js";
+import { CLIENTS_MAX } from "../../plan/plan.ts";
+import { TOPICS } from "../play/topics.ts";
+import type { Action, ScenarioStep, Show, SimSettings, Submission } from "../scenario.ts";
+import { selectorsFor } from "../selector.ts";
+import { conditionSchemas, requestReader } from "./conditions.ts";
+import { expected, notOneOf, quoted } from "./mistakes.ts";
+import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.ts";
+import { type Path, type Problem, YamlFile } from "./yaml-file.ts";
 
 /** A scenario says what happens to a cluster, and what must then be true (docs/reference/scenarios.md). */
 export interface Scenario extends Staked {

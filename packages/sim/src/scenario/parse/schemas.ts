@@ -4,7 +4,7 @@ import { isCustomModule, isObject, SERVICES } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { ALL_PROTOCOL_NAMES, classicNamed } from "@bft/core/protocols";
 import * as v from "valibot";
-import { expected, notOneOf, quoted } from "./mistakes.js";
+import { expected, notOneOf, quoted } from "./mistakes.ts";
 
 export const PROTOCOL = v.pipe(
   reads((name) => (typeof name === "string" && isClassic(name) ? refuse(noLogText(name)) : accept(name))),

@@ -2,7 +2,7 @@ import { isCustomModule, type ProtocolName } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
-import { notOneOf } from "./mistakes.js";
+import { notOneOf } from "./mistakes.ts";
 
 /** Positions count from 1. */
 export interface Problem {

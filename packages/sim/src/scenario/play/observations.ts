@@ -1,9 +1,9 @@
 import { groupBy, listed, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
-import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
-import type { Answer, Divergence, Judgement, StageStatus } from "../scenario.js";
-import type { Selector } from "../selector.js";
-import type { Situation } from "./situation.js";
-import { executedText, replicasText } from "./words.js";
+import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.ts";
+import type { Answer, Divergence, Judgement, StageStatus } from "../scenario.ts";
+import type { Selector } from "../selector.ts";
+import type { Situation } from "./situation.ts";
+import { executedText, replicasText } from "./words.ts";
 
 export type Observation = { readonly holds: boolean; readonly saw: string };
 

@@ -1,11 +1,11 @@
 import { missesFor } from "@bft/basics/pass/judge";
 import type { Count, Observed } from "@bft/basics/pass/requirements";
 import { isCustomModule, without } from "@bft/core";
-import { serviceAnswersIn } from "../../run/service-answers.js";
-import { PROPERTIES } from "../parse/conditions.js";
-import type { Entry, Judgement, ScenarioStep } from "../scenario.js";
-import { unknownIn } from "./observations.js";
-import type { Situation } from "./situation.js";
+import { serviceAnswersIn } from "../../run/service-answers.ts";
+import { PROPERTIES } from "../parse/conditions.ts";
+import type { Entry, Judgement, ScenarioStep } from "../scenario.ts";
+import { unknownIn } from "./observations.ts";
+import type { Situation } from "./situation.ts";
 
 const NOTHING_HAPPENED = "no replica has executed a request, and no step has expected anything else; add a step such as submit";
 const MORE_TRAFFIC = "submit a request, or wait, while the fault is in force";

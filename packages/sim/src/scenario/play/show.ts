@@ -1,8 +1,8 @@
 import { ascending, groupBy, type MachineStatus, replicasDo, sum, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Inspection, SentMessage, Show, ShownRow } from "../scenario.js";
-import type { Situation } from "./situation.js";
-import { type Act, actsIn, type Topic } from "./topics.js";
+import type { Inspection, SentMessage, Show, ShownRow } from "../scenario.ts";
+import type { Situation } from "./situation.ts";
+import { type Act, actsIn, type Topic } from "./topics.ts";
 
 /** Replicas that do the same within this time share a row. */
 const TOGETHER_MS = 100;

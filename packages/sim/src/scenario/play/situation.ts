@@ -2,9 +2,9 @@ import type { Fault } from "@bft/basics/faults";
 import { FaultWatch } from "@bft/basics/pass/fault-watch";
 import { type Protocol, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import type { Change } from "../../plan/plan.js";
-import type { Answer, Stage } from "../scenario.js";
-import { needsPrimary, type Primary, primaryIn, type Selector, select } from "../selector.js";
+import type { Change } from "../../plan/plan.ts";
+import type { Answer, Stage } from "../scenario.ts";
+import { needsPrimary, type Primary, primaryIn, type Selector, select } from "../selector.ts";
 
 /** A request that a step has submitted. */
 export interface Request {

@@ -16,7 +16,7 @@ import {
   withoutIds,
   withViewNames,
 } from "@bft/core";
-import { operationsText, resultText } from "./words.js";
+import { operationsText, resultText } from "./words.ts";
 
 /** What a `show` step can list, event by event (docs/reference/scenarios.md). */
 export const EVENT_TOPICS = [

@@ -18,9 +18,9 @@ import {
   type WireMessage,
 } from "@bft/core/classics";
 import { signAs } from "@bft/lies";
-import type { Delivery, Hearing, Plan, Telling, UntimedAction } from "../../plan/plan.js";
-import type { Wording } from "../../plan/wording.js";
-import { Inapplicable } from "./forger.js";
+import type { Delivery, Hearing, Plan, Telling, UntimedAction } from "../../plan/plan.ts";
+import type { Wording } from "../../plan/wording.ts";
+import { Inapplicable } from "./forger.ts";
 
 /** A plan has one instance. */
 export const PLANNED_INSTANCE = 1;

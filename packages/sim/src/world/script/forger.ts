@@ -12,10 +12,10 @@ import {
   replicaPrincipal,
 } from "@bft/core";
 import { makeBatch } from "@bft/core/pbft";
-import { HASH, nameIn, type Wording } from "../../plan/wording.js";
-import { Content, encoded, type Fields, hash, hashOfValue, isRecord, mapParts, Votes } from "./content.js";
-import { subjectOf } from "./names.js";
-import type { Overheard } from "./overheard.js";
+import { HASH, nameIn, type Wording } from "../../plan/wording.ts";
+import { Content, encoded, type Fields, hash, hashOfValue, isRecord, mapParts, Votes } from "./content.ts";
+import { subjectOf } from "./names.ts";
+import type { Overheard } from "./overheard.ts";
 
 /** Why a line of the script can't be carried out in this run. */
 export class Inapplicable extends Error {}

@@ -1,9 +1,9 @@
 import { fromHex, messageIdOf, type Principal, type Protocol, principalName, type ReplicaId, type Signed } from "@bft/core";
-import type { Delivery, Plan, Telling, UntimedAction } from "../../plan/plan.js";
-import { KIND, type Wording } from "../../plan/wording.js";
-import { type Content, contentOf } from "./content.js";
-import { Forger, Inapplicable, type KeyOf } from "./forger.js";
-import { Overheard, unknownFields } from "./overheard.js";
+import type { Delivery, Plan, Telling, UntimedAction } from "../../plan/plan.ts";
+import { KIND, type Wording } from "../../plan/wording.ts";
+import { type Content, contentOf } from "./content.ts";
+import { Forger, Inapplicable, type KeyOf } from "./forger.ts";
+import { Overheard, unknownFields } from "./overheard.ts";
 
 export const NEEDS_DROP = 'a script can deliver messages only with "drop: 1"';
 

@@ -1,7 +1,7 @@
 import { blockOf, getOrCreate, groupBy, linkedKindsOf, mismatchIn, type Protocol, type Request, type Signed } from "@bft/core";
 import { Batch, claimOf, makeBatch } from "@bft/core/pbft";
-import type { Wording } from "../../plan/wording.js";
-import { type Content, type Fields, hash, isRecord, ownMessageOf } from "./content.js";
+import type { Wording } from "../../plan/wording.ts";
+import { type Content, type Fields, hash, isRecord, ownMessageOf } from "./content.ts";
 
 const OPERATIONS_SHOWN = 40;
 const LENGTH_MAX = 250;

@@ -10,9 +10,9 @@ import {
   toHex,
 } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { NAME, nameIn, type SentWording, type Wording } from "../../plan/wording.js";
-import { Content, contentOf, type Fields, isRecord, mapParts, Votes } from "./content.js";
-import { keyOf, leavesIn, Names } from "./names.js";
+import { NAME, nameIn, type SentWording, type Wording } from "../../plan/wording.ts";
+import { Content, contentOf, type Fields, isRecord, mapParts, Votes } from "./content.ts";
+import { keyOf, leavesIn, Names } from "./names.ts";
 
 /** All messages of a run, and the votes inside them. Puts a message into words, and finds it again by these words. */
 export class Overheard {

@@ -1,10 +1,10 @@
 import type { Node } from "@babel/types";
-import { type CodeRoles, remembering } from "./roles.js";
-import type { ClusterSizes } from "./sizes.js";
-import { spellingOf } from "./spelling.js";
-import { bare, descendantsOf, isCall, isComparison, isNull, nameIn, rangeOf } from "./syntax.js";
-import { reachedFrom, type ValueFlow } from "./values.js";
-import { isWritten } from "./variables.js";
+import { type CodeRoles, remembering } from "./roles.ts";
+import type { ClusterSizes } from "./sizes.ts";
+import { spellingOf } from "./spelling.ts";
+import { bare, descendantsOf, isCall, isComparison, isNull, nameIn, rangeOf } from "./syntax.ts";
+import { reachedFrom, type ValueFlow } from "./values.ts";
+import { isWritten } from "./variables.ts";
 
 /** What a single condition means, if it has a given value. */
 export class Atoms {

@@ -1,7 +1,7 @@
 import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
-import { bare, fieldOf, isFunction, lineOf, nameIn, type UnchangedCode, type Weakening } from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+import { bare, fieldOf, isFunction, lineOf, nameIn, type UnchangedCode, type Weakening } from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 /** Lets each certificate do with one vote less. */
 export function certificatesIn(values: ValueFlow, hasStakes: boolean): readonly (Weakening | UnchangedCode)[] {

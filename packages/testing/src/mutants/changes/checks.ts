@@ -1,11 +1,11 @@
 import type { Node } from "@babel/types";
 import { distinct, getOrCreate, groupBy, truthy } from "@bft/core";
-import { Atoms } from "./atoms.js";
-import { type Atom, conditionOf, type FlowBranch, type FlowCondition, stepsOf } from "./control-flow.js";
-import { hasOnly, valuesForNewBatch, weakerValuesOf } from "./direction.js";
-import { FlowReader, isFormula } from "./reader.js";
-import type { CodeRoles } from "./roles.js";
-import type { ClusterSizes } from "./sizes.js";
+import { Atoms } from "./atoms.ts";
+import { type Atom, conditionOf, type FlowBranch, type FlowCondition, stepsOf } from "./control-flow.ts";
+import { hasOnly, valuesForNewBatch, weakerValuesOf } from "./direction.ts";
+import { FlowReader, isFormula } from "./reader.ts";
+import type { CodeRoles } from "./roles.ts";
+import type { ClusterSizes } from "./sizes.ts";
 import {
   bare,
   descendantsOf,
@@ -19,8 +19,8 @@ import {
   rangeOf,
   type UnchangedCode,
   type Weakening,
-} from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+} from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 /** An expression that a mutant replaces by true or false. */
 type Removal = { readonly node: Node; readonly value: boolean; alsoAt: readonly Node[] };

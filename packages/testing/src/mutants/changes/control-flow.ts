@@ -1,5 +1,5 @@
 import type { Node } from "@babel/types";
-import { reachedFrom } from "./values.js";
+import { reachedFrom } from "./values.ts";
 
 /**
  * What code does from some point on. An early return, a nested `if`, `?:` and `&&` all become the same flow, so the

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { getOrCreate } from "@bft/core";
-import type { Atoms } from "./atoms.js";
+import type { Atoms } from "./atoms.ts";
 import {
   type ControlFlow,
   EMPTY,
@@ -11,8 +11,8 @@ import {
   NO,
   stepsOf,
   YES,
-} from "./control-flow.js";
-import { bare, childrenOf, isCall, isNull, isText, nameIn } from "./syntax.js";
+} from "./control-flow.ts";
+import { bare, childrenOf, isCall, isNull, isText, nameIn } from "./syntax.ts";
 
 /** A side of a branch, and the value of the condition that leads there. */
 type Side = Readonly<{ value: boolean; own: ControlFlow; other: ControlFlow }>;

@@ -1,6 +1,6 @@
 import type { Node, ObjectExpression } from "@babel/types";
-import { bare, fieldOf, nameIn, type Weakening } from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+import { bare, fieldOf, nameIn, type Weakening } from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 /** Weakens what a file leaves to `bft`: each forward, each option of a message, and each way to decide. */
 export function dutiesIn(values: ValueFlow): readonly Weakening[] {

@@ -1,7 +1,7 @@
 import type { Node } from "@babel/types";
 import { sha256 } from "@bft/lies";
-import { spellingOf } from "./spelling.js";
-import { bare, nameIn, type Syntax, type Weakening } from "./syntax.js";
+import { spellingOf } from "./spelling.ts";
+import { bare, nameIn, type Syntax, type Weakening } from "./syntax.ts";
 
 export const ID_DIGITS = 4;
 

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
-import { bare, isCall, lineOf, nameIn, rangeOf, type UnchangedCode, type Weakening } from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+import { bare, isCall, lineOf, nameIn, rangeOf, type UnchangedCode, type Weakening } from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 /**
  * Gives each remembered field its first value again whenever the replica starts. The field stays in its object, so

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
-import { type CodeRoles, SENDING } from "./roles.js";
+import { type CodeRoles, SENDING } from "./roles.ts";
 import {
   bare,
   childrenOf,
@@ -13,8 +13,8 @@ import {
   nameIn,
   type UnchangedCode,
   type Weakening,
-} from "./syntax.js";
-import { argumentsOf, type CallNode, type ValueFlow } from "./values.js";
+} from "./syntax.ts";
+import { argumentsOf, type CallNode, type ValueFlow } from "./values.ts";
 
 /** Leaves out each call that sends. */
 export function messagesIn(roles: CodeRoles): readonly (Weakening | UnchangedCode)[] {

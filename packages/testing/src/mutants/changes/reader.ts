@@ -1,10 +1,10 @@
 import type { Node, SwitchStatement } from "@babel/types";
 import { getOrCreate, truthy } from "@bft/core";
-import { type Atom, branch, type ControlFlow, conditionOf, EMPTY, ERROR, hasActs, NO, YES } from "./control-flow.js";
-import { type CodeRoles, wrapperOf } from "./roles.js";
-import { spellingOf } from "./spelling.js";
-import { bare, isCall, isComparison, isFunction, isNull, isText, isWithin } from "./syntax.js";
-import type { CallNode, ValueFlow } from "./values.js";
+import { type Atom, branch, type ControlFlow, conditionOf, EMPTY, ERROR, hasActs, NO, YES } from "./control-flow.ts";
+import { type CodeRoles, wrapperOf } from "./roles.ts";
+import { spellingOf } from "./spelling.ts";
+import { bare, isCall, isComparison, isFunction, isNull, isText, isWithin } from "./syntax.ts";
+import type { CallNode, ValueFlow } from "./values.ts";
 
 /** Where `break` and `continue` lead, and whether `return` gives only yes or no. */
 type Exits = Readonly<{ broken: ControlFlow; continued: ControlFlow; isPredicate: boolean }>;

@@ -1,18 +1,18 @@
 import type { Node } from "@babel/types";
 import { distinct, groupBy } from "@bft/core";
-import type { Mutant, Recipe, SourceEdit } from "../mutant.js";
-import { certificatesIn } from "./certificates.js";
-import { checksIn } from "./checks.js";
-import { dutiesIn } from "./duties.js";
-import { freeId } from "./ids.js";
-import { memoryIn } from "./memory.js";
-import { messagesIn } from "./messages.js";
-import { CodeRoles } from "./roles.js";
-import { ClusterSizes } from "./sizes.js";
-import { type NamedWeakening, skipsIn } from "./skips.js";
-import { childrenOf, fieldOf, isFunction, isWithin, rangeOf, Syntax, type Weakening } from "./syntax.js";
-import { thresholdsIn } from "./thresholds.js";
-import { reachedFrom, ValueFlow } from "./values.js";
+import type { Mutant, Recipe, SourceEdit } from "../mutant.ts";
+import { certificatesIn } from "./certificates.ts";
+import { checksIn } from "./checks.ts";
+import { dutiesIn } from "./duties.ts";
+import { freeId } from "./ids.ts";
+import { memoryIn } from "./memory.ts";
+import { messagesIn } from "./messages.ts";
+import { CodeRoles } from "./roles.ts";
+import { ClusterSizes } from "./sizes.ts";
+import { type NamedWeakening, skipsIn } from "./skips.ts";
+import { childrenOf, fieldOf, isFunction, isWithin, rangeOf, Syntax, type Weakening } from "./syntax.ts";
+import { thresholdsIn } from "./thresholds.ts";
+import { reachedFrom, ValueFlow } from "./values.ts";
 
 /** All mutants of a file, in the order of their lines; what has none; and what is wrong with its skip comments. */
 export type Recipes = Readonly<{ recipes: readonly Recipe[]; notChanged: readonly string[]; warnings: readonly string[] }>;

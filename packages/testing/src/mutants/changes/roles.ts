@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
-import { bare, childrenOf, isCall, isComparison, isFunction, isMember, isNull, isWithin, nameIn, rootOf } from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+import { bare, childrenOf, isCall, isComparison, isFunction, isMember, isNull, isWithin, nameIn, rootOf } from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 /** Names that stand for true or false. */
 const QUESTION = /^(is|are|has|may|can|must|should)([A-Z_]|$)/;

@@ -1,7 +1,7 @@
 import type { Node } from "@babel/types";
-import { type CodeRoles, remembering } from "./roles.js";
-import { bare, childrenOf, isCall, isComparison, isMember, isWithin, nameIn } from "./syntax.js";
-import type { ValueFlow } from "./values.js";
+import { type CodeRoles, remembering } from "./roles.ts";
+import { bare, childrenOf, isCall, isComparison, isMember, isWithin, nameIn } from "./syntax.ts";
+import type { ValueFlow } from "./values.ts";
 
 const SIZES = ["quorum", "faults", "crashes", "replicas", "totalStake"];
 const ROUNDING = ["floor", "ceil", "round", "trunc", "min", "max"];

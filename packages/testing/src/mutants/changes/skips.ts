@@ -1,7 +1,7 @@
 import type { Comment, Node } from "@babel/types";
-import { KINDS } from "../mutant.js";
-import { ID_DIGITS } from "./ids.js";
-import { isWithin, lineOf, rangeOf, type Syntax, type Weakening } from "./syntax.js";
+import { KINDS } from "../mutant.ts";
+import { ID_DIGITS } from "./ids.ts";
+import { isWithin, lineOf, rangeOf, type Syntax, type Weakening } from "./syntax.ts";
 
 /** A change with its id. */
 export type NamedWeakening = Weakening & Readonly<{ id: string }>;

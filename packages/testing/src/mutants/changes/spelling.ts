@@ -1,5 +1,5 @@
 import type { Node } from "@babel/types";
-import { bare, isCall, isType, partsOf, rangeOf, type Syntax } from "./syntax.js";
+import { bare, isCall, isType, partsOf, rangeOf, type Syntax } from "./syntax.ts";
 
 // Users keep hashes of these texts in their comments. If you change one, its mutant gets another id.
 

@@ -1,7 +1,7 @@
 import { type ParserPlugin, parse } from "@babel/parser";
 import type { BinaryExpression, Comment, Function as FunctionNode, Node, ObjectExpression } from "@babel/types";
 import { getOrCreate } from "@bft/core";
-import type { Mutant, SourceEdit } from "../mutant.js";
+import type { Mutant, SourceEdit } from "../mutant.ts";
 
 /** One way to weaken a protocol. Without an `edit`, the mutant has the `replacement` instead of the `node`. */
 export interface Weakening extends Pick<Mutant, "kind" | "replacement" | "change"> {

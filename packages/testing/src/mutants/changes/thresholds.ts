@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
-import type { ClusterSizes, VoteThreshold } from "./sizes.js";
-import { isWithin, lineOf, rangeOf, type Syntax, type UnchangedCode, type Weakening } from "./syntax.js";
+import type { ClusterSizes, VoteThreshold } from "./sizes.ts";
+import { isWithin, lineOf, rangeOf, type Syntax, type UnchangedCode, type Weakening } from "./syntax.ts";
 
 /** Lets each comparison with a size of the cluster do with one vote less. */
 export function thresholdsIn(syntax: Syntax, sizes: ClusterSizes): readonly (Weakening | UnchangedCode)[] {

@@ -1,7 +1,7 @@
 import type { CallExpression, NewExpression, Node, OptionalCallExpression } from "@babel/types";
 import { distinct, getOrCreate, groupBy, truthy } from "@bft/core";
-import { bare, childrenOf, isCall, isFunction, isMember, nameIn, type Syntax } from "./syntax.js";
-import { isWritten, type Variable, variablesIn } from "./variables.js";
+import { bare, childrenOf, isCall, isFunction, isMember, nameIn, type Syntax } from "./syntax.ts";
+import { isWritten, type Variable, variablesIn } from "./variables.ts";
 
 /** A call of a function or of a constructor. */
 export type CallNode = CallExpression | OptionalCallExpression | NewExpression;

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { getOrCreate } from "@bft/core";
-import { isFunction, type Syntax } from "./syntax.js";
+import { isFunction, type Syntax } from "./syntax.ts";
 
 /** All places where a variable is named. Its declaration is among the `writes`. */
 export type Variable = Readonly<{ reads: Node[]; writes: Node[] }>;

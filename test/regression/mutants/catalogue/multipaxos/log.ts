@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during } from "../../tools.ts";
 
 /** Lamport, "Paxos Made Simple", §3: the sequence of instances, and its clients. */
 export const PAXOS_LOG = mutantsOf("multipaxos", [

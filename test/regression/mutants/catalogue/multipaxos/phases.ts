@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withQuorum } from "../../tools.ts";
 
 /** Lamport, "Paxos Made Simple", §2.1 to §2.4: how a value is chosen and learned. */
 export const PAXOS_PHASES = mutantsOf("multipaxos", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { sendFirst, withEffects } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { sendFirst, withEffects } from "../../tools.ts";
 
 /** Lamport, "Paxos Made Simple", §2.5: stable storage. */
 export const PAXOS_STORAGE = mutantsOf("multipaxos", [

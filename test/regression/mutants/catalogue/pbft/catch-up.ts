@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withQuorum } from "../../tools.ts";
 
 /** TOCS '02 §5.2 and §5.3: retransmission and state transfer. */
 export const PBFT_CATCH_UP = mutantsOf("pbft", [

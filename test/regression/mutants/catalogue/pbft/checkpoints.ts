@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { accepting, during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { accepting, during, withQuorum } from "../../tools.ts";
 
 /** §4.3: checkpoints and garbage collection. */
 export const PBFT_CHECKPOINTS = mutantsOf("pbft", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during } from "../../tools.ts";
 
 /** §4.1: clients, their reads, and exactly-once execution. */
 export const PBFT_CLIENTS = mutantsOf("pbft", [

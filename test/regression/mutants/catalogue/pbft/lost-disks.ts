@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during } from "../../tools.ts";
 
 /** TOCS '02 §4.3.2: a replica that has lost its disk joins again (docs/adr/0024). */
 export const PBFT_LOST_DISKS = mutantsOf("pbft", [

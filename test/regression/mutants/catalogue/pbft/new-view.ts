@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { accepting, during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { accepting, during, withQuorum } from "../../tools.ts";
 
 /** §4.4: what a new-view contains, and how replicas enter its view. */
 export const PBFT_NEW_VIEW = mutantsOf("pbft", [

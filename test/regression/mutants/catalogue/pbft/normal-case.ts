@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { accepting, during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { accepting, during, withQuorum } from "../../tools.ts";
 
 /** §4.2: the three phases of the normal case, and execution in order. */
 export const PBFT_NORMAL_CASE = mutantsOf("pbft", [

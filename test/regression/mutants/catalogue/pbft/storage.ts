@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { sendFirst, withEffects } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { sendFirst, withEffects } from "../../tools.ts";
 
 /** What must be on disk before a message is sent, and what a restart makes of it. */
 export const PBFT_STORAGE = mutantsOf("pbft", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withEffects } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withEffects } from "../../tools.ts";
 
 /** §4.4 and §4.5.2: when a replica gives up on its primary. */
 export const PBFT_TIMERS = mutantsOf("pbft", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withQuorum } from "../../tools.ts";
 
 /** §4.4: what a view-change contains, and when its certificates are valid. */
 export const PBFT_VIEW_CHANGE = mutantsOf("pbft", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withQuorum } from "../../tools.ts";
 
 /** Ongaro and Ousterhout, extended version, §5.1, §5.2 and §5.4.1: terms and elections. */
 export const RAFT_ELECTIONS = mutantsOf("raft", [

@@ -1,5 +1,5 @@
-import { mutantsOf } from "../../mutant.js";
-import { during, withQuorum } from "../../tools.js";
+import { mutantsOf } from "../../mutant.ts";
+import { during, withQuorum } from "../../tools.ts";
 
 /** Ongaro and Ousterhout, extended version, §5.3, §5.4.2 and §8: the log, and its clients. */
 export const RAFT_LOG = mutantsOf("raft", [

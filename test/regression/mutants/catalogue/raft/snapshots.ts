@@ -1,4 +1,4 @@
-import { mutantsOf } from "../../mutant.js";
+import { mutantsOf } from "../../mutant.ts";
 
 /** Ongaro and Ousterhout, extended version, §7: snapshots. */
 export const RAFT_SNAPSHOTS = mutantsOf("raft", [

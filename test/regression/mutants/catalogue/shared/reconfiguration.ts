@@ -1,4 +1,4 @@
-import { mutantsOf } from "../../mutant.js";
+import { mutantsOf } from "../../mutant.ts";
 
 /** One cluster ends, and another one continues (docs/adr/0077). */
 export const RECONFIGURATION = [

@@ -1,4 +1,4 @@
-import { runtimeMutantsOf } from "../../mutant.js";
+import { runtimeMutantsOf } from "../../mutant.ts";
 
 /** What runs the protocols of one file. With each of these bugs, one liar can stop a cluster, or break a promise. */
 export const RUNTIME = [

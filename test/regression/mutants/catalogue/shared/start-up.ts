@@ -1,4 +1,4 @@
-import { mutantsOf } from "../../mutant.js";
+import { mutantsOf } from "../../mutant.ts";
 
 /** What a replica concludes from its files when it starts (docs/adr/0024). */
 export const START_UP = [

@@ -1,13 +1,13 @@
-import { INTEGER_MAX, type ReplicaId, type SeqNum } from "../../../base/ids.js";
-import { due, FETCHING_TICKS, fitting } from "../../../runtime/crash-tolerant/state.js";
-import { ArrivingState, PARTS_MAX, partsOf } from "../../../runtime/crash-tolerant/state-parts.js";
-import { answerBytesMax } from "../../../runtime/replication/config.js";
-import type { StateAt } from "../../../runtime/replication/replica-base.js";
-import { digestSome, rootDigest } from "../../../state/store/merkle.js";
-import { acceptableValue } from "../acceptor.js";
-import type { PaxosDropReason } from "../drop-reasons.js";
-import type { Chosen, Fetch, FetchSnapshot, SnapshotPart } from "../messages.js";
-import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "../state.js";
+import { INTEGER_MAX, type ReplicaId, type SeqNum } from "../../../base/ids.ts";
+import { due, FETCHING_TICKS, fitting } from "../../../runtime/crash-tolerant/state.ts";
+import { ArrivingState, PARTS_MAX, partsOf } from "../../../runtime/crash-tolerant/state-parts.ts";
+import { answerBytesMax } from "../../../runtime/replication/config.ts";
+import type { StateAt } from "../../../runtime/replication/replica-base.ts";
+import { digestSome, rootDigest } from "../../../state/store/merkle.ts";
+import { acceptableValue } from "../acceptor.ts";
+import type { PaxosDropReason } from "../drop-reasons.ts";
+import type { Chosen, Fetch, FetchSnapshot, SnapshotPart } from "../messages.ts";
+import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "../state.ts";
 
 const ANSWER_INSTANCES_MAX = 128;
 /** A replica abandons a snapshot transfer after this many ticks without progress. */

@@ -1,8 +1,8 @@
-import type { ClientId, SeqNum } from "../../../base/ids.js";
-import { STATE_COSTS } from "../../../runtime/recovery/budget.js";
-import { MEMORY_BOUNDS } from "../../../runtime/replication/memory-bounds.js";
-import type { PbftMessage } from "../messages.js";
-import type { ReplicaState } from "../state.js";
+import type { ClientId, SeqNum } from "../../../base/ids.ts";
+import { STATE_COSTS } from "../../../runtime/recovery/budget.ts";
+import { MEMORY_BOUNDS } from "../../../runtime/replication/memory-bounds.ts";
+import type { PbftMessage } from "../messages.ts";
+import type { ReplicaState } from "../state.ts";
 
 /** What each message costs its sender (recovery/budget.ts). */
 export const COSTS = {

@@ -1,21 +1,21 @@
-import { ascending, sum } from "../../../base/collections.js";
-import { type ReplicaId, replicaPrincipal, type SeqNum } from "../../../base/ids.js";
-import type { Signed } from "../../../base/messages.js";
-import { giveUpOn, isAwaited, noteAnswer } from "../../../runtime/recovery/asking.js";
-import { noteEpoch } from "../../../runtime/recovery/asking-to-join.js";
-import { ANSWER_SLOTS_MAX, answerPull, isOvertaken, keepLatest, pullFrom } from "../../../runtime/recovery/catch-up.js";
-import type { StableCheckpoint } from "../../../runtime/recovery/messages.js";
-import { type Batch, readBatch } from "../../../runtime/replication/batch.js";
-import { proposalBytesMax } from "../../../runtime/replication/config.js";
-import { epochOf, firstViewOf } from "../../../runtime/replication/epochs.js";
-import { MEMORY_BOUNDS } from "../../../runtime/replication/memory-bounds.js";
-import { endsEpoch } from "../../../runtime/replication/reconfiguration.js";
-import { committedIn } from "../certificates.js";
-import type { DropReason } from "../drop-reasons.js";
-import type { Committed, Decided, FetchCommitted } from "../messages.js";
-import { relayWaiting } from "../request.js";
-import type { ReplicaState } from "../state.js";
-import { beginTimeout } from "./view-change-timer.js";
+import { ascending, sum } from "../../../base/collections.ts";
+import { type ReplicaId, replicaPrincipal, type SeqNum } from "../../../base/ids.ts";
+import type { Signed } from "../../../base/messages.ts";
+import { giveUpOn, isAwaited, noteAnswer } from "../../../runtime/recovery/asking.ts";
+import { noteEpoch } from "../../../runtime/recovery/asking-to-join.ts";
+import { ANSWER_SLOTS_MAX, answerPull, isOvertaken, keepLatest, pullFrom } from "../../../runtime/recovery/catch-up.ts";
+import type { StableCheckpoint } from "../../../runtime/recovery/messages.ts";
+import { type Batch, readBatch } from "../../../runtime/replication/batch.ts";
+import { proposalBytesMax } from "../../../runtime/replication/config.ts";
+import { epochOf, firstViewOf } from "../../../runtime/replication/epochs.ts";
+import { MEMORY_BOUNDS } from "../../../runtime/replication/memory-bounds.ts";
+import { endsEpoch } from "../../../runtime/replication/reconfiguration.ts";
+import { committedIn } from "../certificates.ts";
+import type { DropReason } from "../drop-reasons.ts";
+import type { Committed, Decided, FetchCommitted } from "../messages.ts";
+import { relayWaiting } from "../request.ts";
+import type { ReplicaState } from "../state.ts";
+import { beginTimeout } from "./view-change-timer.ts";
 
 // PBFT's part of recovery/catch-up.ts and recovery/asking-to-join.ts. Without MACs, a quorum of commits proves each
 // batch.

@@ -1,10 +1,10 @@
-import { type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Signed } from "../../../base/messages.js";
-import { areEnoughVouchers, noteLateVouchers, requestsAreProven } from "../../../runtime/recovery/vouching.js";
-import type { Batch } from "../../../runtime/replication/batch.js";
-import type { Slot } from "../log.js";
-import type { Commit, PbftSigned, Prepare } from "../messages.js";
-import type { ReplicaState } from "../state.js";
+import { type ReplicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Signed } from "../../../base/messages.ts";
+import { areEnoughVouchers, noteLateVouchers, requestsAreProven } from "../../../runtime/recovery/vouching.ts";
+import type { Batch } from "../../../runtime/replication/batch.ts";
+import type { Slot } from "../log.ts";
+import type { Commit, PbftSigned, Prepare } from "../messages.ts";
+import type { ReplicaState } from "../state.ts";
 
 // A backup checks two things that a lying primary could get wrong: the clients' signatures, and whether all backups got
 // the same batch.

@@ -1,9 +1,9 @@
-import type { ReplicaId } from "../../../base/ids.js";
-import type { Signed } from "../../../base/messages.js";
-import { intervalsToWait } from "../../../runtime/recovery/asking.js";
-import { wholeNewViewBytes } from "../../../runtime/replication/config.js";
-import { claimOf, type NewView, pbftCodec } from "../messages.js";
-import type { ReplicaState } from "../state.js";
+import type { ReplicaId } from "../../../base/ids.ts";
+import type { Signed } from "../../../base/messages.ts";
+import { intervalsToWait } from "../../../runtime/recovery/asking.ts";
+import { wholeNewViewBytes } from "../../../runtime/replication/config.ts";
+import { claimOf, type NewView, pbftCodec } from "../messages.ts";
+import type { ReplicaState } from "../state.ts";
 
 // With 32 replicas, a new-view can take megabytes, and the next timeout would come before all replicas have it.
 // So most replicas get only the digests of its view-changes, as in TOCS '02.

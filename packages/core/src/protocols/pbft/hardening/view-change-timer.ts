@@ -1,12 +1,12 @@
-import { clamp, sum } from "../../../base/collections.js";
-import type { SeqNum } from "../../../base/ids.js";
-import { utf8Length } from "../../../base/wire/text.js";
-import type { Batch } from "../../../runtime/replication/batch.js";
-import { requestKey } from "../../../runtime/replication/request-pool.js";
-import type { BatchOutcome } from "../../../runtime/replication/requests.js";
-import { viewReasonText } from "../../../runtime/trace/view-reasons.js";
-import type { Slot } from "../log.js";
-import type { ReplicaState, ViewChangeTimer } from "../state.js";
+import { clamp, sum } from "../../../base/collections.ts";
+import type { SeqNum } from "../../../base/ids.ts";
+import { utf8Length } from "../../../base/wire/text.ts";
+import type { Batch } from "../../../runtime/replication/batch.ts";
+import { requestKey } from "../../../runtime/replication/request-pool.ts";
+import type { BatchOutcome } from "../../../runtime/replication/requests.ts";
+import { viewReasonText } from "../../../runtime/trace/view-reasons.ts";
+import type { Slot } from "../log.ts";
+import type { ReplicaState, ViewChangeTimer } from "../state.ts";
 
 /**
  * Four rules decide when a backup gives up on its primary (docs/maintainers/patience.md):

@@ -1,4 +1,4 @@
-import { bound, fault, repeat, timing } from "../../replication/explanations.js";
+import { bound, fault, repeat, timing } from "../../replication/explanations.ts";
 
 export const CLASSIC_REASONS = {
   "wrong-sender": fault("only a replica's own driver can begin an instance, and only other replicas can send packets"),

@@ -1,18 +1,18 @@
-import { getOrCreate, groupBy, range, sum, without } from "../../../base/collections.js";
-import { replicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Ports } from "../../../base/messages.js";
-import { encodeWire } from "../../../base/wire/cbor.js";
-import type { Effect, InstanceStatus } from "../../machine.js";
-import { signAs } from "../../replication/messages.js";
-import { timingOf } from "../check.js";
-import type { Value } from "../interface.js";
-import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "../interpreter.js";
-import { type Inbox, inboxOf, messageKey } from "../messages.js";
-import type { ClassicMessage, Timing, Told } from "../run.js";
-import { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../step.js";
-import type { ClassicReason } from "./drop-reasons.js";
-import { ValueProofs } from "./proofs.js";
-import { type Begin, classicCodec, PACKET_BYTES_MAX, type ValueProof, type WireMessage } from "./wire.js";
+import { getOrCreate, groupBy, range, sum, without } from "../../../base/collections.ts";
+import { replicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Ports } from "../../../base/messages.ts";
+import { encodeWire } from "../../../base/wire/cbor.ts";
+import type { Effect, InstanceStatus } from "../../machine.ts";
+import { signAs } from "../../replication/messages.ts";
+import { timingOf } from "../check.ts";
+import type { Value } from "../interface.ts";
+import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "../interpreter.ts";
+import { type Inbox, inboxOf, messageKey } from "../messages.ts";
+import type { ClassicMessage, Timing, Told } from "../run.ts";
+import { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../step.ts";
+import type { ClassicReason } from "./drop-reasons.ts";
+import { ValueProofs } from "./proofs.ts";
+import { type Begin, classicCodec, PACKET_BYTES_MAX, type ValueProof, type WireMessage } from "./wire.ts";
 
 /** A packet that fits the protocol's table, and whose signatures are genuine. */
 export interface Arrival {

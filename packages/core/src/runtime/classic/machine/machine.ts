@@ -1,18 +1,18 @@
-import { getOrCreate, sum } from "../../../base/collections.js";
-import { isSamePrincipal, type Principal, replicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Ports, Signed } from "../../../base/messages.js";
-import type { Effect, Encoded, Input, Machine, MachineStatus } from "../../machine.js";
-import type { ReplicaConfig } from "../../replication/config.js";
-import { RecoveryError, type SavedState } from "../../replication/replica-base.js";
-import { refuseUnknownKind } from "../../start-up/releases.js";
-import { roundsOf, timingOf } from "../check.js";
-import type { Classic } from "../interface.js";
-import { messageKey, readMessage } from "../messages.js";
-import type { ClassicMessage } from "../run.js";
-import type { ClassicReason } from "./drop-reasons.js";
-import { type Arrival, areTooMany, Instance, type InstanceContext } from "./instance.js";
-import { verifiedProofs } from "./proofs.js";
-import { type Begin, PACKET_BYTES_MAX, type Packet, recordCodec, type WireMessage } from "./wire.js";
+import { getOrCreate, sum } from "../../../base/collections.ts";
+import { isSamePrincipal, type Principal, replicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Ports, Signed } from "../../../base/messages.ts";
+import type { Effect, Encoded, Input, Machine, MachineStatus } from "../../machine.ts";
+import type { ReplicaConfig } from "../../replication/config.ts";
+import { RecoveryError, type SavedState } from "../../replication/replica-base.ts";
+import { refuseUnknownKind } from "../../start-up/releases.ts";
+import { roundsOf, timingOf } from "../check.ts";
+import type { Classic } from "../interface.ts";
+import { messageKey, readMessage } from "../messages.ts";
+import type { ClassicMessage } from "../run.ts";
+import type { ClassicReason } from "./drop-reasons.ts";
+import { type Arrival, areTooMany, Instance, type InstanceContext } from "./instance.ts";
+import { verifiedProofs } from "./proofs.ts";
+import { type Begin, PACKET_BYTES_MAX, type Packet, recordCodec, type WireMessage } from "./wire.ts";
 
 /** A replica remembers this many instances. Some, such as a broadcast with a silent sender, never end. */
 export const INSTANCES_KEPT = 128;

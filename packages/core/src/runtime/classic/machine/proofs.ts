@@ -1,10 +1,10 @@
-import { replicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Ports } from "../../../base/messages.js";
-import { encodeWire } from "../../../base/wire/cbor.js";
-import type { Signature, Value } from "../interface.js";
-import type { ClassicMessage } from "../run.js";
-import { distinctSignatures, signaturesIn, statementKey } from "../signatures.js";
-import type { Packet, ValueProof } from "./wire.js";
+import { replicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Ports } from "../../../base/messages.ts";
+import { encodeWire } from "../../../base/wire/cbor.ts";
+import type { Signature, Value } from "../interface.ts";
+import type { ClassicMessage } from "../run.ts";
+import { distinctSignatures, signaturesIn, statementKey } from "../signatures.ts";
+import type { Packet, ValueProof } from "./wire.ts";
 
 /** The ports add the cluster's id. No message begins with a text, so none has the same bytes. */
 function signedBytes(instance: number, value: Value): Uint8Array {

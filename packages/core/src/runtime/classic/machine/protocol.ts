@@ -1,15 +1,15 @@
-import { isNatural } from "../../../base/ids.js";
-import { moreThanFaulty, type QuorumSystem } from "../../../base/quorum.js";
-import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../replication/explanations.js";
-import { WIRE_LIMITS } from "../../replication/messages.js";
-import type { Protocol } from "../../replication/protocol.js";
-import { tellingOf } from "../../trace/telling.js";
-import { checkedClassic, countOf, kindAwaited, replicasFor, roundsOf } from "../check.js";
-import type { Classic } from "../interface.js";
-import { ClassicMisuse } from "../misuse.js";
-import { CLASSIC_REASONS } from "./drop-reasons.js";
-import { ClassicMachine } from "./machine.js";
-import { CLASSIC_REPLICAS_MAX, classicCodec, type WireMessage } from "./wire.js";
+import { isNatural } from "../../../base/ids.ts";
+import { moreThanFaulty, type QuorumSystem } from "../../../base/quorum.ts";
+import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../replication/explanations.ts";
+import { WIRE_LIMITS } from "../../replication/messages.ts";
+import type { Protocol } from "../../replication/protocol.ts";
+import { tellingOf } from "../../trace/telling.ts";
+import { checkedClassic, countOf, kindAwaited, replicasFor, roundsOf } from "../check.ts";
+import type { Classic } from "../interface.ts";
+import { ClassicMisuse } from "../misuse.ts";
+import { CLASSIC_REASONS } from "./drop-reasons.ts";
+import { ClassicMachine } from "./machine.ts";
+import { CLASSIC_REPLICAS_MAX, classicCodec, type WireMessage } from "./wire.ts";
 
 /** The first half of the sentence with which all that needs a log refuses a classic. */
 export function noLogText(name: string): string {

@@ -11,11 +11,11 @@ import {
   type Struct,
   struct,
   text,
-} from "../../../base/wire/schema.js";
-import { jsonIn } from "../../../base/wire/text.js";
-import { MAX_ROUNDS } from "../check.js";
-import type { Value } from "../interface.js";
-import { MAX_TOLD } from "../step.js";
+} from "../../../base/wire/schema.ts";
+import { jsonIn } from "../../../base/wire/text.ts";
+import { MAX_ROUNDS } from "../check.ts";
+import type { Value } from "../interface.ts";
+import { MAX_TOLD } from "../step.ts";
 
 /** The most replicas that can run a classic. */
 export const CLASSIC_REPLICAS_MAX = 64;

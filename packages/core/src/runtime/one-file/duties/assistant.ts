@@ -1,14 +1,14 @@
-import { objectOf } from "../../../base/collections.js";
-import type { RuntimeRules } from "../expanded.js";
-import type { Certificate, Message, Proof, Replica, Rules } from "../interface.js";
-import type { Fields } from "../json.js";
-import { areAlike, type Filter } from "../replica/heard.js";
-import { Blocks } from "./blocks.js";
-import { Claims, type Named } from "./claims.js";
-import { Decisions } from "./decisions.js";
-import { ADDED, type Duties } from "./declaration.js";
-import { Evidence } from "./evidence.js";
-import { Pool } from "./pool.js";
+import { objectOf } from "../../../base/collections.ts";
+import type { RuntimeRules } from "../expanded.ts";
+import type { Certificate, Message, Proof, Replica, Rules } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { areAlike, type Filter } from "../replica/heard.ts";
+import { Blocks } from "./blocks.ts";
+import { Claims, type Named } from "./claims.ts";
+import { Decisions } from "./decisions.ts";
+import { ADDED, type Duties } from "./declaration.ts";
+import { Evidence } from "./evidence.ts";
+import { Pool } from "./pool.ts";
 
 /** What follows from the table, once for all replicas. */
 export interface Layout {

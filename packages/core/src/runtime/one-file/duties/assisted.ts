@@ -1,7 +1,7 @@
-import type { Assisted, Batch, Certificate, Header, Message, Replica } from "../interface.js";
-import type { Fields } from "../json.js";
-import type { Filter } from "../replica/heard.js";
-import type { Assistant } from "./assistant.js";
+import type { Assisted, Batch, Certificate, Header, Message, Replica } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import type { Filter } from "../replica/heard.ts";
+import type { Assistant } from "./assistant.ts";
 
 /** What the rules get from the replica itself. */
 const PASSED = {

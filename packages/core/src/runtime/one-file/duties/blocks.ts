@@ -1,8 +1,8 @@
-import { objectOf } from "../../../base/collections.js";
-import type { Batch, Header, Message, Replica } from "../interface.js";
-import type { Fields } from "../json.js";
-import { ADDED, type Duties } from "./declaration.js";
-import { NONE } from "./pool.js";
+import { objectOf } from "../../../base/collections.ts";
+import type { Batch, Header, Message, Replica } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { ADDED, type Duties } from "./declaration.ts";
+import { NONE } from "./pool.ts";
 
 /** A replica keeps at most so many batches, and so many headers. If more come, the oldest go. */
 const BLOCKS_MAX = 256;

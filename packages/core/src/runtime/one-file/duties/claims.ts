@@ -1,10 +1,10 @@
-import { groupBy, objectOf } from "../../../base/collections.js";
-import type { Certificate, Message, Proof, Replica, Rules } from "../interface.js";
-import type { Fields } from "../json.js";
-import { areAlike } from "../replica/heard.js";
-import { CERTIFIED, type Duties, evidenceKind, relayKind } from "./declaration.js";
-import type { Evidence } from "./evidence.js";
-import { NONE, POOL_MAX, type Pool } from "./pool.js";
+import { groupBy, objectOf } from "../../../base/collections.ts";
+import type { Certificate, Message, Proof, Replica, Rules } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { areAlike } from "../replica/heard.ts";
+import { CERTIFIED, type Duties, evidenceKind, relayKind } from "./declaration.ts";
+import type { Evidence } from "./evidence.ts";
+import { NONE, POOL_MAX, type Pool } from "./pool.ts";
 
 /** A certificate with the name that the file's table gives it. */
 export type Named = Readonly<{ name: string; certificate: Certificate }>;

@@ -1,10 +1,10 @@
-import { objectOf } from "../../../base/collections.js";
-import type { Path } from "../expanded.js";
-import type { Certificate, Header, Message, Replica } from "../interface.js";
-import type { Fields } from "../json.js";
-import type { Blocks } from "./blocks.js";
-import { ADDED, type Duties, PATH_MAX } from "./declaration.js";
-import type { Pool } from "./pool.js";
+import { objectOf } from "../../../base/collections.ts";
+import type { Path } from "../expanded.ts";
+import type { Certificate, Header, Message, Replica } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import type { Blocks } from "./blocks.ts";
+import { ADDED, type Duties, PATH_MAX } from "./declaration.ts";
+import type { Pool } from "./pool.ts";
 
 /** The certificates of one path, by their names. `first` names the batch. */
 type Proof = Readonly<{ path: Path; first: Certificate; certificates: Fields }>;

@@ -1,8 +1,8 @@
-import { isObject, mapFields } from "../../../base/collections.js";
-import { nearest } from "../../../base/nearest.js";
-import type { Path } from "../expanded.js";
-import { declaresMessages } from "../fields.js";
-import type { CertificateRule, ChainRule, DecisionRule, MessageRule, Protocol, Row } from "../interface.js";
+import { isObject, mapFields } from "../../../base/collections.ts";
+import { nearest } from "../../../base/nearest.ts";
+import type { Path } from "../expanded.ts";
+import { declaresMessages } from "../fields.ts";
+import type { CertificateRule, ChainRule, DecisionRule, MessageRule, Protocol, Row } from "../interface.ts";
 
 /** What a file leaves to `bft`, read from its table. */
 export interface Duties {

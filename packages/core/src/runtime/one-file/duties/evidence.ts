@@ -1,8 +1,8 @@
-import { objectOf } from "../../../base/collections.js";
-import type { Message, Replica, Rules } from "../interface.js";
-import type { Fields } from "../json.js";
-import { areAlike } from "../replica/heard.js";
-import { type Duties, evidenceKind } from "./declaration.js";
+import { objectOf } from "../../../base/collections.ts";
+import type { Message, Replica, Rules } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { areAlike } from "../replica/heard.ts";
+import { type Duties, evidenceKind } from "./declaration.ts";
 
 interface Parts {
   readonly attached: readonly string[];

@@ -1,12 +1,12 @@
-import { mapFields, objectOf } from "../../../base/collections.js";
-import type { RuntimeProtocol } from "../expanded.js";
-import type { Protocol, Replica, Row } from "../interface.js";
-import { checkRules } from "../replica/interpreter.js";
-import { type FieldType, linkedKindsOf, tableOf } from "../table/table.js";
-import { Assistant, type Layout } from "./assistant.js";
-import { AssistedReplica } from "./assisted.js";
-import { WANTED_MAX } from "./blocks.js";
-import { ADDED, CERTIFIED, type Duties, dutiesOf, evidenceKind, PATH_MAX, relayKind } from "./declaration.js";
+import { mapFields, objectOf } from "../../../base/collections.ts";
+import type { RuntimeProtocol } from "../expanded.ts";
+import type { Protocol, Replica, Row } from "../interface.ts";
+import { checkRules } from "../replica/interpreter.ts";
+import { type FieldType, linkedKindsOf, tableOf } from "../table/table.ts";
+import { Assistant, type Layout } from "./assistant.ts";
+import { AssistedReplica } from "./assisted.ts";
+import { WANTED_MAX } from "./blocks.ts";
+import { ADDED, CERTIFIED, type Duties, dutiesOf, evidenceKind, PATH_MAX, relayKind } from "./declaration.ts";
 
 /** The record of a block's header. */
 const HEADER = "block-header";

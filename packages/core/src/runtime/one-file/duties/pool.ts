@@ -1,8 +1,8 @@
-import { objectOf } from "../../../base/collections.js";
-import type { Certificate, Replica } from "../interface.js";
-import type { Fields } from "../json.js";
-import { areAlike } from "../replica/heard.js";
-import type { Duties } from "./declaration.js";
+import { objectOf } from "../../../base/collections.ts";
+import type { Certificate, Replica } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { areAlike } from "../replica/heard.ts";
+import type { Duties } from "./declaration.ts";
 
 /** The pool has at most so many certificates of each name. If more come, those of the earliest views go. */
 export const POOL_MAX = 128;

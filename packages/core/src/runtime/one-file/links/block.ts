@@ -1,12 +1,12 @@
-import type { Ports } from "../../../base/messages.js";
-import { encodeWire } from "../../../base/wire/cbor.js";
-import { Batch } from "../../replication/batch.js";
-import { shortDigest } from "../../trace/statements.js";
-import type { Block, Link } from "../declared.js";
-import type { Message } from "../interface.js";
-import type { Fields } from "../json.js";
-import { canonical, pack, partsIn } from "../replica/values.js";
-import { type FieldType, LINK, type MessageTable } from "../table/table.js";
+import type { Ports } from "../../../base/messages.ts";
+import { encodeWire } from "../../../base/wire/cbor.ts";
+import { Batch } from "../../replication/batch.ts";
+import { shortDigest } from "../../trace/statements.ts";
+import type { Block, Link } from "../declared.ts";
+import type { Message } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import { canonical, pack, partsIn } from "../replica/values.ts";
+import { type FieldType, LINK, type MessageTable } from "../table/table.ts";
 
 /** A message with links, of any protocol. */
 export type AnyBlock = Block<Message>;

@@ -1,9 +1,9 @@
-import { getOrCreate, range } from "../../../base/collections.js";
-import type { Batch } from "../../replication/batch.js";
-import { ROUNDS_KEPT } from "../../replication/memory-bounds.js";
-import type { Link } from "../declared.js";
-import { type AnyBlock, batchIn, shortIdOf } from "./block.js";
-import { FIRST_POSITION, isNeedless, isPast, type Position } from "./position.js";
+import { getOrCreate, range } from "../../../base/collections.ts";
+import type { Batch } from "../../replication/batch.ts";
+import { ROUNDS_KEPT } from "../../replication/memory-bounds.ts";
+import type { Link } from "../declared.ts";
+import { type AnyBlock, batchIn, shortIdOf } from "./block.ts";
+import { FIRST_POSITION, isNeedless, isPast, type Position } from "./position.ts";
 
 /** One batch of a commit, and the position after it. Null is an empty batch. */
 export type Ordered = Readonly<{ batch: Batch | null; position: Position }>;

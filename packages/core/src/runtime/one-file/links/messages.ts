@@ -1,5 +1,5 @@
-import { bytes, digest, integer, list, shape, struct, text, type UnionOf } from "../../../base/wire/schema.js";
-import { seq, WIRE_LIMITS } from "../../replication/messages.js";
+import { bytes, digest, integer, list, shape, struct, text, type UnionOf } from "../../../base/wire/schema.ts";
+import { seq, WIRE_LIMITS } from "../../replication/messages.ts";
 
 /** The timer before a `fetch-blocks`. Its name is long, so that it doesn't collide with the protocol's own timers. */
 export const FETCH_TIMER = "fetch-missing-blocks";

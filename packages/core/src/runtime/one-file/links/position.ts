@@ -1,7 +1,7 @@
-import { isNatural } from "../../../base/ids.js";
-import { arrayIn } from "../../../base/wire/text.js";
-import { ROUNDS_KEPT } from "../../replication/memory-bounds.js";
-import type { Link } from "../declared.js";
+import { isNatural } from "../../../base/ids.ts";
+import { arrayIn } from "../../../base/wire/text.ts";
+import { ROUNDS_KEPT } from "../../replication/memory-bounds.ts";
+import type { Link } from "../declared.ts";
 
 /**
  * How far the DAG is executed. Each decision puts its position into the replicated state. So a replica that has copied

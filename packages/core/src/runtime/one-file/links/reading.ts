@@ -1,9 +1,9 @@
-import { type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { ProtocolMessage } from "../replica/messages.js";
-import type { Reader } from "../replica/reader.js";
-import type { RuntimeState } from "../replica/state.js";
-import type { MessageTable } from "../table/table.js";
-import { type AnyBlock, batchIn, blockOf, whyMalformed } from "./block.js";
+import { type ReplicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { ProtocolMessage } from "../replica/messages.ts";
+import type { Reader } from "../replica/reader.ts";
+import type { RuntimeState } from "../replica/state.ts";
+import type { MessageTable } from "../table/table.ts";
+import { type AnyBlock, batchIn, blockOf, whyMalformed } from "./block.ts";
 
 /** A block, the bytes of which its id is the hash, and the rules under which it was read. */
 type Read = Pick<RuntimeState, "protocol" | "config"> & Readonly<{ block: AnyBlock; hashed: Uint8Array }>;

@@ -1,14 +1,14 @@
-import { ascending, groupBy, range } from "../../../base/collections.js";
-import type { DagLeader, DagStatus } from "../../machine.js";
-import { EMPTY_DIGEST } from "../../replication/batch.js";
-import { viewIn } from "../../replication/epochs.js";
-import type { DagBlock, DagGrounds } from "../../trace/events.js";
-import { shortDigest } from "../../trace/statements.js";
-import type { Link } from "../declared.js";
-import type { Seats } from "../replica/seats.js";
-import type { RuntimeState } from "../replica/state.js";
-import { type AnyBlock, batchIn, isSeal, shortIdOf } from "./block.js";
-import type { Dag, Explanation } from "./dag.js";
+import { ascending, groupBy, range } from "../../../base/collections.ts";
+import type { DagLeader, DagStatus } from "../../machine.ts";
+import { EMPTY_DIGEST } from "../../replication/batch.ts";
+import { viewIn } from "../../replication/epochs.ts";
+import type { DagBlock, DagGrounds } from "../../trace/events.ts";
+import { shortDigest } from "../../trace/statements.ts";
+import type { Link } from "../declared.ts";
+import type { Seats } from "../replica/seats.ts";
+import type { RuntimeState } from "../replica/state.ts";
+import { type AnyBlock, batchIn, isSeal, shortIdOf } from "./block.ts";
+import type { Dag, Explanation } from "./dag.ts";
 
 const ROUNDS_SHOWN = 16;
 /** With more replicas, the links would make a status too long. */

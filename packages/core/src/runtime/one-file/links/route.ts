@@ -1,7 +1,7 @@
-import { type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
-import { stakeOf } from "../../../base/stakes.js";
-import { encodeWire } from "../../../base/wire/cbor.js";
-import type { RuntimeState } from "../replica/state.js";
+import { type ReplicaId, replicaPrincipal } from "../../../base/ids.ts";
+import { stakeOf } from "../../../base/stakes.ts";
+import { encodeWire } from "../../../base/wire/cbor.ts";
+import type { RuntimeState } from "../replica/state.ts";
 
 // Liars can sign any number of blocks for a round. A replica must take few of them, but all that a correct replica has
 // taken. So whoever passes a block on signs its route, and a replica takes one block per author, round and route.

@@ -1,21 +1,21 @@
-import { sameItems } from "../../../base/collections.js";
-import type { ReplicaId } from "../../../base/ids.js";
-import { trieGet } from "../../../state/store/trie.js";
-import { Batch } from "../../replication/batch.js";
-import { joinerIn } from "../../replication/epochs.js";
-import type { Request } from "../../replication/messages.js";
-import { DAG_POSITION } from "../../replication/replicated-state.js";
-import { requestKey } from "../../replication/request-pool.js";
-import type { SavedBlock } from "../replica/log.js";
-import type { RuntimeRecord } from "../replica/messages.js";
-import type { RuntimeState } from "../replica/state.js";
-import { pack, type SignedVote } from "../replica/values.js";
-import type { MessageTable } from "../table/table.js";
-import { type AnyBlock, blockOf, whyMalformed } from "./block.js";
-import { Dag } from "./dag.js";
-import { isNeedless, type Position, positionIn, positionText } from "./position.js";
-import { type Route, signersOf } from "./route.js";
-import type { Arrived } from "./waiting.js";
+import { sameItems } from "../../../base/collections.ts";
+import type { ReplicaId } from "../../../base/ids.ts";
+import { trieGet } from "../../../state/store/trie.ts";
+import { Batch } from "../../replication/batch.ts";
+import { joinerIn } from "../../replication/epochs.ts";
+import type { Request } from "../../replication/messages.ts";
+import { DAG_POSITION } from "../../replication/replicated-state.ts";
+import { requestKey } from "../../replication/request-pool.ts";
+import type { SavedBlock } from "../replica/log.ts";
+import type { RuntimeRecord } from "../replica/messages.ts";
+import type { RuntimeState } from "../replica/state.ts";
+import { pack, type SignedVote } from "../replica/values.ts";
+import type { MessageTable } from "../table/table.ts";
+import { type AnyBlock, blockOf, whyMalformed } from "./block.ts";
+import { Dag } from "./dag.ts";
+import { isNeedless, type Position, positionIn, positionText } from "./position.ts";
+import { type Route, signersOf } from "./route.ts";
+import type { Arrived } from "./waiting.ts";
 
 /** The DAG of one epoch, with the signatures that the log and other replicas need. */
 export class BlockStore {

@@ -1,9 +1,9 @@
-import type { ReplicaId } from "../../../base/ids.js";
-import { stakeOfOne } from "../../../base/stakes.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
-import type { RuntimeState } from "../replica/state.js";
-import type { Dag } from "./dag.js";
-import type { Arrived } from "./waiting.js";
+import type { ReplicaId } from "../../../base/ids.ts";
+import { stakeOfOne } from "../../../base/stakes.ts";
+import { MEMORY_BOUNDS } from "../../replication/memory-bounds.ts";
+import type { RuntimeState } from "../replica/state.ts";
+import type { Dag } from "./dag.ts";
+import type { Arrived } from "./waiting.ts";
 
 type Replica = Pick<RuntimeState, "config" | "stuckTicks">;
 

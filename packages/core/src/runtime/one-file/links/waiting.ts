@@ -1,14 +1,14 @@
-import { getOrCreate, sum } from "../../../base/collections.js";
-import type { ReplicaId } from "../../../base/ids.js";
-import type { ReplicaConfig } from "../../replication/config.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
-import type { Link } from "../declared.js";
-import type { SignedVote } from "../replica/values.js";
-import type { AnyBlock } from "./block.js";
-import type { Dag } from "./dag.js";
-import { LINKS_ASKED_MAX } from "./messages.js";
-import type { Position } from "./position.js";
-import type { Route } from "./route.js";
+import { getOrCreate, sum } from "../../../base/collections.ts";
+import type { ReplicaId } from "../../../base/ids.ts";
+import type { ReplicaConfig } from "../../replication/config.ts";
+import { MEMORY_BOUNDS } from "../../replication/memory-bounds.ts";
+import type { Link } from "../declared.ts";
+import type { SignedVote } from "../replica/values.ts";
+import type { AnyBlock } from "./block.ts";
+import type { Dag } from "./dag.ts";
+import { LINKS_ASKED_MAX } from "./messages.ts";
+import type { Position } from "./position.ts";
+import type { Route } from "./route.ts";
 
 /**
  * A block as it has arrived. Its `sender` is the author, or a replica that has passed it on.

@@ -1,13 +1,13 @@
-import { without } from "../../../base/collections.js";
-import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../../base/ids.js";
-import type { Signed } from "../../../base/messages.js";
-import { moreThanFaulty } from "../../../base/quorum.js";
-import { firstWith, stakeOfOne } from "../../../base/stakes.js";
-import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.js";
-import { due } from "../../crash-tolerant/state.js";
-import { notUpgraded } from "../../earlier-releases/upgrade.js";
-import { intervalsToWait, measureDelays, noteAnswer, quickestFirst } from "../../recovery/asking.js";
-import { spendOnBytes } from "../../recovery/budget.js";
+import { without } from "../../../base/collections.ts";
+import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../../base/ids.ts";
+import type { Signed } from "../../../base/messages.ts";
+import { moreThanFaulty } from "../../../base/quorum.ts";
+import { firstWith, stakeOfOne } from "../../../base/stakes.ts";
+import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.ts";
+import { due } from "../../crash-tolerant/state.ts";
+import { notUpgraded } from "../../earlier-releases/upgrade.ts";
+import { intervalsToWait, measureDelays, noteAnswer, quickestFirst } from "../../recovery/asking.ts";
+import { spendOnBytes } from "../../recovery/budget.ts";
 import {
   ANSWER_SLOTS_MAX,
   answerPull,
@@ -17,14 +17,14 @@ import {
   pullFrom,
   repeatCheckpoints,
   report,
-} from "../../recovery/catch-up.js";
-import { driveTransfer } from "../../recovery/state-transfer.js";
-import { readBatch } from "../../replication/batch.js";
-import type { Links } from "../links/links.js";
-import type { RuntimeReason } from "./drop-reasons.js";
-import type { Instance } from "./instance.js";
-import type { ExecutedBatch, FetchBatch, FetchDecisions, Status } from "./messages.js";
-import type { RuntimeState } from "./state.js";
+} from "../../recovery/catch-up.ts";
+import { driveTransfer } from "../../recovery/state-transfer.ts";
+import { readBatch } from "../../replication/batch.ts";
+import type { Links } from "../links/links.ts";
+import type { RuntimeReason } from "./drop-reasons.ts";
+import type { Instance } from "./instance.ts";
+import type { ExecutedBatch, FetchBatch, FetchDecisions, Status } from "./messages.ts";
+import type { RuntimeState } from "./state.ts";
 
 // The runtime cannot know which of the protocol's messages a replica lacks.
 // So a replica that makes no progress says in its status that it is stuck, and the other replicas resend their latest

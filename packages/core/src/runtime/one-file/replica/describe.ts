@@ -1,21 +1,21 @@
-import { ascending, distinct, groupBy, isObject } from "../../../base/collections.js";
-import { isNatural } from "../../../base/ids.js";
-import { stakeOf } from "../../../base/stakes.js";
-import type { SlotStatus } from "../../machine.js";
-import { Batch, EMPTY_DIGEST, slotOf } from "../../replication/batch.js";
-import { viewIn } from "../../replication/epochs.js";
-import type { Protocol as RuntimeProtocol } from "../../replication/protocol.js";
-import type { CertifiedBlock, ProofPart } from "../../trace/events.js";
-import type { Statement } from "../../trace/statements.js";
-import type { RuntimeProtocol as Expanded } from "../expanded.js";
-import type { Protocol } from "../interface.js";
-import { type Fields, fieldsIn, isDigest } from "../json.js";
-import { inOrder } from "../table/check.js";
-import { tableOf } from "../table/table.js";
-import { votesToDecide } from "../thresholds.js";
-import { codec, type ProtocolMessage, type RuntimeMessage } from "./messages.js";
-import type { Decision, Executed, RuntimeState } from "./state.js";
-import { CERTIFICATE, Certified, fieldsOf, partsIn } from "./values.js";
+import { ascending, distinct, groupBy, isObject } from "../../../base/collections.ts";
+import { isNatural } from "../../../base/ids.ts";
+import { stakeOf } from "../../../base/stakes.ts";
+import type { SlotStatus } from "../../machine.ts";
+import { Batch, EMPTY_DIGEST, slotOf } from "../../replication/batch.ts";
+import { viewIn } from "../../replication/epochs.ts";
+import type { Protocol as RuntimeProtocol } from "../../replication/protocol.ts";
+import type { CertifiedBlock, ProofPart } from "../../trace/events.ts";
+import type { Statement } from "../../trace/statements.ts";
+import type { RuntimeProtocol as Expanded } from "../expanded.ts";
+import type { Protocol } from "../interface.ts";
+import { type Fields, fieldsIn, isDigest } from "../json.ts";
+import { inOrder } from "../table/check.ts";
+import { tableOf } from "../table/table.ts";
+import { votesToDecide } from "../thresholds.ts";
+import { codec, type ProtocolMessage, type RuntimeMessage } from "./messages.ts";
+import type { Decision, Executed, RuntimeState } from "./state.ts";
+import { CERTIFICATE, Certified, fieldsOf, partsIn } from "./values.ts";
 
 /**
  * With two rounds of votes, traces use the words of PBFT. With one round, they use the words of Raft and Multi-Paxos.

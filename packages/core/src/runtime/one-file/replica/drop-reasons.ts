@@ -1,5 +1,5 @@
-import { SHARED_REASONS } from "../../crash-tolerant/drop-reasons.js";
-import { bound, fault, repeat, timing } from "../../replication/explanations.js";
+import { SHARED_REASONS } from "../../crash-tolerant/drop-reasons.ts";
+import { bound, fault, repeat, timing } from "../../replication/explanations.ts";
 
 export const RUNTIME_REASONS = {
   ...SHARED_REASONS,

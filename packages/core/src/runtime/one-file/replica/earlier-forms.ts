@@ -1,17 +1,17 @@
-import { toHex } from "../../../base/bytes.js";
-import { getOrCreate } from "../../../base/collections.js";
-import type { ReplicaId } from "../../../base/ids.js";
-import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.js";
-import { isMostlyUpgraded } from "../../earlier-releases/upgrade.js";
-import { Batch } from "../../replication/batch.js";
-import { largestBatch } from "../../replication/config.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
-import type { Request } from "../../replication/messages.js";
-import type { ReplicaBase } from "../../replication/replica-base.js";
-import type { Message } from "../interface.js";
-import type { Forms } from "./forms.js";
-import { codec, type PackedCertificate } from "./messages.js";
-import { Certified, certifiedBy, partsIn } from "./values.js";
+import { toHex } from "../../../base/bytes.ts";
+import { getOrCreate } from "../../../base/collections.ts";
+import type { ReplicaId } from "../../../base/ids.ts";
+import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.ts";
+import { isMostlyUpgraded } from "../../earlier-releases/upgrade.ts";
+import { Batch } from "../../replication/batch.ts";
+import { largestBatch } from "../../replication/config.ts";
+import { MEMORY_BOUNDS } from "../../replication/memory-bounds.ts";
+import type { Request } from "../../replication/messages.ts";
+import type { ReplicaBase } from "../../replication/replica-base.ts";
+import type { Message } from "../interface.ts";
+import type { Forms } from "./forms.ts";
+import { codec, type PackedCertificate } from "./messages.ts";
+import { Certified, certifiedBy, partsIn } from "./values.ts";
 
 // Release 0.4.0 accepted messages of any form and batches of any size. What it has stored must stay valid: a lock, a
 // parent or a proof can contain a liar's vote, and nobody can tidy that vote, because its signature covers each byte.

@@ -1,6 +1,6 @@
-import type { ReplicaId } from "../../../base/ids.js";
-import { Batch } from "../../replication/batch.js";
-import { partsIn } from "./values.js";
+import type { ReplicaId } from "../../../base/ids.ts";
+import { Batch } from "../../replication/batch.ts";
+import { partsIn } from "./values.ts";
 
 /** A replica repeats at most this many questions in a status interval. More would exceed its budget at the others. */
 const REPEATED_MAX = 16;

@@ -1,5 +1,5 @@
-import { getOrCreate } from "../../../base/collections.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
+import { getOrCreate } from "../../../base/collections.ts";
+import { MEMORY_BOUNDS } from "../../replication/memory-bounds.ts";
 
 /** The values of the fields that say what a message is about, such as its sequence number and its view. */
 type VotePlace = readonly (number | string)[];

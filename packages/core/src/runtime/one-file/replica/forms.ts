@@ -1,15 +1,15 @@
-import { isObject, mapFields } from "../../../base/collections.js";
-import { isNatural } from "../../../base/ids.js";
-import type { Ports } from "../../../base/messages.js";
-import { mostVoters } from "../../../base/stakes.js";
-import { Batch } from "../../replication/batch.js";
-import type { Message } from "../interface.js";
-import { isDigest } from "../json.js";
-import { inOrder, isInOrder, type Mismatch, mismatchIn, type Reading, trimmed } from "../table/check.js";
-import { type Extent, largestMessages, lengthOf, whyTooLarge } from "../table/sizes.js";
-import { type FieldType, isUniform, type MessageTable } from "../table/table.js";
-import type { PackedCertificate, ProtocolMessage } from "./messages.js";
-import { BATCH, CERTIFICATE, Certified, fieldsOf, frozen, withFields } from "./values.js";
+import { isObject, mapFields } from "../../../base/collections.ts";
+import { isNatural } from "../../../base/ids.ts";
+import type { Ports } from "../../../base/messages.ts";
+import { mostVoters } from "../../../base/stakes.ts";
+import { Batch } from "../../replication/batch.ts";
+import type { Message } from "../interface.ts";
+import { isDigest } from "../json.ts";
+import { inOrder, isInOrder, type Mismatch, mismatchIn, type Reading, trimmed } from "../table/check.ts";
+import { type Extent, largestMessages, lengthOf, whyTooLarge } from "../table/sizes.ts";
+import { type FieldType, isUniform, type MessageTable } from "../table/table.ts";
+import type { PackedCertificate, ProtocolMessage } from "./messages.ts";
+import { BATCH, CERTIFICATE, Certified, fieldsOf, frozen, withFields } from "./values.ts";
 
 /**
  * Decides whether a message has a form that a correct replica can give it. It checks no signatures.

@@ -2,8 +2,8 @@
  * If a long remembered list has only grown, the log gets only its new items. If each record had the whole list, the
  * writes of a replica that appends in each step would grow with the square of the list's length.
  */
-import { RecoveryError } from "../../replication/replica-base.js";
-import type { Change, Entries } from "./memory.js";
+import { RecoveryError } from "../../replication/replica-base.ts";
+import type { Change, Entries } from "./memory.ts";
 
 /** Shorter lists cost little, and are written whole. */
 const LONG_LIST = 16;

@@ -1,9 +1,9 @@
-import { distinct, objectOf } from "../../../base/collections.js";
-import type { RuntimeProtocol, RuntimeRules } from "../expanded.js";
-import type { Certificate, Message, Proof, Protocol, Replica, Rules } from "../interface.js";
-import type { Fields } from "../json.js";
-import type { Filter, Tally } from "./heard.js";
-import type { Timers } from "./timers.js";
+import { distinct, objectOf } from "../../../base/collections.ts";
+import type { RuntimeProtocol, RuntimeRules } from "../expanded.ts";
+import type { Certificate, Message, Proof, Protocol, Replica, Rules } from "../interface.ts";
+import type { Fields } from "../json.ts";
+import type { Filter, Tally } from "./heard.ts";
+import type { Timers } from "./timers.ts";
 
 const ROUNDS_MAX = 1_000;
 

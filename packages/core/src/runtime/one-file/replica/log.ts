@@ -1,16 +1,16 @@
-import { getOrCreate } from "../../../base/collections.js";
-import { beginWith, endRecovery, replayState } from "../../recovery/storage.js";
-import type { Batch } from "../../replication/batch.js";
-import { RecoveryError, type SavedState } from "../../replication/replica-base.js";
-import type { RuntimeProtocol } from "../expanded.js";
-import type { Message } from "../interface.js";
-import type { Route } from "../links/route.js";
-import { type Appended, withoutSavedItems, withSavedItems } from "./growing-lists.js";
-import type { Change, Entries } from "./memory.js";
-import { codec, type RuntimeRecord, recordCodec } from "./messages.js";
-import type { Reader } from "./reader.js";
-import type { Decision, RuntimeState } from "./state.js";
-import { canonical, fieldsOf, type SignedVote, Writer } from "./values.js";
+import { getOrCreate } from "../../../base/collections.ts";
+import { beginWith, endRecovery, replayState } from "../../recovery/storage.ts";
+import type { Batch } from "../../replication/batch.ts";
+import { RecoveryError, type SavedState } from "../../replication/replica-base.ts";
+import type { RuntimeProtocol } from "../expanded.ts";
+import type { Message } from "../interface.ts";
+import type { Route } from "../links/route.ts";
+import { type Appended, withoutSavedItems, withSavedItems } from "./growing-lists.ts";
+import type { Change, Entries } from "./memory.ts";
+import { codec, type RuntimeRecord, recordCodec } from "./messages.ts";
+import type { Reader } from "./reader.ts";
+import type { Decision, RuntimeState } from "./state.ts";
+import { canonical, fieldsOf, type SignedVote, Writer } from "./values.ts";
 
 /** A message that the protocol has sent. The runtime resends it to replicas that make no progress. */
 export interface Told {

@@ -1,6 +1,6 @@
-import { distinct, getOrCreate } from "../../../base/collections.js";
-import type { ReplicaState } from "../interface.js";
-import { frozen } from "./values.js";
+import { distinct, getOrCreate } from "../../../base/collections.ts";
+import type { ReplicaState } from "../interface.ts";
+import { frozen } from "./values.ts";
 
 /** With `rememberEach`, a field's name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];

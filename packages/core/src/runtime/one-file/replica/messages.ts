@@ -10,13 +10,13 @@ import {
   struct,
   text,
   type UnionOf,
-} from "../../../base/wire/schema.js";
-import { checkpoints, STATE_MESSAGES } from "../../recovery/messages.js";
-import { EPOCHS_MAX } from "../../replication/epochs.js";
-import { CLIENT_MESSAGES, type ClientMessage, seq, WIRE_LIMITS } from "../../replication/messages.js";
-import { leaves, recordBytes } from "../../replication/replica-base.js";
-import { BLOCK_RECORD, LINK_MESSAGES, type LinkMessage } from "../links/messages.js";
-import { MESSAGE_LIMITS } from "../table/sizes.js";
+} from "../../../base/wire/schema.ts";
+import { checkpoints, STATE_MESSAGES } from "../../recovery/messages.ts";
+import { EPOCHS_MAX } from "../../replication/epochs.ts";
+import { CLIENT_MESSAGES, type ClientMessage, seq, WIRE_LIMITS } from "../../replication/messages.ts";
+import { leaves, recordBytes } from "../../replication/replica-base.ts";
+import { BLOCK_RECORD, LINK_MESSAGES, type LinkMessage } from "../links/messages.ts";
+import { MESSAGE_LIMITS } from "../table/sizes.ts";
 
 const { messageBytesMax, replicasMax } = WIRE_LIMITS;
 

@@ -1,18 +1,18 @@
-import { sum } from "../../../base/collections.js";
-import { type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Ports } from "../../../base/messages.js";
-import { stakeOf } from "../../../base/stakes.js";
-import { encodeWireBriefly } from "../../../base/wire/cbor.js";
-import { requestsAreProven } from "../../recovery/vouching.js";
-import { type Batch, readBatch } from "../../replication/batch.js";
-import { signaturesMax } from "../../replication/config.js";
-import { KnownSignatures } from "../../replication/known-signatures.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
-import type { Message } from "../interface.js";
-import { type Fields, fieldsIn } from "../json.js";
-import { codec, type PackedCertificate, type ProtocolMessage } from "./messages.js";
-import type { RuntimeState } from "./state.js";
-import { Certified, fieldsOf, type SignedVote, unpack } from "./values.js";
+import { sum } from "../../../base/collections.ts";
+import { type ReplicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Ports } from "../../../base/messages.ts";
+import { stakeOf } from "../../../base/stakes.ts";
+import { encodeWireBriefly } from "../../../base/wire/cbor.ts";
+import { requestsAreProven } from "../../recovery/vouching.ts";
+import { type Batch, readBatch } from "../../replication/batch.ts";
+import { signaturesMax } from "../../replication/config.ts";
+import { KnownSignatures } from "../../replication/known-signatures.ts";
+import { MEMORY_BOUNDS } from "../../replication/memory-bounds.ts";
+import type { Message } from "../interface.ts";
+import { type Fields, fieldsIn } from "../json.ts";
+import { codec, type PackedCertificate, type ProtocolMessage } from "./messages.ts";
+import type { RuntimeState } from "./state.ts";
+import { Certified, fieldsOf, type SignedVote, unpack } from "./values.ts";
 
 type Accepts = (vote: Message, from: number) => boolean;
 

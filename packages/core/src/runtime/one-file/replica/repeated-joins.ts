@@ -1,11 +1,11 @@
-import type { ReplicaId } from "../../../base/ids.js";
-import { Batch } from "../../replication/batch.js";
-import { joinerIn } from "../../replication/epochs.js";
-import type { Request } from "../../replication/messages.js";
-import { type RequestKey, requestKey } from "../../replication/request-pool.js";
-import type { Message } from "../interface.js";
-import type { RuntimeState } from "./state.js";
-import { certifiedBy, partsIn } from "./values.js";
+import type { ReplicaId } from "../../../base/ids.ts";
+import { Batch } from "../../replication/batch.ts";
+import { joinerIn } from "../../replication/epochs.ts";
+import type { Request } from "../../replication/messages.ts";
+import { type RequestKey, requestKey } from "../../replication/request-pool.ts";
+import type { Message } from "../interface.ts";
+import type { RuntimeState } from "./state.ts";
+import { certifiedBy, partsIn } from "./values.ts";
 
 /**
  * Under the rules of earlier releases, each join begins an epoch with the same first leader (seats.ts). A liar can keep

@@ -1,8 +1,8 @@
-import { range } from "../../../base/collections.js";
-import { type Principal, type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
-import type { Signed, SignedOf } from "../../../base/messages.js";
-import { reasonToDropSender } from "../../crash-tolerant/replica.js";
-import { isMarked } from "../../earlier-releases/upgrade.js";
+import { range } from "../../../base/collections.ts";
+import { type Principal, type ReplicaId, replicaPrincipal } from "../../../base/ids.ts";
+import type { Signed, SignedOf } from "../../../base/messages.ts";
+import { reasonToDropSender } from "../../crash-tolerant/replica.ts";
+import { isMarked } from "../../earlier-releases/upgrade.ts";
 import {
   HAND_OVER_TIMER,
   type Input,
@@ -11,22 +11,22 @@ import {
   SLOTS_SHOWN,
   type SlotStatus,
   type Turn,
-} from "../../machine.js";
-import { askToJoin } from "../../recovery/asking-to-join.js";
-import { charging, isAffordable, isInBudget, mayAnswerAgain, renewBudgets, spend } from "../../recovery/budget.js";
-import { paceStatusTimer } from "../../recovery/catch-up.js";
-import { digestCheckpoints } from "../../recovery/checkpoint.js";
-import { type Rule, type RuleTable, STATE_RULES } from "../../recovery/rules.js";
-import { replaceTarget } from "../../recovery/state-transfer.js";
-import { areEnoughVouchers, noteLateVouchers, waitForVouchers } from "../../recovery/vouching.js";
-import { Batch } from "../../replication/batch.js";
-import { joinerIn } from "../../replication/epochs.js";
-import type { ClientMessage, Request } from "../../replication/messages.js";
-import type { SavedState } from "../../replication/replica-base.js";
-import { requestKey } from "../../replication/request-pool.js";
-import { onFetchSession, onRequest, whyNotPooled } from "../../replication/requests.js";
-import type { Message, Protocol } from "../interface.js";
-import type { LinkMessage } from "../links/messages.js";
+} from "../../machine.ts";
+import { askToJoin } from "../../recovery/asking-to-join.ts";
+import { charging, isAffordable, isInBudget, mayAnswerAgain, renewBudgets, spend } from "../../recovery/budget.ts";
+import { paceStatusTimer } from "../../recovery/catch-up.ts";
+import { digestCheckpoints } from "../../recovery/checkpoint.ts";
+import { type Rule, type RuleTable, STATE_RULES } from "../../recovery/rules.ts";
+import { replaceTarget } from "../../recovery/state-transfer.ts";
+import { areEnoughVouchers, noteLateVouchers, waitForVouchers } from "../../recovery/vouching.ts";
+import { Batch } from "../../replication/batch.ts";
+import { joinerIn } from "../../replication/epochs.ts";
+import type { ClientMessage, Request } from "../../replication/messages.ts";
+import type { SavedState } from "../../replication/replica-base.ts";
+import { requestKey } from "../../replication/request-pool.ts";
+import { onFetchSession, onRequest, whyNotPooled } from "../../replication/requests.ts";
+import type { Message, Protocol } from "../interface.ts";
+import type { LinkMessage } from "../links/messages.ts";
 import {
   askForBatches,
   leave,
@@ -37,16 +37,16 @@ import {
   onStatus,
   onTick,
   reasonToDropExecuted,
-} from "./catch-up.js";
-import { decided, undecided } from "./describe.js";
-import type { RuntimeReason } from "./drop-reasons.js";
-import type { Reaction } from "./instance.js";
-import { recover, restate } from "./log.js";
-import { codec, type ExecutedBatch, type FetchedBatch, type ProtocolMessage, type RuntimeMessage } from "./messages.js";
-import { carryOut, execute, Runtime, react, release, startInstance, TIMERS, type Unproven } from "./runtime.js";
-import type { Context, RuntimeState } from "./state.js";
-import { STATUS_TIMER } from "./timers.js";
-import { fieldsOf, type SignedVote } from "./values.js";
+} from "./catch-up.ts";
+import { decided, undecided } from "./describe.ts";
+import type { RuntimeReason } from "./drop-reasons.ts";
+import type { Reaction } from "./instance.ts";
+import { recover, restate } from "./log.ts";
+import { codec, type ExecutedBatch, type FetchedBatch, type ProtocolMessage, type RuntimeMessage } from "./messages.ts";
+import { carryOut, execute, Runtime, react, release, startInstance, TIMERS, type Unproven } from "./runtime.ts";
+import type { Context, RuntimeState } from "./state.ts";
+import { STATUS_TIMER } from "./timers.ts";
+import { fieldsOf, type SignedVote } from "./values.ts";
 
 /**
  * The protocol's rules run again after these messages, because they can change its requests, its state, its window or

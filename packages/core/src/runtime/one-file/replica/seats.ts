@@ -1,4 +1,4 @@
-import type { ReplicatedState } from "../../replication/replicated-state.js";
+import type { ReplicatedState } from "../../replication/replicated-state.ts";
 
 /** The replica in seat 0. Under the rules of earlier releases, each replica keeps its seat. */
 export function firstLeaderOf({ hasLaterRules }: ReplicatedState, epoch: number, replicas: number): number {

@@ -1,4 +1,4 @@
-import type { RuntimeState } from "./state.js";
+import type { RuntimeState } from "./state.ts";
 
 export const STATUS_TIMER = "status";
 

@@ -1,8 +1,8 @@
-import { getOrCreate, sum } from "../../../base/collections.js";
-import type { ReplicaId } from "../../../base/ids.js";
-import type { QuorumSystem } from "../../../base/quorum.js";
-import { stakeOfOne } from "../../../base/stakes.js";
-import type { Batch } from "../../replication/batch.js";
+import { getOrCreate, sum } from "../../../base/collections.ts";
+import type { ReplicaId } from "../../../base/ids.ts";
+import type { QuorumSystem } from "../../../base/quorum.ts";
+import { stakeOfOne } from "../../../base/stakes.ts";
+import type { Batch } from "../../replication/batch.ts";
 
 /**
  * What other replicas say that they have executed, for decisions that come without a proof: the protocol has given

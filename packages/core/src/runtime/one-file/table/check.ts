@@ -1,7 +1,7 @@
-import { isObject, objectOf } from "../../../base/collections.js";
-import { isNatural } from "../../../base/ids.js";
-import { type Fields, isDigest } from "../json.js";
-import { type FieldType, type ListMax, type RecordType, type SimpleType, TEXT_MAX } from "./table.js";
+import { isObject, objectOf } from "../../../base/collections.ts";
+import { isNatural } from "../../../base/ids.ts";
+import { type Fields, isDigest } from "../json.ts";
+import { type FieldType, type ListMax, type RecordType, type SimpleType, TEXT_MAX } from "./table.ts";
 
 /** What the check must know besides the table. */
 export interface Reading {

@@ -1,7 +1,7 @@
-import { getOrCreate, mapFields } from "../../../base/collections.js";
-import { mostVoters, type Staked } from "../../../base/stakes.js";
-import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.js";
-import { type FieldType, isUniform, type ListMax, type MessageTable, type SimpleType, TEXT_MAX } from "./table.js";
+import { getOrCreate, mapFields } from "../../../base/collections.ts";
+import { mostVoters, type Staked } from "../../../base/stakes.ts";
+import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.ts";
+import { type FieldType, isUniform, type ListMax, type MessageTable, type SimpleType, TEXT_MAX } from "./table.ts";
 
 /** What one message of a protocol can hold on the wire (replica/messages.ts). */
 export const MESSAGE_LIMITS = {

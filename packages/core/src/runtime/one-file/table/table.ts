@@ -1,7 +1,7 @@
-import { isObject } from "../../../base/collections.js";
-import { nearest } from "../../../base/nearest.js";
-import { declaresMessages } from "../fields.js";
-import type { CertificateRule, Protocol, Row } from "../interface.js";
+import { isObject } from "../../../base/collections.ts";
+import { nearest } from "../../../base/nearest.ts";
+import { declaresMessages } from "../fields.ts";
+import type { CertificateRule, Protocol, Row } from "../interface.ts";
 
 // A protocol's declaration of its messages, read once. The check of each message (check.ts), the largest size of each
 // kind (sizes.ts) and the values that simulated liars invent all follow from it.

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from "../../../base/wire/text.js";
+import { decodeUtf8 } from "../../../base/wire/text.ts";
 
 /** Bytes that aren't plain text are stored in base64, after this mark. Each value has exactly one text form. */
 const MARK = "base64:";

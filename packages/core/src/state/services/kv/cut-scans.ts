@@ -1,5 +1,5 @@
-import { arrayIn, splitOnce } from "../../../base/wire/text.js";
-import { readMulti, SCANNED_MAX } from "./kv.js";
+import { arrayIn, splitOnce } from "../../../base/wire/text.ts";
+import { readMulti, SCANNED_MAX } from "./kv.ts";
 
 /**
  * Whether this result of a kv operation has a scan that has reached its limit, so that more keys can match.

@@ -1,7 +1,7 @@
-import { type OperationResult, refused, succeeded } from "../../service.js";
-import type { Store } from "../../store/store.js";
-import type { Entry } from "../../store/trie.js";
-import { type Operation, operation, wrongUse } from "./operation.js";
+import { type OperationResult, refused, succeeded } from "../../service.ts";
+import type { Store } from "../../store/store.ts";
+import type { Entry } from "../../store/trie.ts";
+import { type Operation, operation, wrongUse } from "./operation.ts";
 
 /**
  * The state has no clock, so an expired key stays until `purge <now>` removes it.

@@ -1,11 +1,11 @@
-import { isObject } from "../../../base/collections.js";
-import { jsonIn, splitOnce } from "../../../base/wire/text.js";
-import { type OperationContext, type OperationResult, refused, type Service, succeeded } from "../../service.js";
-import { type Store, StoreError } from "../../store/store.js";
-import { DEADLINES, expireAt, visibleFrom } from "./deadlines.js";
-import { type Operation, operation, wrongUse } from "./operation.js";
-import { STRINGS } from "./strings.js";
-import { WATCH } from "./watches.js";
+import { isObject } from "../../../base/collections.ts";
+import { jsonIn, splitOnce } from "../../../base/wire/text.ts";
+import { type OperationContext, type OperationResult, refused, type Service, succeeded } from "../../service.ts";
+import { type Store, StoreError } from "../../store/store.ts";
+import { DEADLINES, expireAt, visibleFrom } from "./deadlines.ts";
+import { type Operation, operation, wrongUse } from "./operation.ts";
+import { STRINGS } from "./strings.ts";
+import { WATCH } from "./watches.ts";
 
 /** Stored logs depend on this number. `keys` has pages instead. */
 export const SCANNED_MAX = 100;

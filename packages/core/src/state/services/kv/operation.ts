@@ -1,5 +1,5 @@
-import { type OperationContext, type OperationResult, refused } from "../../service.js";
-import type { Store } from "../../store/store.js";
+import { type OperationContext, type OperationResult, refused } from "../../service.ts";
+import type { Store } from "../../store/store.ts";
 
 export interface Operation {
   readonly usage: string;

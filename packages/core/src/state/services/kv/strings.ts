@@ -1,7 +1,7 @@
-import { type OperationResult, refused, succeeded } from "../../service.js";
-import type { Store } from "../../store/store.js";
-import { valueBytes, valueText } from "./bytes.js";
-import { type Operation, operation } from "./operation.js";
+import { type OperationResult, refused, succeeded } from "../../service.ts";
+import type { Store } from "../../store/store.ts";
+import { valueBytes, valueText } from "./bytes.ts";
+import { type Operation, operation } from "./operation.ts";
 
 const DECIMALS = 17;
 /** The limit for `overwrite` and `append`. The base64 form of such a value still fits into the store. */

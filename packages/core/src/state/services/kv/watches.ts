@@ -1,7 +1,7 @@
-import { type Service, succeeded } from "../../service.js";
-import type { Store } from "../../store/store.js";
-import { expireAt, isDeadline } from "./deadlines.js";
-import { type Operation, wrongUse } from "./operation.js";
+import { type Service, succeeded } from "../../service.ts";
+import type { Store } from "../../store/store.ts";
+import { expireAt, isDeadline } from "./deadlines.ts";
+import { type Operation, wrongUse } from "./operation.ts";
 
 /**
  * Redis's WATCH must notice every write, also one that restores the old value. So `watch-keys` gives each key a mark

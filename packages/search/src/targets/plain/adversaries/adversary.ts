@@ -1,12 +1,12 @@
-import type { Try } from "../../../driver/contract.js";
-import type { FieldCounts } from "../../../driver/field-counts.js";
-import type { Finding } from "../../../driver/finding.js";
-import type { Allowed } from "../../../driver/options.js";
-import type { Shares } from "../../../tuning/driver.js";
-import type { Tuning } from "../../../tuning/table.js";
-import type { Snapshot } from "../cluster.js";
-import type { Judge } from "../judge.js";
-import type { Clusters } from "../variants.js";
+import type { Try } from "../../../driver/contract.ts";
+import type { FieldCounts } from "../../../driver/field-counts.ts";
+import type { Finding } from "../../../driver/finding.ts";
+import type { Allowed } from "../../../driver/options.ts";
+import type { Shares } from "../../../tuning/driver.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import type { Snapshot } from "../cluster.ts";
+import type { Judge } from "../judge.ts";
+import type { Clusters } from "../variants.ts";
 
 /**
  * One way to attack a cluster. The search calls it for one *try* at a time: it gets a saved state of the cluster, plays

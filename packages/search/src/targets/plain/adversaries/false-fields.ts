@@ -2,16 +2,16 @@
 // the protocol's table of messages instead. A *sweep* lies once about each field that a state's messages have, and
 // keeps the rest of each message valid, so that only the check of that field can refuse it. Small steps then show what
 // follows from the accepted lies. ../false-fields makes the lies.
-import type { Finding } from "../../../driver/finding.js";
-import type { Snapshot } from "../cluster.js";
-import { declaredFields } from "../false-fields/paths.js";
-import { afterSweep, falseProposals } from "../false-fields/sweep.js";
-import { UntriedFields } from "../false-fields/untried.js";
-import { countViews } from "../judge.js";
-import type { Roles } from "../setting.js";
-import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.js";
-import { playAgainstDecision } from "./overturn.js";
-import { takeSmallSteps } from "./small-steps.js";
+import type { Finding } from "../../../driver/finding.ts";
+import type { Snapshot } from "../cluster.ts";
+import { declaredFields } from "../false-fields/paths.ts";
+import { afterSweep, falseProposals } from "../false-fields/sweep.ts";
+import { UntriedFields } from "../false-fields/untried.ts";
+import { countViews } from "../judge.ts";
+import type { Roles } from "../setting.ts";
+import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.ts";
+import { playAgainstDecision } from "./overturn.ts";
+import { takeSmallSteps } from "./small-steps.ts";
 
 export const falseFields: AdversaryFactory = (arena) => {
   const { clusters, tuning, judge, fields } = arena;

@@ -5,16 +5,16 @@
 // loses, and tries the moves that have won in the next view again. Once its moves repeat for two *periods* of the
 // leaders' order, they are a *loop*, which the simulator plays on for many views. ../timely has the moves.
 import { viewsMaxOf } from "@bft/sim";
-import type { Finding } from "../../../driver/finding.js";
-import type { Snapshot } from "../cluster.js";
-import { confirmLoop, confirmOnSmallest, loopScriptOf } from "../confirm.js";
-import { cellOf } from "../features.js";
-import { Game, type Played } from "../timely/game.js";
-import { type Loop, loopIn, movesOf } from "../timely/loop.js";
-import { afterGst, failedLeadersIn } from "../timely/synchrony.js";
-import { afterFirstWithholding, votesBlindly } from "../timely/withholder.js";
-import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.js";
-import { awaitsDecision, checkRecovery, drawCrashed, withRequests } from "./recovery.js";
+import type { Finding } from "../../../driver/finding.ts";
+import type { Snapshot } from "../cluster.ts";
+import { confirmLoop, confirmOnSmallest, loopScriptOf } from "../confirm.ts";
+import { cellOf } from "../features.ts";
+import { Game, type Played } from "../timely/game.ts";
+import { type Loop, loopIn, movesOf } from "../timely/loop.ts";
+import { afterGst, failedLeadersIn } from "../timely/synchrony.ts";
+import { afterFirstWithholding, votesBlindly } from "../timely/withholder.ts";
+import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.ts";
+import { awaitsDecision, checkRecovery, drawCrashed, withRequests } from "./recovery.ts";
 
 /** A longer run has had its chance to repeat itself, and is too expensive for the archive. */
 const PERIODS_KEPT = 4;

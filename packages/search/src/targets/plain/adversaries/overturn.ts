@@ -4,17 +4,17 @@
 // So this adversary begins after a decision. The run is *rewound*: it is cut down to the causes of that decision, so
 // that the other replicas know as little as possible. Then the adversary plays with a *goal*, which is any batch but
 // the decided one. It delivers the messages that help the goal, lies, and fires timers. ../overturn has those moves.
-import type { Finding } from "../../../driver/finding.js";
-import { Strategy } from "../../../driver/strategy.js";
-import type { Changes } from "../../../tuning/table.js";
-import type { Snapshot } from "../cluster.js";
-import { countViews, type Judge } from "../judge.js";
-import { offer } from "../offer.js";
-import { againstDecision, type Goal } from "../overturn/goal.js";
-import { type FurtherLies, Overturn } from "../overturn/overturn.js";
-import { rewound } from "../overturn/rewind.js";
-import { weaknessOf } from "../overturn/weakness.js";
-import type { AdversaryFactory, PlainTry } from "./adversary.js";
+import type { Finding } from "../../../driver/finding.ts";
+import { Strategy } from "../../../driver/strategy.ts";
+import type { Changes } from "../../../tuning/table.ts";
+import type { Snapshot } from "../cluster.ts";
+import { countViews, type Judge } from "../judge.ts";
+import { offer } from "../offer.ts";
+import { againstDecision, type Goal } from "../overturn/goal.ts";
+import { type FurtherLies, Overturn } from "../overturn/overturn.ts";
+import { rewound } from "../overturn/rewind.ts";
+import { weaknessOf } from "../overturn/weakness.ts";
+import type { AdversaryFactory, PlainTry } from "./adversary.ts";
 
 export const overturn: AdversaryFactory = ({ tuning, judge }) => ({
   name: "overturn",

@@ -4,14 +4,14 @@
 // that.
 import { stakeOf } from "@bft/core";
 import { sampleWithin } from "@bft/sim";
-import type { Finding } from "../../../driver/finding.js";
-import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.js";
-import { confirmStall } from "../confirm.js";
-import { cellOf } from "../features.js";
-import type { Roles } from "../setting.js";
-import { isUnfinished, lookOf, recoveryFrom } from "../timely/recovery.js";
-import { afterGst } from "../timely/synchrony.js";
-import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.js";
+import type { Finding } from "../../../driver/finding.ts";
+import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.ts";
+import { confirmStall } from "../confirm.ts";
+import { cellOf } from "../features.ts";
+import type { Roles } from "../setting.ts";
+import { isUnfinished, lookOf, recoveryFrom } from "../timely/recovery.ts";
+import { afterGst } from "../timely/synchrony.ts";
+import { type AdversaryFactory, type Arena, isOrdinary, isTimely, type PlainTry } from "./adversary.ts";
 
 export const recovery: AdversaryFactory = (arena) => {
   if (!arena.allowed.checksLiveness) return null;

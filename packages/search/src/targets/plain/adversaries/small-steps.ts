@@ -1,14 +1,14 @@
 // The adversary without a goal. It makes *moves*, such as firing a timer, telling a lie, or delivering the votes of one
 // phase to some replicas, and offers the state after each move to the archive. So a bug that needs several unlikely
 // choices doesn't need them all in one try. ../small-steps has the moves.
-import type { Finding } from "../../../driver/finding.js";
-import type { Snapshot } from "../cluster.js";
-import { hasHiddenState } from "../confirm.js";
-import { countViews, type Judge } from "../judge.js";
-import { offer } from "../offer.js";
-import { SmallSteps } from "../small-steps/small-steps.js";
-import { type AdversaryFactory, isOrdinary, type PlainTry } from "./adversary.js";
-import { keepDecision } from "./overturn.js";
+import type { Finding } from "../../../driver/finding.ts";
+import type { Snapshot } from "../cluster.ts";
+import { hasHiddenState } from "../confirm.ts";
+import { countViews, type Judge } from "../judge.ts";
+import { offer } from "../offer.ts";
+import { SmallSteps } from "../small-steps/small-steps.ts";
+import { type AdversaryFactory, isOrdinary, type PlainTry } from "./adversary.ts";
+import { keepDecision } from "./overturn.ts";
 
 export const smallSteps: AdversaryFactory = ({ tuning, judge }) => ({
   name: "smallSteps",

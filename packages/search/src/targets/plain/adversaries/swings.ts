@@ -1,16 +1,16 @@
 // A wrong rule for choosing among locks shows only if there are rival locks. So this adversary lets one batch get its
 // votes, and then a rival, a few times over. Each such turn is a *swing*, and is played against the *favourite*, the
 // batch that is closest to a decision. Once a replica decides, the try goes on as in overturn.ts.
-import type { Finding } from "../../../driver/finding.js";
-import { SUPPORTING, WITH_LATECOMERS } from "../../../tuning/styles.js";
-import type { Changes } from "../../../tuning/table.js";
-import { countOf } from "../ballots.js";
-import { executedIn, type Snapshot } from "../cluster.js";
-import { offer } from "../offer.js";
-import { againstBallot, againstFavourite } from "../overturn/goal.js";
-import { rewoundToVotes } from "../overturn/rewind.js";
-import { type AdversaryFactory, isTimely } from "./adversary.js";
-import { type Duel, keepDecision, playAgainstDecision, playFor } from "./overturn.js";
+import type { Finding } from "../../../driver/finding.ts";
+import { SUPPORTING, WITH_LATECOMERS } from "../../../tuning/styles.ts";
+import type { Changes } from "../../../tuning/table.ts";
+import { countOf } from "../ballots.ts";
+import { executedIn, type Snapshot } from "../cluster.ts";
+import { offer } from "../offer.ts";
+import { againstBallot, againstFavourite } from "../overturn/goal.ts";
+import { rewoundToVotes } from "../overturn/rewind.ts";
+import { type AdversaryFactory, isTimely } from "./adversary.ts";
+import { type Duel, keepDecision, playAgainstDecision, playFor } from "./overturn.ts";
 
 export const swings: AdversaryFactory = ({ tuning, judge }) => ({
   name: "swings",

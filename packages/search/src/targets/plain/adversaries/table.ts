@@ -1,10 +1,10 @@
-import type { AdversaryFactory } from "./adversary.js";
-import { falseFields } from "./false-fields.js";
-import { game } from "./game.js";
-import { overturn } from "./overturn.js";
-import { recovery } from "./recovery.js";
-import { smallSteps } from "./small-steps.js";
-import { lateSwings, swings } from "./swings.js";
+import type { AdversaryFactory } from "./adversary.ts";
+import { falseFields } from "./false-fields.ts";
+import { game } from "./game.ts";
+import { overturn } from "./overturn.ts";
+import { recovery } from "./recovery.ts";
+import { smallSteps } from "./small-steps.ts";
+import { lateSwings, swings } from "./swings.ts";
 
 /**
  * The adversaries of one-file protocols. If the scheduled one can't play from a state, the first one that can gets the

@@ -1,14 +1,14 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, withoutNull } from "@bft/core";
 import { countWork } from "@bft/sim";
-import type { FieldCounts } from "../../../driver/field-counts.js";
-import type { Tuning } from "../../../tuning/table.js";
-import type { Cluster } from "../cluster.js";
-import { Certificate, type Envelope, type Fields, type Message, textOf } from "../envelopes.js";
-import { Forger } from "../forgery/forger.js";
-import { withExpectedHash } from "../forgery/hashes.js";
-import { type DeclaredField, valuesAt } from "./paths.js";
-import { refitted, resigned } from "./refit.js";
+import type { FieldCounts } from "../../../driver/field-counts.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import type { Cluster } from "../cluster.ts";
+import { Certificate, type Envelope, type Fields, type Message, textOf } from "../envelopes.ts";
+import { Forger } from "../forgery/forger.ts";
+import { withExpectedHash } from "../forgery/hashes.ts";
+import { type DeclaredField, valuesAt } from "./paths.ts";
+import { refitted, resigned } from "./refit.ts";
 
 /** Makes lies in which one chosen field is false, from the true messages that a liar may send at one moment. */
 export class Falsifier {

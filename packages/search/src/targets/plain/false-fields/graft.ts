@@ -5,10 +5,10 @@
 import { type FieldType, objectOf, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { countWork } from "@bft/sim";
-import type { Cluster } from "../cluster.js";
-import type { Envelope, Fields, Message } from "../envelopes.js";
-import type { Stances } from "../overturn/stance.js";
-import { hashAfter, isHashOf, refitted } from "./refit.js";
+import type { Cluster } from "../cluster.ts";
+import type { Envelope, Fields, Message } from "../envelopes.ts";
+import type { Stances } from "../overturn/stance.ts";
+import { hashAfter, isHashOf, refitted } from "./refit.ts";
 
 /** The messages that show the false ancestors, and then the false proposal. Empty if the protocol refuses that. */
 export function grafted(cluster: Cluster, { from, message, view }: Envelope, stances: Stances): readonly Envelope[] {

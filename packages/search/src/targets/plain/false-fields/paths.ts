@@ -1,6 +1,6 @@
 import { type FieldType, LINK, type MessageTable, withoutNull } from "@bft/core";
-import type { MessageField } from "../../../driver/field-counts.js";
-import { isPlain } from "../envelopes.js";
+import type { MessageField } from "../../../driver/field-counts.ts";
+import { isPlain } from "../envelopes.ts";
 
 /** A field that a table declares. `path` has the names of the records around it, and then its own. */
 export type DeclaredField = MessageField & Readonly<{ path: readonly string[]; type: FieldType }>;

@@ -4,9 +4,9 @@
 // if they were equal in the true record. A wrong guess only makes `accepts` refuse the lie.
 import { areAlike, firstWith, mapFields, stakeOf } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { Certificate, type Envelope, type Fields, isPlain, type Message } from "../envelopes.js";
-import { preimageOf } from "../forgery/hashes.js";
-import type { Roles, Setting } from "../setting.js";
+import { Certificate, type Envelope, type Fields, isPlain, type Message } from "../envelopes.ts";
+import { preimageOf } from "../forgery/hashes.ts";
+import type { Roles, Setting } from "../setting.ts";
 
 /** The record with these changes, and with other fields that fit them. */
 export function refitted<T extends Fields>(roles: Roles, truth: T, changes: Fields): T {

@@ -2,15 +2,15 @@
 // and not what happens in it, because a route must give the same run in a later search.
 import type { Random } from "@bft/basics/random";
 import { truthy } from "@bft/core";
-import type { FieldCounts } from "../../../driver/field-counts.js";
-import type { Tuning } from "../../../tuning/table.js";
-import { Cluster, type Snapshot } from "../cluster.js";
-import type { Envelope } from "../envelopes.js";
-import type { PlainNode } from "../node.js";
-import type { FurtherLies } from "../overturn/overturn.js";
-import { Falsifier } from "./falsifier.js";
-import { grafted } from "./graft.js";
-import { declaredFields } from "./paths.js";
+import type { FieldCounts } from "../../../driver/field-counts.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import { Cluster, type Snapshot } from "../cluster.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { PlainNode } from "../node.ts";
+import type { FurtherLies } from "../overturn/overturn.ts";
+import { Falsifier } from "./falsifier.ts";
+import { grafted } from "./graft.ts";
+import { declaredFields } from "./paths.ts";
 
 /** Returns the cluster after some accepted lies, preferably those that change a replica. Null if there is none. */
 export function afterSweep(from: Snapshot, random: Random, tuning: Tuning, counts: FieldCounts): Cluster | null {

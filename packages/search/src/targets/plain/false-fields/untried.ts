@@ -1,6 +1,6 @@
-import type { FieldCounts } from "../../../driver/field-counts.js";
-import type { Snapshot } from "../cluster.js";
-import { type DeclaredField, valuesAt } from "./paths.js";
+import type { FieldCounts } from "../../../driver/field-counts.ts";
+import type { Snapshot } from "../cluster.ts";
+import { type DeclaredField, valuesAt } from "./paths.ts";
 
 /** Finds the states in which a sweep can reach a field about which no correct replica has received a lie. */
 export class UntriedFields {

@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { areAlike, firstWith, mapFields, stakeIn, stakeOf, type Tally } from "@bft/core";
-import type { Tuning } from "../../../tuning/table.js";
-import type { Cluster } from "../cluster.js";
-import { areEqual, Certificate, type Envelope, type Message, votesIn } from "../envelopes.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import type { Cluster } from "../cluster.ts";
+import { areEqual, Certificate, type Envelope, type Message, votesIn } from "../envelopes.ts";
 
 type Group = readonly Envelope[];
 

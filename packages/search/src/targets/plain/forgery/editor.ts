@@ -2,11 +2,11 @@ import type { Random } from "@bft/basics/random";
 import { areAlike, type FieldType, isObject, mapFields, without, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import type { Inventor } from "@bft/lies";
-import type { Tuning } from "../../../tuning/table.js";
-import { Certificate, type Fields, isPlain, type Message, textOf } from "../envelopes.js";
-import { isProof, type Setting } from "../setting.js";
-import type { Certificates } from "./certificates.js";
-import { rehashed } from "./hashes.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import { Certificate, type Fields, isPlain, type Message, textOf } from "../envelopes.ts";
+import { isProof, type Setting } from "../setting.ts";
+import type { Certificates } from "./certificates.ts";
+import { rehashed } from "./hashes.ts";
 
 /** Where an editor gets new values. */
 export type Sources = Readonly<{ inventor: Inventor; certificates: Certificates }>;

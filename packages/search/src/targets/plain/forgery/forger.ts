@@ -3,13 +3,13 @@ import { distinct, type FieldType, getOrCreate, mapFields, without, withoutNull 
 import type { Batch } from "@bft/core/pbft";
 import { Inventor } from "@bft/lies";
 import { countWork } from "@bft/sim";
-import type { Tuning } from "../../../tuning/table.js";
-import { type Cluster, NOBODY } from "../cluster.js";
-import { areEqual, Certificate, type Envelope, type Message } from "../envelopes.js";
-import { isProof, type Setting } from "../setting.js";
-import { Certificates } from "./certificates.js";
-import { Editor } from "./editor.js";
-import { rehashed, withExpectedHash } from "./hashes.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import { type Cluster, NOBODY } from "../cluster.ts";
+import { areEqual, Certificate, type Envelope, type Message } from "../envelopes.ts";
+import { isProof, type Setting } from "../setting.ts";
+import { Certificates } from "./certificates.ts";
+import { Editor } from "./editor.ts";
+import { rehashed, withExpectedHash } from "./hashes.ts";
 
 /** A lie gets at most so many of its hashes corrected, such as those of a block and of its child. */
 const CORRECTIONS_MAX = 2;

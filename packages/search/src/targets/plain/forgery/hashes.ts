@@ -1,6 +1,6 @@
 import { isObject, mapFields, sameItems } from "@bft/core";
-import { type Fields, isPlain, type Message } from "../envelopes.js";
-import type { Setting } from "../setting.js";
+import { type Fields, isPlain, type Message } from "../envelopes.ts";
+import type { Setting } from "../setting.ts";
 
 // A block's id is a hash of its fields. These functions keep such hashes right when a liar changes the fields.
 

@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { throwIfCut } from "@bft/sim";
-import type { Tuning } from "../../../tuning/table.js";
-import { type Cluster, NOBODY } from "../cluster.js";
-import type { Envelope, Message, Post } from "../envelopes.js";
-import { drawFalseMemory } from "../false-memory.js";
-import { PlainNode } from "../node.js";
-import { isPublic } from "../overheard.js";
-import { Forger } from "./forger.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import { type Cluster, NOBODY } from "../cluster.ts";
+import type { Envelope, Message, Post } from "../envelopes.ts";
+import { drawFalseMemory } from "../false-memory.ts";
+import { PlainNode } from "../node.ts";
+import { isPublic } from "../overheard.ts";
+import { Forger } from "./forger.ts";
 
 /** Draws the lies that an adversary might tell at one moment. The protocol accepts each, but most have no effect. */
 export class Repertoire {

@@ -1,13 +1,13 @@
 import type { Random } from "@bft/basics/random";
 import { mapFields } from "@bft/core";
-import type { Strategy } from "../../../driver/strategy.js";
-import { ballotOf } from "../ballots.js";
-import { type Cluster, NOBODY, type Step } from "../cluster.js";
-import type { Envelope, Post } from "../envelopes.js";
-import { type Delusions, drawFalseMemory } from "../false-memory.js";
-import type { Forger } from "../forgery/forger.js";
-import { PlainNode } from "../node.js";
-import { type Stance, type Stances, stronger } from "./stance.js";
+import type { Strategy } from "../../../driver/strategy.ts";
+import { ballotOf } from "../ballots.ts";
+import { type Cluster, NOBODY, type Step } from "../cluster.ts";
+import type { Envelope, Post } from "../envelopes.ts";
+import { type Delusions, drawFalseMemory } from "../false-memory.ts";
+import type { Forger } from "../forgery/forger.ts";
+import { PlainNode } from "../node.ts";
+import { type Stance, type Stances, stronger } from "./stance.ts";
 
 /** One twin for each liar. It follows the protocol, but with false memory wherever that lets it oppose the decision. */
 export class Accomplices {

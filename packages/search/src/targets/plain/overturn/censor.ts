@@ -1,8 +1,8 @@
 import { getOrCreate } from "@bft/core";
-import type { Strategy } from "../../../driver/strategy.js";
-import type { Envelope } from "../envelopes.js";
-import type { Goal } from "./goal.js";
-import type { Stance, Stances } from "./stance.js";
+import type { Strategy } from "../../../driver/strategy.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { Goal } from "./goal.ts";
+import type { Stance, Stances } from "./stance.ts";
 
 /** A message arrives at once, or once the liars have had their say, or only if no timeout helps any more. */
 export type Urgency = "at once" | "before timeouts" | "last resort";

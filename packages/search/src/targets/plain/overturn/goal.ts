@@ -1,14 +1,14 @@
 import type { Random } from "@bft/basics/random";
 import { firstWith, stakeOf } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import type { Tuning } from "../../../tuning/table.js";
-import { countOf } from "../ballots.js";
-import { executedIn, type Snapshot } from "../cluster.js";
-import type { Ballot } from "../envelopes.js";
-import type { NodeState } from "../node-state.js";
-import type { Roles } from "../setting.js";
-import { hasShortTimers } from "../short-timers.js";
-import { Stances } from "./stance.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import { countOf } from "../ballots.ts";
+import { executedIn, type Snapshot } from "../cluster.ts";
+import type { Ballot } from "../envelopes.ts";
+import type { NodeState } from "../node-state.ts";
+import type { Roles } from "../setting.ts";
+import { hasShortTimers } from "../short-timers.ts";
+import { Stances } from "./stance.ts";
 
 /** What `Overturn` plays against, and with whom. */
 export interface Goal {

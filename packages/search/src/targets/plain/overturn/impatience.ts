@@ -1,6 +1,6 @@
-import type { Cluster } from "../cluster.js";
-import type { Envelope, Post } from "../envelopes.js";
-import type { PlainNode } from "../node.js";
+import type { Cluster } from "../cluster.ts";
+import type { Envelope, Post } from "../envelopes.ts";
+import type { PlainNode } from "../node.ts";
 
 /** Whether the node would answer this message with a vote. */
 export function winsVote({ roles }: Cluster, envelope: Envelope, node: PlainNode): boolean {

@@ -1,8 +1,8 @@
 import { objectOf } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import type { Cluster } from "../cluster.js";
-import { type Envelope, type Message, partsIn } from "../envelopes.js";
-import { preimageOf, replaced } from "../forgery/hashes.js";
+import type { Cluster } from "../cluster.ts";
+import { type Envelope, type Message, partsIn } from "../envelopes.ts";
+import { preimageOf, replaced } from "../forgery/hashes.ts";
 
 /**
  * The accepted messages in which another batch poses as this one, under its digest or under the id of its block. They

@@ -1,7 +1,7 @@
-import type { Cluster } from "../cluster.js";
-import type { Delivery } from "./censor.js";
-import { winsVote } from "./impatience.js";
-import type { Stances } from "./stance.js";
+import type { Cluster } from "../cluster.ts";
+import type { Delivery } from "./censor.ts";
+import { winsVote } from "./impatience.ts";
+import type { Stances } from "./stance.ts";
 
 type Message = Pick<Delivery, "envelope" | "to">;
 

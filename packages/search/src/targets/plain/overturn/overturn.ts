@@ -1,21 +1,21 @@
 import type { Random } from "@bft/basics/random";
-import type { Freedom } from "../../../driver/freedoms.js";
-import type { Strategy } from "../../../driver/strategy.js";
-import { ballotOf, countOf } from "../ballots.js";
-import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.js";
-import type { Envelope, Post } from "../envelopes.js";
-import { Forger } from "../forgery/forger.js";
-import type { PlainNode } from "../node.js";
-import type { Timer } from "../node-state.js";
-import { isShort } from "../short-timers.js";
-import { Accomplices } from "./accomplices.js";
-import { Censor, type Delivery } from "./censor.js";
-import type { Goal } from "./goal.js";
-import { timeOutBefore } from "./impatience.js";
-import { impostorsOf } from "./impostors.js";
-import { Latecomers } from "./latecomers.js";
-import type { Stances } from "./stance.js";
-import { Tempter } from "./tempter.js";
+import type { Freedom } from "../../../driver/freedoms.ts";
+import type { Strategy } from "../../../driver/strategy.ts";
+import { ballotOf, countOf } from "../ballots.ts";
+import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.ts";
+import type { Envelope, Post } from "../envelopes.ts";
+import { Forger } from "../forgery/forger.ts";
+import type { PlainNode } from "../node.ts";
+import type { Timer } from "../node-state.ts";
+import { isShort } from "../short-timers.ts";
+import { Accomplices } from "./accomplices.ts";
+import { Censor, type Delivery } from "./censor.ts";
+import type { Goal } from "./goal.ts";
+import { timeOutBefore } from "./impatience.ts";
+import { impostorsOf } from "./impostors.ts";
+import { Latecomers } from "./latecomers.ts";
+import type { Stances } from "./stance.ts";
+import { Tempter } from "./tempter.ts";
 
 const EVENTS_MAX = 1_500;
 /** The most views in one try. Four replicas have three turns each as the leader. */

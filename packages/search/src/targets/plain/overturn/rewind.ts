@@ -1,9 +1,9 @@
-import { ballotOf } from "../ballots.js";
-import { executedIn, type Snapshot, type Step, stepsOf } from "../cluster.js";
-import { type Ballot, type Envelope, type Post, votesIn } from "../envelopes.js";
-import type { NodeState } from "../node-state.js";
-import { replayed } from "../replay.js";
-import { isUnawareOf } from "../score.js";
+import { ballotOf } from "../ballots.ts";
+import { executedIn, type Snapshot, type Step, stepsOf } from "../cluster.ts";
+import { type Ballot, type Envelope, type Post, votesIn } from "../envelopes.ts";
+import type { NodeState } from "../node-state.ts";
+import { replayed } from "../replay.ts";
+import { isUnawareOf } from "../score.ts";
 
 /**
  * Cuts a run down to the causes of its latest decision: one replica has made it, and each other one stops after the

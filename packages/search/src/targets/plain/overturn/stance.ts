@@ -1,10 +1,10 @@
 import { getOrCreate } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { ballotOf } from "../ballots.js";
-import { Certificate, Envelope, type Fields, partsIn } from "../envelopes.js";
-import { preimageOf } from "../forgery/hashes.js";
-import type { NodeState } from "../node-state.js";
-import type { Setting } from "../setting.js";
+import { ballotOf } from "../ballots.ts";
+import { Certificate, Envelope, type Fields, partsIn } from "../envelopes.ts";
+import { preimageOf } from "../forgery/hashes.ts";
+import type { NodeState } from "../node-state.ts";
+import type { Setting } from "../setting.ts";
 
 /** What a message or a remembered value says about a decision. */
 export type Stance = "for" | "neutral" | "against";

@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { without } from "@bft/core";
-import type { Strategy } from "../../../driver/strategy.js";
-import { ballotOf } from "../ballots.js";
-import type { Cluster } from "../cluster.js";
-import type { Envelope } from "../envelopes.js";
-import type { Forger } from "../forgery/forger.js";
-import type { PlainNode } from "../node.js";
-import type { Stances } from "./stance.js";
+import type { Strategy } from "../../../driver/strategy.ts";
+import { ballotOf } from "../ballots.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { Forger } from "../forgery/forger.ts";
+import type { PlainNode } from "../node.ts";
+import type { Stances } from "./stance.ts";
 
 /** What a lie does to a replica, from the least to the most. */
 const EFFECTS = ["helps the decision", "none", "stored", "answered", "opposes", "forks"] as const;

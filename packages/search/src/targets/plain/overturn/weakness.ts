@@ -1,12 +1,12 @@
 import { getOrCreate, sum } from "@bft/core";
-import type { Score } from "../../../driver/archive.js";
-import type { Tuning } from "../../../tuning/table.js";
-import { ballotOf, countOf } from "../ballots.js";
-import type { Snapshot } from "../cluster.js";
-import { cellOf } from "../features.js";
-import { Overheard } from "../overheard.js";
-import { leftoversIn, scoreOf } from "../score.js";
-import { Stances } from "./stance.js";
+import type { Score } from "../../../driver/archive.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import { ballotOf, countOf } from "../ballots.ts";
+import type { Snapshot } from "../cluster.ts";
+import { cellOf } from "../features.ts";
+import { Overheard } from "../overheard.ts";
+import { leftoversIn, scoreOf } from "../score.ts";
+import { Stances } from "./stance.ts";
 
 /**
  * How easily a lone decision might be overturned. Decisions are told apart by how many correct replicas have sent each

@@ -1,8 +1,8 @@
-import type { Cluster, Step } from "../cluster.js";
-import type { Envelope } from "../envelopes.js";
-import type { PlainNode } from "../node.js";
-import type { Portion } from "./split.js";
-import type { Topics } from "./topics.js";
+import type { Cluster, Step } from "../cluster.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { PlainNode } from "../node.ts";
+import type { Portion } from "./split.ts";
+import type { Topics } from "./topics.ts";
 
 /** How the inputs of one try are given. */
 export interface InputRules {

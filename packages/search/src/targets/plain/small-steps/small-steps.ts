@@ -1,15 +1,15 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, mostFaulty, without } from "@bft/core";
-import type { Hearing } from "../../../tuning/plain.js";
-import type { Tuning } from "../../../tuning/table.js";
-import { Cluster, executedIn, NOBODY, type Snapshot } from "../cluster.js";
-import { drawFalseMemory } from "../false-memory.js";
-import { Repertoire } from "../forgery/repertoire.js";
-import type { PlainNode } from "../node.js";
-import { isShort } from "../short-timers.js";
-import { type InputRules, Inputs } from "./inputs.js";
-import { Split, type Stage } from "./split.js";
-import { isPast, type Topic, Topics } from "./topics.js";
+import type { Hearing } from "../../../tuning/plain.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import { Cluster, executedIn, NOBODY, type Snapshot } from "../cluster.ts";
+import { drawFalseMemory } from "../false-memory.ts";
+import { Repertoire } from "../forgery/repertoire.ts";
+import type { PlainNode } from "../node.ts";
+import { isShort } from "../short-timers.ts";
+import { type InputRules, Inputs } from "./inputs.ts";
+import { Split, type Stage } from "./split.ts";
+import { isPast, type Topic, Topics } from "./topics.ts";
 
 /** The run is over after so many moves in a row without an effect. */
 const IDLE_MOVES_MAX = 12;

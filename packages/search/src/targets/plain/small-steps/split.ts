@@ -1,12 +1,12 @@
 import type { Random } from "@bft/basics/random";
 import { getOrCreate, groupBy } from "@bft/core";
-import type { Hearing } from "../../../tuning/plain.js";
-import type { Tuning } from "../../../tuning/table.js";
-import type { Cluster } from "../cluster.js";
-import type { Envelope } from "../envelopes.js";
-import type { Forger } from "../forgery/forger.js";
-import type { PlainNode } from "../node.js";
-import { isNewsTo, type Statement, type Topic } from "./topics.js";
+import type { Hearing } from "../../../tuning/plain.ts";
+import type { Tuning } from "../../../tuning/table.ts";
+import type { Cluster } from "../cluster.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { Forger } from "../forgery/forger.ts";
+import type { PlainNode } from "../node.ts";
+import { isNewsTo, type Statement, type Topic } from "./topics.ts";
 
 /** What the moves of one try share. */
 export type Stage = Readonly<{ cluster: Cluster; random: Random; tuning: Tuning["smallSteps"]; forger(): Forger }>;

@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
-import { type Cluster, NOBODY } from "../cluster.js";
-import type { Envelope, Post } from "../envelopes.js";
-import type { PlainNode } from "../node.js";
+import { type Cluster, NOBODY } from "../cluster.ts";
+import type { Envelope, Post } from "../envelopes.ts";
+import type { PlainNode } from "../node.ts";
 
 /** A message that was sent. If it has evidence, `envelope` is that evidence, and `parts` also has the signed part. */
 export interface Statement {

@@ -1,8 +1,8 @@
 import { firstWith, mapFields, stakeIn } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import type { Cluster } from "../cluster.js";
-import { Certificate, type Envelope, type Fields, isPlain, type Message } from "../envelopes.js";
-import { rehashed } from "../forgery/hashes.js";
+import type { Cluster } from "../cluster.ts";
+import { Certificate, type Envelope, type Fields, isPlain, type Message } from "../envelopes.ts";
+import { rehashed } from "../forgery/hashes.ts";
 
 /** The names that protocols give to views, in fields such as `lockedRound`. */
 const VIEW_LIKE = /view|round|slot|term|ballot|period|iteration/i;

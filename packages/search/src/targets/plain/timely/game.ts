@@ -1,15 +1,15 @@
 import { mapFields, range } from "@bft/core";
-import type { Try } from "../../../driver/contract.js";
-import { leaderIn, type Snapshot } from "../cluster.js";
-import { countViews } from "../judge.js";
-import { PlainNode } from "../node.js";
-import { INITIAL_STATE } from "../node-state.js";
-import type { Setting } from "../setting.js";
-import { type TimelyEnding, TimelyNetwork } from "./network.js";
-import { type Daring, NO_DARING, Spoiler } from "./spoiler.js";
-import { hasWayIn, type Play, runningIn, type Synchrony } from "./synchrony.js";
-import { sameAs, type Tactic, turned, varied } from "./tactic.js";
-import { votesBlindly } from "./withholder.js";
+import type { Try } from "../../../driver/contract.ts";
+import { leaderIn, type Snapshot } from "../cluster.ts";
+import { countViews } from "../judge.ts";
+import { PlainNode } from "../node.ts";
+import { INITIAL_STATE } from "../node-state.ts";
+import type { Setting } from "../setting.ts";
+import { type TimelyEnding, TimelyNetwork } from "./network.ts";
+import { type Daring, NO_DARING, Spoiler } from "./spoiler.ts";
+import { hasWayIn, type Play, runningIn, type Synchrony } from "./synchrony.ts";
+import { sameAs, type Tactic, turned, varied } from "./tactic.ts";
+import { votesBlindly } from "./withholder.ts";
 
 /** One view of the game. */
 export type Played = Readonly<{ next: Snapshot; ending: TimelyEnding }>;

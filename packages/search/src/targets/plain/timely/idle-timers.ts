@@ -1,5 +1,5 @@
-import type { Cluster, Step } from "../cluster.js";
-import type { Post } from "../envelopes.js";
+import type { Cluster, Step } from "../cluster.ts";
+import type { Post } from "../envelopes.ts";
 
 /** How often a timer fires without news: one that resends, and one whose ticks the rules might count. */
 const FIRINGS_MAX = { resending: 2, counted: 64 };

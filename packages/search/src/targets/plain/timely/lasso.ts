@@ -1,14 +1,14 @@
 import { Random } from "@bft/basics/random";
 import { distinct, range } from "@bft/core";
 import type { Move, Pausable } from "@bft/sim";
-import { TUNING } from "../../../tuning/table.js";
-import { type Snapshot, type Step, stepsOf } from "../cluster.js";
-import { type Run, replayed } from "../replay.js";
-import { type Loop, loopIn } from "./loop.js";
-import { TimelyNetwork } from "./network.js";
-import { NO_DARING, Spoiler } from "./spoiler.js";
-import { afterGst, type Synchrony } from "./synchrony.js";
-import { sameAs, type Tactic } from "./tactic.js";
+import { TUNING } from "../../../tuning/table.ts";
+import { type Snapshot, type Step, stepsOf } from "../cluster.ts";
+import { type Run, replayed } from "../replay.ts";
+import { type Loop, loopIn } from "./loop.ts";
+import { TimelyNetwork } from "./network.ts";
+import { NO_DARING, Spoiler } from "./spoiler.ts";
+import { afterGst, type Synchrony } from "./synchrony.ts";
+import { sameAs, type Tactic } from "./tactic.ts";
 
 /** A livelock: the steps before GST, the tactics of the views that lead into the loop, and those that repeat. */
 interface Lasso {

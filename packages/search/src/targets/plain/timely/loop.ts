@@ -1,10 +1,10 @@
 import { ascending, groupBy, isObject, mapFields, range } from "@bft/core";
 import { type Move, NAME, RISING, type Rising, risingText } from "@bft/sim";
-import { DELAY_MS_MAX } from "../../../driver/plan.js";
-import type { Snapshot } from "../cluster.js";
-import type { Envelope } from "../envelopes.js";
-import type { Play, Synchrony } from "./synchrony.js";
-import { wordingOf } from "./wording.js";
+import { DELAY_MS_MAX } from "../../../driver/plan.ts";
+import type { Snapshot } from "../cluster.ts";
+import type { Envelope } from "../envelopes.ts";
+import type { Play, Synchrony } from "./synchrony.ts";
+import { wordingOf } from "./wording.ts";
 
 /** If the view doesn't change, a loop must have put a timer off so often. */
 const TIMEOUTS_MIN = 8;

@@ -1,12 +1,12 @@
 import { moreThanFaulty, stakeOf } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import { HORIZON_MS } from "@bft/sim";
-import { DELAY_MS_MAX } from "../../../driver/plan.js";
-import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.js";
-import type { Envelope, Post } from "../envelopes.js";
-import { IdleTimers } from "./idle-timers.js";
-import type { Cue, Slowed, Told } from "./plays.js";
-import { type Play, runningIn, type Synchrony } from "./synchrony.js";
+import { DELAY_MS_MAX } from "../../../driver/plan.ts";
+import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.ts";
+import type { Envelope, Post } from "../envelopes.ts";
+import { IdleTimers } from "./idle-timers.ts";
+import type { Cue, Slowed, Told } from "./plays.ts";
+import { type Play, runningIn, type Synchrony } from "./synchrony.ts";
 
 /** For each pair of nodes. A view that needs more counts as stuck. */
 const EVENTS_MAX = 48;

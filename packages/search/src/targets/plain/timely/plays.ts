@@ -1,4 +1,4 @@
-import type { Envelope } from "../envelopes.js";
+import type { Envelope } from "../envelopes.ts";
 
 /** Something that has happened to a correct replica, and for which a lie can wait (sim/src/plan/moves.ts). */
 export type Cue = Readonly<{

@@ -1,7 +1,7 @@
 import { range } from "@bft/core";
-import type { Envelope } from "../envelopes.js";
-import type { Repertoire } from "../forgery/repertoire.js";
-import type { PlainNode } from "../node.js";
+import type { Envelope } from "../envelopes.ts";
+import type { Repertoire } from "../forgery/repertoire.ts";
+import type { PlainNode } from "../node.ts";
 
 /** Whether the lies restart or cancel a timer that is due `now`, and leave the replica in its view. */
 export function putsOff(node: PlainNode, timer: string, lies: readonly Envelope[], now: number): boolean {

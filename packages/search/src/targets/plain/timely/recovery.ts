@@ -1,8 +1,8 @@
 import { distinct, sum } from "@bft/core";
-import { TUNING } from "../../../tuning/table.js";
-import type { Snapshot } from "../cluster.js";
-import { TimelyNetwork } from "./network.js";
-import { afterGst, runningIn } from "./synchrony.js";
+import { TUNING } from "../../../tuning/table.ts";
+import type { Snapshot } from "../cluster.ts";
+import { TimelyNetwork } from "./network.ts";
+import { afterGst, runningIn } from "./synchrony.ts";
 
 /** How a run without faults has gone. */
 export interface Recovery {

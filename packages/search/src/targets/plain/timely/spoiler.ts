@@ -1,15 +1,15 @@
 import type { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, without } from "@bft/core";
-import type { Tuning } from "../../../tuning/table.js";
-import type { Envelope } from "../envelopes.js";
-import { Repertoire } from "../forgery/repertoire.js";
-import type { PlainNode } from "../node.js";
-import { LaterLie } from "./again.js";
-import type { TimelyAdversary, TimelyNetwork } from "./network.js";
-import type { Cue, Slowed, Told } from "./plays.js";
-import { postponingLies, putsOff } from "./postponer.js";
-import type { Tactic } from "./tactic.js";
-import { proposalOf, withheld } from "./withholder.js";
+import type { Tuning } from "../../../tuning/table.ts";
+import type { Envelope } from "../envelopes.ts";
+import { Repertoire } from "../forgery/repertoire.ts";
+import type { PlainNode } from "../node.ts";
+import { LaterLie } from "./again.ts";
+import type { TimelyAdversary, TimelyNetwork } from "./network.ts";
+import type { Cue, Slowed, Told } from "./plays.ts";
+import { postponingLies, putsOff } from "./postponer.ts";
+import type { Tactic } from "./tactic.ts";
+import { proposalOf, withheld } from "./withholder.ts";
 
 /** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
 export type Daring = Readonly<{

@@ -1,6 +1,6 @@
 import { without } from "@bft/core";
-import type { History, Snapshot, Step } from "../cluster.js";
-import type { PlayOf, SynchronyOf } from "./plays.js";
+import type { History, Snapshot, Step } from "../cluster.ts";
+import type { PlayOf, SynchronyOf } from "./plays.ts";
 
 /** GST, the time at which the network becomes timely. All timers that run then count as started at 0. */
 const GST_MS = 1;

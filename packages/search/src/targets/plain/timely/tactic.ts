@@ -1,8 +1,8 @@
 import type { Random } from "@bft/basics/random";
 import { distinct, without } from "@bft/core";
-import type { Roles } from "../setting.js";
-import type { Slowed, Told } from "./plays.js";
-import type { Play } from "./synchrony.js";
+import type { Roles } from "../setting.ts";
+import type { Slowed, Told } from "./plays.ts";
+import type { Play } from "./synchrony.ts";
 
 /** What an adversary has done in an earlier view, and wants to do again. */
 export interface Tactic {

@@ -1,13 +1,13 @@
 import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { uncounted } from "@bft/sim/work";
-import { beginningOf, Cluster, type Snapshot } from "../cluster.js";
-import { type Envelope, type Message, textOf } from "../envelopes.js";
-import { rehashed } from "../forgery/hashes.js";
-import type { Setting } from "../setting.js";
-import { TimelyNetwork } from "./network.js";
-import type { Cue } from "./plays.js";
-import { afterGst } from "./synchrony.js";
+import { beginningOf, Cluster, type Snapshot } from "../cluster.ts";
+import { type Envelope, type Message, textOf } from "../envelopes.ts";
+import { rehashed } from "../forgery/hashes.ts";
+import type { Setting } from "../setting.ts";
+import { TimelyNetwork } from "./network.ts";
+import type { Cue } from "./plays.ts";
+import { afterGst } from "./synchrony.ts";
 
 // A lying leader names a digest whose batch nobody has. If the replicas decide it, they can never execute it.
 //

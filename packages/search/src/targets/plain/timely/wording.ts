@@ -1,10 +1,10 @@
 import { groupBy, mapFields } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { batchText, HASH, NAME, type Wording } from "@bft/sim";
-import type { Snapshot } from "../cluster.js";
-import { Certificate, type Envelope, type Fields, isPlain } from "../envelopes.js";
-import { preimageOf } from "../forgery/hashes.js";
-import { isPublic } from "../overheard.js";
+import type { Snapshot } from "../cluster.ts";
+import { Certificate, type Envelope, type Fields, isPlain } from "../envelopes.ts";
+import { preimageOf } from "../forgery/hashes.ts";
+import { isPublic } from "../overheard.ts";
 
 /**
  * Puts a lie into the words of a transcript (docs/reference/transcript-format.md). `known` has the messages that

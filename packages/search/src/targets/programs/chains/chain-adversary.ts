@@ -11,12 +11,12 @@
 // of a twin hears everything, so that lies can use every certificate. The second knows no more than correct replicas.
 import { getOrCreate, truthy } from "@bft/core";
 import { blocksIn, FALSE_PROOFS, type LieDraft, type Said, SUPPORT, type Topic } from "@bft/sim/program";
-import { pickWeighted, type Score } from "../../../driver/archive.js";
-import type { Strategy } from "../../../driver/strategy.js";
-import { type Intercepted, Interceptor } from "../interceptor.js";
-import { lieOf } from "../inventor.js";
-import { HOP_MS, powerOf } from "../setting.js";
-import { BlockTree } from "./block-tree.js";
+import { pickWeighted, type Score } from "../../../driver/archive.ts";
+import type { Strategy } from "../../../driver/strategy.ts";
+import { type Intercepted, Interceptor } from "../interceptor.ts";
+import { lieOf } from "../inventor.ts";
+import { HOP_MS, powerOf } from "../setting.ts";
+import { BlockTree } from "./block-tree.ts";
 
 /** The three steps above. */
 type Goal = Readonly<{ kind: "diverge" } | { kind: "decide" | "overturn"; block: string }>;
