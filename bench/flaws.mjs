@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { run } from "../scripts/lib/child.mjs";
-import { inRoot } from "../scripts/lib/paths.mjs";
-import { runMain, UserError } from "../scripts/lib/say.mjs";
+import { run } from "../scripts/lib/child.ts";
+import { inRoot } from "../scripts/lib/paths.ts";
+import { runMain, UserError } from "../scripts/lib/say.ts";
 
 /** @typedef {{ violation: { what: string } | null, processorMs: number }} Search */
 

@@ -7,10 +7,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { run } from "../scripts/lib/child.mjs";
-import "../scripts/lib/leftovers.mjs";
-import { importSource, root } from "../scripts/lib/paths.mjs";
-import { runMain, say, UserError } from "../scripts/lib/say.mjs";
+import { run } from "../scripts/lib/child.ts";
+import "../scripts/lib/leftovers.ts";
+import { importSource, root } from "../scripts/lib/paths.ts";
+import { runMain, say, UserError } from "../scripts/lib/say.ts";
 
 const SETTLE_MS = 8_000;
 const SAMPLE_MS = 2_000;

@@ -47,7 +47,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   experiments: { measure: experiments, minutes: 3, question: "do simulated clusters scale like real ones?" },
 };
 
-const { HARNESSES, namesText } = await import(inProject("scripts", "lib", "harnesses.mjs"));
+const { HARNESSES, namesText } = await import(inProject("scripts", "lib", "harnesses.ts"));
 
 const HELP = `usage: npm run bench -- [benchmark ...] [flags]
 

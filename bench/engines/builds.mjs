@@ -3,12 +3,12 @@
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { textsIn } from "../../scripts/lib/adapters.mjs";
-import { run } from "../../scripts/lib/child.mjs";
-import { inRoot } from "../../scripts/lib/paths.mjs";
-import { codeOf, say, UserError } from "../../scripts/lib/say.mjs";
+import { textsIn } from "../../scripts/lib/adapters.ts";
+import { run } from "../../scripts/lib/child.ts";
+import { inRoot } from "../../scripts/lib/paths.ts";
+import { codeOf, say, UserError } from "../../scripts/lib/say.ts";
 
-/** @typedef {import("../../scripts/lib/adapters.mjs").Engine} Engine */
+/** @typedef {import("../../scripts/lib/adapters.ts").Engine} Engine */
 
 const env = { ...process.env, CARGO_TARGET_DIR: path.resolve(process.env.CARGO_TARGET_DIR || inRoot("build/engines/target")) };
 

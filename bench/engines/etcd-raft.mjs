@@ -5,10 +5,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { run } from "../../scripts/lib/child.mjs";
-import "../../scripts/lib/leftovers.mjs";
-import { inRoot } from "../../scripts/lib/paths.mjs";
-import { runMain, say, UserError } from "../../scripts/lib/say.mjs";
+import { run } from "../../scripts/lib/child.ts";
+import "../../scripts/lib/leftovers.ts";
+import { inRoot } from "../../scripts/lib/paths.ts";
+import { runMain, say, UserError } from "../../scripts/lib/say.ts";
 
 const SOURCES = "/usr/share/gocode";
 const ENGINE = "go.etcd.io/etcd/raft";
@@ -33,7 +33,7 @@ const VARIANTS = [
 
 await runMain(async () => {
   if (process.argv[2] === "skeleton")
-    return (await run(process.execPath, ["scripts/test.mjs", "test/toolchains/adapters/go.test.ts"])).code;
+    return (await run(process.execPath, ["scripts/test.ts", "test/toolchains/adapters/go.test.ts"])).code;
   if (!existsSync(path.join(SOURCES, "src", ENGINE)))
     throw new UserError("Go or the engine is missing; on Debian: apt-get install golang-go golang-etcd-server-dev");
   const folder = mkdtempSync(path.join(tmpdir(), "bft-engine-"));

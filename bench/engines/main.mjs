@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { engines } from "../../scripts/lib/adapters.mjs";
-import { inRoot, root } from "../../scripts/lib/paths.mjs";
-import { runMain, say, UserError } from "../../scripts/lib/say.mjs";
+import { engines } from "../../scripts/lib/adapters.ts";
+import { inRoot, root } from "../../scripts/lib/paths.ts";
+import { runMain, say, UserError } from "../../scripts/lib/say.ts";
 import { buildEngine, lint } from "./builds.mjs";
 import { tableOf, verdictOf } from "./table.mjs";
 
@@ -107,7 +107,7 @@ await runMain(async () => {
   let surprises = 0;
   for (const engine of engines()) {
     const isWhole = names.length === 0 || names.includes(engine.folder);
-    /** @param {"pinned" | "before" | "after"} step @param {import("../../scripts/lib/adapters.mjs").Bug} [bug] */
+    /** @param {"pinned" | "before" | "after"} step @param {import("../../scripts/lib/adapters.ts").Bug} [bug] */
     const search = async (step, bug) => {
       if (!steps.includes(step) || (step === "after" && engine.noCleanResult)) return null;
       const version = bug && step !== "pinned" ? bug[step] : engine.version;

@@ -2,8 +2,8 @@
 // Judges searches, and writes the table of docs/results/engines.md.
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
-import { sourcesIn } from "../../scripts/lib/adapters.mjs";
-import { inRoot } from "../../scripts/lib/paths.mjs";
+import { sourcesIn } from "../../scripts/lib/adapters.ts";
+import { inRoot } from "../../scripts/lib/paths.ts";
 
 /**
  * @typedef {object} Search how one search has ended
@@ -13,12 +13,12 @@ import { inRoot } from "../../scripts/lib/paths.mjs";
  * @property {keyof typeof AFTER_FIX | null} afterFix the outcome of the finding's transcript in the fixed version
  *
  * @typedef {object} BugResult a search is null if it was not asked for
- * @property {import("../../scripts/lib/adapters.mjs").Bug} bug
+ * @property {import("../../scripts/lib/adapters.ts").Bug} bug
  * @property {Search | null} before
  * @property {Search | null} after
  *
  * @typedef {object} EngineResult
- * @property {import("../../scripts/lib/adapters.mjs").Engine} engine
+ * @property {import("../../scripts/lib/adapters.ts").Engine} engine
  * @property {Search | null} pinned
  * @property {BugResult[]} bugs
  */
@@ -45,7 +45,7 @@ export function verdictOf(search, shows, { noCleanResult } = {}) {
 }
 
 /**
- * @param {import("../../scripts/lib/adapters.mjs").Engine} engine
+ * @param {import("../../scripts/lib/adapters.ts").Engine} engine
  * @param {BugResult} result
  */
 function fixedText({ noCleanResult }, { bug, before, after }) {

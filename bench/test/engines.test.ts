@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { Lab } from "../../test/support/lab.ts";
 import { inManual, inProject } from "../../test/support/project.ts";
 
-const { engines } = await import(inProject("scripts/lib/adapters.mjs"));
+const { engines } = await import(inProject("scripts/lib/adapters.ts"));
 const { tableOf, verdictOf } = await import(inProject("bench/engines/table.mjs"));
 
 describe("the table of engines", () => {

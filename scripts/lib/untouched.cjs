@@ -1,7 +1,7 @@
 // @ts-check
 // The quick check before each start of bft in a clone. It only asks the system when each source was last changed,
 // and neither lists folders nor hashes. A new or deleted file shows as a change of its folder. If anything differs,
-// sources.mjs decides.
+// sources.ts decides.
 const { readFileSync, statSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
 

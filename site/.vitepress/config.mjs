@@ -1,6 +1,6 @@
-import { licensesOf } from "../../scripts/lib/licenses.mjs";
-import { inRoot } from "../../scripts/lib/paths.mjs";
-import { anchorOf, sidebar } from "../../scripts/site/pages.mjs";
+import { licensesOf } from "../../scripts/lib/licenses.ts";
+import { inRoot } from "../../scripts/lib/paths.ts";
+import { anchorOf, sidebar } from "../../scripts/site/pages.ts";
 
 /** The theme uses the same font as `bft play`, but does not contain its license. */
 const FONT = inRoot("packages", "play", "node_modules", "@fontsource-variable", "inter");

@@ -9,7 +9,7 @@ import { inProject } from "../support/project.ts";
 describe("the build", () => {
   it("writes the same protocols if TMPDIR is in node_modules, where pnpm puts it for root", () => {
     const TMPDIR = mkdtempSync(inProject("node_modules", ".tmp-"));
-    const code = 'process.stdout.write((await import("./scripts/lib/protocol-files.mjs")).protocolFiles()["protocols/pbft.js"])';
+    const code = 'process.stdout.write((await import("./scripts/lib/protocol-files.ts")).protocolFiles()["protocols/pbft.js"])';
     const options = { cwd: inProject(), env: { ...plainEnvironment(), TMPDIR }, encoding: "utf8" } as const;
     const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", code], options);
     rmSync(TMPDIR, { recursive: true });
@@ -36,7 +36,7 @@ describe("a clone", () => {
   describe("that was built", () => {
     const SOURCE = "packages/core/src/a.ts";
     const withSources = (code: string) =>
-      node(["--input-type=module", "--eval", `import * as s from "./scripts/lib/sources.mjs"; ${code}`]).stdout.trim();
+      node(["--input-type=module", "--eval", `import * as s from "./scripts/lib/sources.ts"; ${code}`]).stdout.trim();
     const state = () => withSources("console.log([s.isUntouched(), s.isBuiltFrom(s.stampOf())].join())");
     const writeAt = (seconds: number, text: string) => {
       write(SOURCE, text);
@@ -79,7 +79,7 @@ describe("a clone", () => {
   });
 
   it("gives its tools the real path in PWD, even if the user has reached it through a link", () => {
-    const code = 'await (await import("./scripts/lib/child.mjs")).run("printenv", ["PWD"])';
+    const code = 'await (await import("./scripts/lib/child.ts")).run("printenv", ["PWD"])';
     expect(node(["--input-type=module", "--eval", code], { ...plainEnvironment(), PWD: "/a/link" }).stdout).to.equal(
       `${clone}\n`,
     );
@@ -89,7 +89,7 @@ describe("a clone", () => {
     /** Only a stand-in for npm is on the PATH. */
     function install(printed: string, variables = {}) {
       write("bin/npm", `#!/bin/sh\n/usr/bin/env > variables\nprintf '${printed}'\nexit 7`);
-      return node(["scripts/build.mjs"], { PATH: path.join(clone, "bin"), ...variables })
+      return node(["scripts/build.ts"], { PATH: path.join(clone, "bin"), ...variables })
         .stderr.trimEnd()
         .split("\n")
         .at(-1);

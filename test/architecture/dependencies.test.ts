@@ -47,7 +47,7 @@ describe("each direct dependency", () => {
 describe("each package", () => {
   it("has the script that pnpm -r test runs", () => {
     for (const folder of packages)
-      expect(manifestIn(folder), folder).to.have.nested.property("scripts.test", "exec node ../../scripts/test.mjs");
+      expect(manifestIn(folder), folder).to.have.nested.property("scripts.test", "exec node ../../scripts/test.ts");
   });
 });
 

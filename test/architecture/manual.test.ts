@@ -5,7 +5,7 @@ import { PAGES } from "@bft/basics/manual";
 import { expect } from "chai";
 import { inManual, inProject } from "../support/project.ts";
 
-const { referencePages } = (await import(pathToFileURL(inProject("scripts", "reference.mjs")).href)) as {
+const { referencePages } = (await import(pathToFileURL(inProject("scripts", "reference.ts")).href)) as {
   referencePages(): Promise<ReadonlyMap<string, string>>;
 };
 

@@ -26,15 +26,16 @@ describe("a new clone", () => {
   };
 
   it("can load the scripts before anything is installed", () => {
-    // `check.mjs` imports everything that installs, builds and bundles the program.
-    execFileSync(process.execPath, evaluating(imported("scripts/check.mjs")), { cwd: clone });
+    // `check.ts` imports everything that installs, builds and bundles the program.
+    execFileSync(process.execPath, evaluating(imported("scripts/check.ts")), { cwd: clone });
   });
 
   it("names the version of Node.js that it needs", () => {
-    const { engines } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));
+    const { engines, scripts } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));
     write("old.cjs", 'Object.defineProperty(process.versions, "node", { value: "25.9.0" });');
-    for (const program of ["packages/cli/bin/bft.js", "scripts/test.mjs"])
-      expect(node(["--require", "./old.cjs", program])).to.include({
+    const ofNpm = [scripts.test, scripts.prepare].map((line: string) => line.replace(/^(?:exec )?node /, "").split(" "));
+    for (const program of [["packages/cli/bin/bft.js"], ...ofNpm])
+      expect(node(["--require", "./old.cjs", ...program])).to.include({
         status: 1,
         stderr: `error: bft needs Node.js ${engines.node.slice(2)} or newer, but this is 25.9.0; see https://nodejs.org\n`,
       });
@@ -42,7 +43,7 @@ describe("a new clone", () => {
 
   it("builds itself at its first start, if npm has installed it without doing so", () => {
     write(
-      "scripts/build.mjs",
+      "scripts/build.ts",
       'import { cpSync } from "node:fs"; console.log("built"); cpSync("made", "packages/cli", { recursive: true });',
     );
     write("made/oclif.manifest.json", "");
@@ -55,7 +56,7 @@ describe("a new clone", () => {
   it("is built by one command at a time, even after one was killed", async () => {
     const locked = (work: string) =>
       evaluating(
-        `const fs = await import("node:fs"); await (${imported("scripts/lib/lock.mjs")}).exclusively("lock", async () => { ${work} });`,
+        `const fs = await import("node:fs"); await (${imported("scripts/lib/lock.ts")}).exclusively("lock", async () => { ${work} });`,
       );
     expect(node(locked('process.kill(process.pid, "SIGKILL");')).signal).to.equal("SIGKILL");
     // The first holder waits until the other process has found the lock taken.

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { Lab } from "../support/lab.ts";
 import { inProject } from "../support/project.ts";
 
-const { textsIn } = await import(inProject("scripts/lib/adapters.mjs"));
+const { textsIn } = await import(inProject("scripts/lib/adapters.ts"));
 
 describe("a clone without symbolic links", () => {
   let lab: Lab;

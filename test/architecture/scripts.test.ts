@@ -4,11 +4,11 @@ import { expect } from "chai";
 import { build } from "esbuild";
 import { inProject } from "../support/project.ts";
 
-const { HARNESSES } = await import(inProject("scripts/lib/harnesses.mjs"));
+const { HARNESSES } = await import(inProject("scripts/lib/harnesses.ts"));
 const { scripts } = JSON.parse(readFileSync(inProject("package.json"), "utf8"));
 
 const launch = (...args: readonly string[]) =>
-  spawnSync(process.execPath, ["scripts/launch.mjs", ...args], { cwd: inProject(), encoding: "utf8" });
+  spawnSync(process.execPath, ["scripts/launch.ts", ...args], { cwd: inProject(), encoding: "utf8" });
 
 describe("the scripts of npm", () => {
   it("are at most 20", () => {
@@ -29,13 +29,13 @@ describe("the scripts of npm", () => {
   });
 
   it("run a tier with one job", async () => {
-    const { select } = await import(inProject("scripts/lib/selection.mjs"));
+    const { select } = await import(inProject("scripts/lib/selection.ts"));
     const isSerial = (...args: string[]) => select(args).mochaArgs.includes("--no-parallel");
     expect([isSerial("--jobs", "1"), isSerial("-j1"), isSerial("--jobs=12"), isSerial()]).to.eql([true, true, false, false]);
   });
 
   it("fail the build if a replacement in a dependency matches nothing", async () => {
-    const { patching, requireMatches } = await import(inProject("scripts/lib/patching.mjs"));
+    const { patching, requireMatches } = await import(inProject("scripts/lib/patching.ts"));
     const [matching, stale] = ["Uint8Array", "no such text"].map((from) =>
       patching(from, [[/ed25519.index\.js$/, from, "Array"]]),
     );

@@ -9,7 +9,7 @@ interface Site {
   anchorOf(heading: string): string;
 }
 
-const { sitePages, sidebar, anchorOf } = (await import(pathToFileURL(inProject("scripts", "site", "pages.mjs")).href)) as Site;
+const { sitePages, sidebar, anchorOf } = (await import(pathToFileURL(inProject("scripts", "site", "pages.ts")).href)) as Site;
 
 const withoutBlocks = (text: string) => text.replace(/^ *```[\s\S]*?^ *```/gm, "");
 const withoutCode = (text: string) => withoutBlocks(text).replace(/(?<!\\)`[^`]*`/g, "");

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { parse } from "yaml";
 import { inProject } from "../support/project.ts";
 
-const { select } = await import(inProject("scripts/lib/selection.mjs"));
+const { select } = await import(inProject("scripts/lib/selection.ts"));
 
 /** Asks Mocha which files `npm test` runs with these arguments. */
 function filesOf(...args: readonly string[]): string[] {

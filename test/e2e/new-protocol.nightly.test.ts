@@ -31,7 +31,7 @@ describe("a toy protocol added to the registry", () => {
     for (const part of ["bin", "scenarios", "package.json", "oclif.manifest.json"])
       cpSync(join(cli, part), join(program, part), { recursive: true });
     symlinkSync(join(cli, "node_modules"), join(program, "node_modules"));
-    const { bundleCli } = await import(pathToFileURL(inProject("scripts", "lib", "bundle.mjs")).href);
+    const { bundleCli } = await import(pathToFileURL(inProject("scripts", "lib", "bundle.ts")).href);
     await bundleCli(join(program, "bundle"), [register]);
     lab = await Lab.open(program);
   });

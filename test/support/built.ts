@@ -7,6 +7,6 @@ const PROGRAM = inProject("packages", "cli", "bin", "bft.js");
 export function requireBuild(): void {
   if (process.env["BFT_BUILT"] === PROGRAM) return;
   // Editors read Mocha's report from standard output.
-  execFileSync(process.execPath, [inProject("scripts", "build.mjs")], { stdio: ["ignore", 2, 2] });
+  execFileSync(process.execPath, [inProject("scripts", "build.ts")], { stdio: ["ignore", 2, 2] });
   process.env["BFT_BUILT"] = PROGRAM;
 }

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { inProject } from "./project.ts";
 
-const { adapterNames, sourcesIn } = await import(inProject("scripts/lib/adapters.mjs"));
+const { adapterNames, sourcesIn } = await import(inProject("scripts/lib/adapters.ts"));
 
 export const ADAPTERS: readonly string[] = adapterNames();
 

@@ -13,7 +13,7 @@ async function start() {
     return fail(`bft needs Node.js 26 or newer, but this is ${process.versions.node}; see https://nodejs.org`);
   // The tests set this variable when they have built the program.
   if (process.env.BFT_BUILT !== __filename && existsSync(quickCheck) && !require(quickCheck).isProgramUntouched()) {
-    const { buildIfChanged } = await import("../../../scripts/lib/before-start.mjs");
+    const { buildIfChanged } = await import("../../../scripts/lib/before-start.ts");
     if (!(await buildIfChanged())) process.exit(1);
   }
   if (!existsSync(manifest))

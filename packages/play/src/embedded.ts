@@ -1,6 +1,6 @@
 // Code and data reach the page as JSON in which `<` is escaped, so no string in them can become markup.
 
-/** The board's code for the page, its style, and the code that plays its runs (scripts/lib/page.mjs). */
+/** The board's code for the page, its style, and the code that plays its runs (scripts/lib/page.ts). */
 type BoardParts = Readonly<{ script: string; style: string; worker: string }>;
 
 /** Null if the page has no such element. */

@@ -37,7 +37,7 @@ if (unknown !== undefined) {
 const after = values.after === undefined ? null : readLog(values.after);
 const failed = values.failed === undefined ? null : readLog(values.failed);
 
-/** If somebody interrupts the sweep, all processes end (scripts/lib/leftovers.mjs). The trials that then fail prove nothing. */
+/** If somebody interrupts the sweep, all processes end (scripts/lib/leftovers.ts). The trials that then fail prove nothing. */
 let isInterrupted = false;
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
   process.on(signal, () => {

@@ -42,7 +42,7 @@ export type Breaks<Core> = {
       : Core[Name];
 };
 
-/** For each protocol, the file that declares each function and class (scripts/lib/rules.mjs). */
+/** For each protocol, the file that declares each function and class (scripts/lib/rules.ts). */
 export type Files = Readonly<Record<keyof Cores, Readonly<Record<string, string>>>>;
 
 /** Returns the file of each broken function or class. @throws RangeError if there is none */

@@ -15,7 +15,7 @@ import { during } from "./tools.ts";
 export type Simulator = typeof import("@bft/sim") & typeof import("@bft/search") & typeof import("@bft/observe");
 type Exports = Readonly<Record<string, unknown>>;
 
-/** A copy of the core in which everything is exported (scripts/lib/rules.mjs). */
+/** A copy of the core in which everything is exported (scripts/lib/rules.ts). */
 const core = (...parts: readonly string[]) => inProject("build", "rules", "core", ...parts);
 
 /** Where the core's package leads its imports. */

@@ -18,7 +18,7 @@ interface Core {
 
 export const TODAY = "today";
 
-/** The releases whose cores `scripts/keep-release.mjs` has kept, oldest first. */
+/** The releases whose cores `scripts/keep-release.ts` has kept, oldest first. */
 export const RELEASES: readonly string[] = readdirSync(inProject("test", "releases", "cores"))
   .map((file) => file.replace(/\.cjs\.gz$/, ""))
   .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
