@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import path from "node:path";
 import { type Program, ProgramError } from "@bft/sim/program";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { transformSync } from "esbuild";
@@ -42,7 +41,7 @@ export function runnerOf(programs: Programs, file: string, text: string, run?: s
   const isJavaScript = run === undefined && /\.[cm]?js$/.test(file);
   writeFileSync(file, isJavaScript ? commonJs(text) : text);
   const hosted = (host: string) => hostedRunner(() => programs.start(`${host} '${file}'`));
-  if (isJavaScript) return hosted(commandFor(path.join(import.meta.dirname, "host.ts")));
+  if (isJavaScript) return hosted(directCommand(`'${process.execPath}' '${inProject("bench", "grader", "host.ts")}'`));
   if (run === undefined && file.endsWith(".py"))
     return hosted(`${directCommand("python3")} '${inProject("bench", "grader", "host.py")}'`);
   return plainRunner(() => programs.start(run?.replaceAll("{}", file) ?? commandFor(file)));
