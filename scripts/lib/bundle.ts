@@ -110,6 +110,8 @@ export async function bundle() {
   await bundlePage();
   compress(path.join(cli, "bundle", "play.html"));
   // The manifest lists every command's flags and help, so `bft --help` does not have to load the commands.
+  // It must not depend on how the user who caused this build has typed the program's name.
+  delete process.env.BFT_PROGRAM;
   const oclif = await import("@oclif/core");
   const plugin = new oclif.Plugin({
     children: [],
