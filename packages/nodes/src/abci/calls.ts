@@ -48,6 +48,8 @@ export type NoAnswer = Readonly<{ error: string | null; isOversized?: boolean }>
 /** A connection to an application, on which bft makes its own calls. */
 export interface AbciConnection {
   call(method: AbciMethod, request: Buffer): Promise<Buffer | NoAnswer>;
+  /** Sends all requests at once. Only over a socket, because CometBFT's client for gRPC waits for each answer. */
+  callAll?(method: AbciMethod, requests: readonly Buffer[]): readonly Promise<Buffer | NoAnswer>[];
   /** Only over gRPC. CometBFT needs Echo to start, and Flush to commit. */
   greet?(method: "Echo" | "Flush"): Promise<Buffer | NoAnswer>;
   close(): void;

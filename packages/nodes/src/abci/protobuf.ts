@@ -94,8 +94,19 @@ export function withLength(message: Uint8Array): Buffer {
   return asBuffer(new BinaryWriter().bytes(message).finish());
 }
 
+/** A new writer for each of these few bytes would cost more than the call that they begin. */
+const headWriter = new BinaryWriter();
+
+/** The parts of `withLength(encodeField(number, value))`, without a copy of the value. */
+export function framedField(number: number, value: Uint8Array): readonly Uint8Array[] {
+  const head = headWriter.tag(number, WireType.LengthDelimited).uint32(value.length).finish();
+  return [headWriter.uint32(head.length + value.length).finish(), head, value];
+}
+
 /** Where the message behind a length begins and ends. Null while the length itself is incomplete. */
 export function boundsOf(head: Buffer): Readonly<{ start: number; end: number }> | null {
+  const first = head[0] ?? 0x80;
+  if (first < 0x80) return { start: 1, end: 1 + first };
   if (head.every((byte) => byte >= 0x80)) return null;
   const reader = new BinaryReader(head);
   const length = Number(reader.uint64());

@@ -3,8 +3,8 @@ import { orNull } from "@bft/basics/errors";
 import { range } from "@bft/core";
 import { LOOPBACK } from "@bft/replica";
 import { type AbciConnection, type CallHandlers, handleCall, MESSAGE_BYTES_MAX, type NoAnswer } from "./calls.ts";
-import { METHODS, RELAYED } from "./messages.ts";
-import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "./protobuf.ts";
+import { type AbciMethod, METHODS, RELAYED } from "./messages.ts";
+import { boundsOf, bytesAt, encodeField, fieldsOf, framedField, NO_BYTES, withLength } from "./protobuf.ts";
 
 // ABCI's socket protocol: each message follows its length, and the answers come in the order of the requests.
 // An application can keep its answers in a buffer until it gets the request Flush.
@@ -12,6 +12,7 @@ import { boundsOf, bytesAt, encodeField, fieldsOf, NO_BYTES, withLength } from "
 const LENGTH_BYTES_MAX = 10;
 const FLUSH_FIELD = 2;
 const FLUSH = withLength(encodeField(FLUSH_FIELD, NO_BYTES));
+const FLUSHED = withLength(encodeField(FLUSH_FIELD + 1, NO_BYTES));
 const EXCEPTION = 1;
 /** maxMsgSize in abci/types/messages.go. */
 const ENGINE_BYTES_MAX = 2 ** 31 - 1;
@@ -83,25 +84,38 @@ export function callsOverSocket(socket: Socket): AbciConnection & { probe(): Pro
         if (!Buffer.isBuffer(answerIn(await frame, "Flush", FLUSH_FIELD))) return false;
       return true;
     },
-    async call(method, request) {
-      if (hasSentUnasked) return { error: "before this call, it has sent a response without a request" };
-      if (socket.destroyed) return { error: null };
-      const { field } = METHODS[method];
-      socket.write(Buffer.concat([withLength(encodeField(field, request)), FLUSH]));
-      const [answered, flushed] = [nextFrame(), nextFrame()];
-      const answer = answerIn(await answered, method, field);
-      if (refused.bytes > ENGINE_BYTES_MAX) return { error: "its response does not begin with a valid length" };
-      if (refused.bytes > 0) return { error: null, isOversized: true };
-      if (!Buffer.isBuffer(answer)) return answer;
-      const end = answerIn(await flushed, "Flush", FLUSH_FIELD);
-      return Buffer.isBuffer(end) ? answer : end;
+    call(method, request) {
+      send(method, [request]);
+      return nextAnswer(method);
+    },
+    callAll(method, requests) {
+      send(method, requests);
+      return requests.map(() => nextAnswer(method));
     },
   };
+
+  function send(method: AbciMethod, requests: readonly Buffer[]): void {
+    if (hasSentUnasked || socket.destroyed) return;
+    socket.write(Buffer.concat(requests.flatMap((request) => [...framedField(METHODS[method].field, request), FLUSH])));
+  }
+
+  async function nextAnswer(method: AbciMethod): Promise<Buffer | NoAnswer> {
+    if (hasSentUnasked) return { error: "before this call, it has sent a response without a request" };
+    if (socket.destroyed) return { error: null };
+    const { field } = METHODS[method];
+    const [answered, flushed] = [nextFrame(), nextFrame()];
+    const answer = answerIn(await answered, method, field);
+    const end = Buffer.isBuffer(answer) ? answerIn(await flushed, "Flush", FLUSH_FIELD) : answer;
+    if (Buffer.isBuffer(end)) return answer;
+    if (refused.bytes > ENGINE_BYTES_MAX) return { error: "its response does not begin with a valid length" };
+    return refused.bytes > 0 ? { error: null, isOversized: true } : end;
+  }
 }
 
 /** @param field that of the request */
 function answerIn(frame: Buffer | null, method: string, field: number): Buffer | NoAnswer {
   if (frame === null) return { error: null };
+  if (field === FLUSH_FIELD && frame.equals(FLUSHED)) return NO_BYTES;
   const { number, body } = contentOf(frame);
   if (number === field + 1 && body !== null) return body;
   const exception = number === EXCEPTION && body !== null ? orNull(() => bytesAt(fieldsOf(body), 1).toString()) : null;

@@ -77,11 +77,12 @@ function requestText(method: AbciMethod, request: Buffer, { nodes }: SimulatedCh
   return `block ${short(hash)} of ${who(proposerAddress)}, with ${counted(txs.length, "transaction")}${evidence}`;
 }
 
-export function callText({ effect, answer, error }: LoggedEffect, chain: SimulatedChain): string {
+export function callText({ effect, answer, error, sentAfter }: LoggedEffect, chain: SimulatedChain): string {
   if (effect.kind === "start") return effect.wipes ? "(starts without data)" : "(is killed, and starts again)";
   const call = `${effect.method}(${requestText(effect.method, effect.request, chain)})`;
   if (effect.kind === "interrupt") return `${call}, with a kill after ${effect.micros} µs`;
   if (error !== undefined) return `${call} -> error: ${inOneLine(error)}`;
+  if (sentAfter !== undefined) return `${call} -> no answer, nor to the ${counted(sentAfter, "call")} after it`;
   const outcome = answer === null ? "no answer" : answerText(effect.method, answer);
   return outcome === "" ? call : `${call} -> ${outcome}`;
 }

@@ -217,15 +217,13 @@ export class SimulatedChain {
     if (node === this.#liar?.node) this.#liar.signed = null;
   }
 
-  *#submit(node: SimulatedNode, txs: readonly Buffer[]): EngineTask {
-    for (const tx of txs) {
-      const answer = yield* node.submit(tx);
-      if (answer === null) continue;
+  #submit(node: SimulatedNode, txs: readonly Buffer[]): EngineTask {
+    return node.submit(txs, (tx, answer) => {
       const isAccepted = answer.code === 0;
       this.hasAccepted ||= isAccepted;
       if (!isAccepted) this.lastRefusal = `CheckTx has refused ${transactionText(tx)}${logOfFailure(answer)}`;
       if (node === this.#liar?.node) this.#liar.memory.noteCheck(tx, !isAccepted);
-    }
+    });
   }
 
   /**

@@ -20,10 +20,24 @@ export class Mempool {
     return Array.from(this.#waiting.values(), ({ tx }) => tx);
   }
 
-  /** Whether the transaction gets as far as CheckTx. */
-  admits(tx: Buffer, room: number, { txBytes }: EngineLine): boolean {
-    const fits = tx.length <= txBytes && sizeOfProposal([tx]) <= room;
-    return fits && this.#waiting.size < TXS_MAX && !this.#cache.has(keyOfTx(tx));
+  /**
+   * Removes the first of `offered`, and returns those among them that get as far as CheckTx. It stops where that depends
+   * on an answer of CheckTx, so the result is the same as if each call had waited for the one before it.
+   */
+  admit(offered: Buffer[], room: number, { txBytes }: EngineLine): readonly Buffer[] {
+    const admitted = new Map<string, Buffer>();
+    let taken = 0;
+    for (const tx of offered) {
+      const key = keyOfTx(tx);
+      const mayBeFull = this.#waiting.size + admitted.size >= TXS_MAX;
+      const mayBeCached = admitted.has(key) || this.#cache.has(key);
+      const mayBeEvicted = this.#cache.size + admitted.size > CACHED_MAX;
+      if (admitted.size > 0 && (mayBeFull || admitted.has(key) || (mayBeCached && mayBeEvicted))) break;
+      if (!mayBeFull && !mayBeCached && tx.length <= txBytes && sizeOfProposal([tx]) <= room) admitted.set(key, tx);
+      taken += 1;
+    }
+    offered.splice(0, taken);
+    return [...admitted.values()];
   }
 
   /** Keeps or removes a transaction after CheckTx, be it the first call or a later one. */

@@ -1,5 +1,6 @@
 import { orNull } from "@bft/basics/errors";
 import { counted } from "@bft/basics/format";
+import { getOrCreate } from "@bft/core";
 import { CheckTxType, ResponseProcessProposal_ProposalStatus as Status } from "../abci/generated/abci/types_pb.ts";
 import type { AbciMethod } from "../abci/messages.ts";
 import { type AnswerTo, answerTo, readAnswer, requestTo } from "../abci/named.ts";
@@ -14,13 +15,29 @@ import { Mempool } from "./mempool.ts";
 import { type BlockOutcome, differenceOf, differenceTexts, outcomeOf } from "./outcome.ts";
 import { roomInBlock } from "./params.ts";
 import { hashText } from "./results.ts";
-import { type AppEffect, type AppFailure, type AppReply, type EngineTask, perform, type REFUSABLE_CALLS } from "./task.ts";
+import {
+  type AppEffect,
+  type AppFailure,
+  type AppReply,
+  type EngineTask,
+  perform,
+  type REFUSABLE_CALLS,
+  replyAt,
+} from "./task.ts";
 
 const LARGE_ANSWER_BYTES = 4_096;
 const LOG_BYTES_KEPT = 256;
 
-/** One thing that has happened to an application, while its chain worked on `height`. `error` is its own text. */
-export type LoggedEffect = Readonly<{ effect: AppEffect; height: number; answer: Buffer | null; error?: string }>;
+/** One thing that has happened to an application, while its chain worked on `height`. */
+export type LoggedEffect = Readonly<{
+  effect: AppEffect;
+  height: number;
+  answer: Buffer | null;
+  /** The application's own text. */
+  error?: string;
+  /** So many later calls were already sent. A crash can lose answers, so one of those might have caused it. */
+  sentAfter?: number;
+}>;
 
 export const bytesOfOperation = (operation: string) => Buffer.from(transactionOf(operation), "base64");
 
@@ -95,9 +112,14 @@ export class SimulatedNode {
   }
 
   *#replyTo(effect: AppEffect, height: number): EngineTask<AppReply> {
-    const reply = yield* perform(effect);
+    return this.#logged(effect, yield* perform(effect), height);
+  }
+
+  #logged(effect: AppEffect, reply: AppReply, height: number, sentAfter = 0): AppReply {
     if (Buffer.isBuffer(reply)) this.log.push({ effect, height, answer: essenceOf(effect, reply) });
-    else this.log.push({ effect, height, answer: null, ...(["error", "refusal"].includes(reply.kind) && { error: reply.text }) });
+    else if (reply.kind === "error" || reply.kind === "refusal")
+      this.log.push({ effect, height, answer: null, error: reply.text });
+    else this.log.push({ effect, height, answer: null, ...(sentAfter > 0 && { sentAfter }) });
     return reply;
   }
 
@@ -136,13 +158,26 @@ export class SimulatedNode {
     return status === Status.ACCEPT;
   }
 
-  /** What CheckTx has answered to a client's transaction. Null if the mempool has not asked it. */
-  *submit(tx: Buffer): EngineTask<AnswerTo<"CheckTx"> | null> {
-    const { params, validators } = this.ledger;
-    if (!this.mempool.admits(tx, roomInBlock(params, validators.members.length), params.line)) return null;
-    const answer = yield* this.call("CheckTx", requestTo("CheckTx", { tx }));
-    this.mempool.note(tx, answer, params.blockGas);
-    return answer;
+  /** Offers clients' transactions to the mempool. `onAnswer` gets those that reach CheckTx. */
+  *submit(txs: readonly Buffer[], onAnswer: OnCheck): EngineTask {
+    const { params, validators, height } = this.ledger;
+    const room = roomInBlock(params, validators.members.length);
+    for (const offered = [...txs]; offered.length > 0;)
+      yield* this.#check(this.mempool.admit(offered, room, params.line), CheckTxType.NEW, height, onAnswer);
+  }
+
+  /** Like CheckTxAsync in abci/client/socket_client.go, this sends each call without waiting for earlier answers. */
+  *#check(txs: readonly Buffer[], type: CheckTxType, height: number, onAnswer?: OnCheck): EngineTask {
+    if (txs.length === 0) return;
+    const call = { kind: "call", node: this.id, method: "CheckTx" } as const;
+    const checks = txs.map((tx) => ({ tx, effect: { ...call, request: requestToCheck(tx, type) } }));
+    const replies = yield checks.map(({ effect }) => effect);
+    for (const [index, { tx, effect }] of checks.entries()) {
+      const reply = this.#logged(effect, replyAt(replies, index), height, checks.length - index - 1);
+      const answer = this.#fieldsIn(this.#answerIn(reply, effect, height), "CheckTx", height);
+      this.mempool.note(tx, answer, this.ledger.params.blockGas);
+      onAnswer?.(tx, answer);
+    }
   }
 
   /** ApplyBlock in state/execution.go. `call` returns null if a restart has executed the block instead. */
@@ -169,10 +204,7 @@ export class SimulatedNode {
     const retained = Number(committed.retainHeight);
     if (retained <= block.height) this.base = Math.max(this.base, retained);
     for (const [index, tx] of block.txs.entries()) this.mempool.noteExecuted(tx, results[index]?.code === 0);
-    for (const tx of this.mempool.txs) {
-      const again = yield* this.call("CheckTx", requestTo("CheckTx", { tx, type: CheckTxType.RECHECK }), block.height);
-      this.mempool.note(tx, again, this.ledger.params.blockGas);
-    }
+    yield* this.#check(this.mempool.txs, CheckTxType.RECHECK, block.height);
   }
 
   /** The response to Info must have the app hash that the chain has agreed on for this block. */
@@ -204,6 +236,10 @@ export class SimulatedNode {
   }
 }
 
+/** All nodes get the same transactions, and a waiting one is checked after each block, so each is encoded only once. */
+const CHECKS = { [CheckTxType.NEW]: new WeakMap<Buffer, Buffer>(), [CheckTxType.RECHECK]: new WeakMap<Buffer, Buffer>() };
+const requestToCheck = (tx: Buffer, type: CheckTxType) => getOrCreate(CHECKS[type], tx, () => requestTo("CheckTx", { tx, type }));
+
 /** No check and no report reads events, or the contents of queries and chunks. A long chain must not keep them. */
 function essenceOf(effect: AppEffect, answer: Buffer): Buffer {
   if (effect.kind !== "call" || answer.length < LARGE_ANSWER_BYTES) return Buffer.from(answer);
@@ -219,6 +255,8 @@ function withoutEvents(answer: AnswerTo<"FinalizeBlock">): Buffer {
   const txResults = answer.txResults.map((result) => ({ ...result, events: [], log: result.log.subarray(0, LOG_BYTES_KEPT) }));
   return answerTo("FinalizeBlock", { ...answer, events: [], txResults });
 }
+
+type OnCheck = (tx: Buffer, answer: AnswerTo<"CheckTx">) => void;
 
 type BlockCall = <Method extends "FinalizeBlock" | "Commit">(
   method: Method,

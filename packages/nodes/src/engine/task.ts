@@ -23,11 +23,18 @@ export type AppFailure = Readonly<{ kind: "ended" | "error" | "refusal" | "silen
 /** Only a call's answer has bytes. */
 export type AppReply = Buffer | AppFailure;
 
-/** Each effect in a list is for another node, so the driver can carry them out at the same time. */
+/**
+ * The driver can carry out the effects of different nodes at the same time. Several effects for one node stand
+ * together, and are calls of one method, which keep their order. Those after a failure get the same failure.
+ */
 export type EngineTask<Result = void> = Generator<readonly AppEffect[], Result, readonly AppReply[]>;
 
 export function* perform(effect: AppEffect): EngineTask<AppReply> {
-  const [reply] = yield [effect];
+  return replyAt(yield [effect], 0);
+}
+
+export function replyAt(replies: readonly AppReply[], index: number): AppReply {
+  const reply = replies[index];
   if (reply === undefined) throw new TypeError("the driver must reply to each effect");
   return reply;
 }

@@ -30,6 +30,7 @@ const STRAYS_AFTER_MS = 200;
 const LAST_WORDS_MS = 200;
 /** A wait is counted in ticks, so that the time for which bft was suspended doesn't count. */
 const TICKS = 20;
+const HUNG_UP: Promise<NoAnswer> = Promise.resolve({ error: null });
 
 /** `engine` is not run. It says how the application listens, and `port` says where. */
 export type AppCommands = Readonly<{ commands: readonly Command[]; engine: Command; port: number }>;
@@ -62,7 +63,27 @@ export class AppProcess {
     cpSync(node.dir, this.template, { recursive: true, verbatimSymlinks: true });
   }
 
-  async perform(effect: AppEffect, withinMs: number, signal: AbortSignal): Promise<AppReply> {
+  /** Carries out this node's part of a list of effects. Each call has `withinMs` from the answer before it. */
+  async perform(effects: readonly AppEffect[], withinMs: number, signal: AbortSignal): Promise<readonly AppReply[]> {
+    const calls = effects.filter((effect) => effect.kind === "call");
+    const [first, second] = calls;
+    const requests = calls.map(({ request }) => request);
+    const sent = first && second && this.#connectionFor(first.method)?.callAll?.(first.method, requests);
+    const replies: AppReply[] = [];
+    for (const [index, effect] of effects.entries()) {
+      const latest = replies.at(-1) ?? NO_BYTES;
+      replies.push(Buffer.isBuffer(latest) ? await this.#performOne(effect, withinMs, signal, sent?.[index]) : latest);
+    }
+    return replies;
+  }
+
+  /** @param sent the answer, if the call has already left */
+  async #performOne(
+    effect: AppEffect,
+    withinMs: number,
+    signal: AbortSignal,
+    sent?: Promise<Buffer | NoAnswer>,
+  ): Promise<AppReply> {
     if (effect.kind === "start") {
       this.#isGivenUp = false;
       const reply = await this.#start(effect.wipes, Math.max(withinMs, START_MS), signal);
@@ -70,7 +91,7 @@ export class AppProcess {
     }
     if (effect.method === "Commit") this.logStart = Math.max(0, this.logStart - trimLog(logOf(this.node)));
     const beganMs = performance.now();
-    const answer = this.#send(effect.method, effect.request);
+    const answer = sent ?? this.#connectionFor(effect.method)?.call(effect.method, effect.request) ?? HUNG_UP;
     if (effect.kind === "call") {
       const answered = await unlessSilent(answer, withinMs);
       this.tookMicros.set(effect.method, 1_000 * (performance.now() - beganMs));
@@ -99,8 +120,8 @@ export class AppProcess {
     await ended;
   }
 
-  #send(method: AbciMethod, request: Buffer): Promise<Buffer | NoAnswer> {
-    return this.#connections.get(METHODS[method].connection)?.call(method, request) ?? Promise.resolve({ error: null });
+  #connectionFor(method: AbciMethod): AbciConnection | undefined {
+    return this.#connections.get(METHODS[method].connection);
   }
 
   async #replyFor(method: AbciMethod, answer: Buffer | NoAnswer | null, withinMs: number): Promise<AppReply> {

@@ -2,7 +2,7 @@ import { statfsSync } from "node:fs";
 import type { Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { getOrCreate } from "@bft/core";
+import { getOrCreate, groupBy } from "@bft/core";
 import { ANSWER_BYTES_MAX } from "../abci/grpc.ts";
 import type { AbciMethod } from "../abci/messages.ts";
 import { olderAbciOf } from "../abci/older.ts";
@@ -30,8 +30,8 @@ export type ChainPlan = Pick<ChainOptions, "conditions" | "lies" | "allowsRepeat
  * The driver of the simulated engine: one process of the application for each node, in a temporary folder, and a server
  * for each node's RPC. It runs one chain after the other.
  *
- * In a chain that `isAlone`, the first process answers for all nodes, and equal calls reach it once. That is sound only
- * without faults and vote extensions, when all nodes get the same calls. It can show a halt, but no difference.
+ * In a chain that `isAlone`, the first process answers for all nodes, and equal calls reach it once. That needs all
+ * nodes to execute each block together, and no vote extensions. It can show a halt, but no difference.
  *
  * Tasks run one at a time, and a query over RPC is a task. So no query comes within a height unless a step says so.
  */
@@ -165,27 +165,29 @@ export class Testbed {
     let step = task.next();
     while (!step.done) {
       this.#signal.throwIfAborted();
-      const replies = this.#isAlone ? this.#performOnce(step.value) : step.value.map((effect) => this.#perform(effect));
+      const byNode = [...groupBy(step.value, ({ node }) => node)];
+      const replies = this.#isAlone ? this.#performOnce(byNode) : byNode.map(([node, effects]) => this.#perform(node, effects));
       // No process may still be starting when an error ends the chain.
       await Promise.allSettled(replies);
       this.#signal.throwIfAborted();
-      step = task.next((await Promise.all(replies)).flatMap((reply) => reply ?? []));
+      step = task.next((await Promise.all(replies)).flat());
     }
     return step.value;
   }
 
-  #performOnce(effects: readonly AppEffect[]): Promise<AppReply | undefined>[] {
-    const replies = new Map<string, Promise<AppReply | undefined>>();
+  #performOnce(byNode: readonly (readonly [number, readonly AppEffect[]])[]): Promise<readonly AppReply[]>[] {
+    const replies = new Map<string, Promise<readonly AppReply[]>>();
     const keyOf = (effect: AppEffect) => (effect.kind === "start" ? "" : effect.method + effect.request.toString("latin1"));
-    return effects.map((effect) => getOrCreate(replies, keyOf(effect), () => this.#perform({ ...effect, node: 0 })));
+    return byNode.map(([, effects]) => getOrCreate(replies, effects.map(keyOf).join(), () => this.#perform(0, effects)));
   }
 
   /** One failed start ends the others, because a process that has taken a fixed port would never open its own. */
-  async #perform(effect: AppEffect): Promise<AppReply | undefined> {
-    const reply = await this.#processes[effect.node]?.perform(effect, this.withinMs, this.#signal);
-    const hasEnded = effect.kind === "start" && !Buffer.isBuffer(reply) && reply?.kind === "ended";
+  async #perform(node: number, effects: readonly AppEffect[]): Promise<readonly AppReply[]> {
+    const replies = (await this.#processes[node]?.perform(effects, this.withinMs, this.#signal)) ?? [];
+    const [reply] = replies;
+    const hasEnded = effects[0]?.kind === "start" && !Buffer.isBuffer(reply) && reply?.kind === "ended";
     if (hasEnded) for (const process of this.#processes) process.giveUpStart();
-    return reply;
+    return replies;
   }
 
   /** The older release that the application was built for, or null. The first call wipes a node and its output. */

@@ -1,5 +1,4 @@
 import type { Random } from "@bft/basics/random";
-import { getOrCreate } from "@bft/core";
 import { bytesOfOperation, sizeOfProposal } from "@bft/nodes/simulation";
 
 const KEPT = { operations: 20_000, bytes: 4 << 20 };
@@ -38,11 +37,25 @@ export class OperationStock {
 
 /** Takes those transactions out of `waiting` that have exactly so many bytes, if some do. It prefers early ones. */
 export function takeFilling(waiting: string[], bytes: number): readonly string[] {
-  const bySum = new Map<number, readonly number[]>([[0, []]]);
-  for (const [index, size] of waiting.slice(0, FILLING.operations).map(sizeInBlock).entries()) {
-    if (bySum.has(bytes)) break;
-    const largest = [...bySum].sort(([a], [b]) => b - a).filter(([sum]) => sum + size <= bytes);
-    for (const [sum, chosen] of largest.slice(0, FILLING.sums)) getOrCreate(bySum, sum + size, () => [...chosen, index]);
+  const sizes = waiting.slice(0, FILLING.operations).map(sizeInBlock);
+  // By each sum that some transactions have, the last one of them.
+  const lastFor = new Map([[0, -1]]);
+  const descending = [0];
+  for (const [index, size] of sizes.entries()) {
+    if (lastFor.has(bytes)) break;
+    const start = descending.findIndex((sum) => sum + size <= bytes);
+    if (start < 0) continue;
+    const fresh = descending.slice(start, start + FILLING.sums).filter((sum) => !lastFor.has(sum + size));
+    for (const sum of fresh) {
+      lastFor.set(sum + size, index);
+      descending.push(sum + size);
+    }
+    if (fresh.length > 0) descending.sort((a, b) => b - a);
   }
-  return (bySum.get(bytes) ?? []).flatMap((index, taken) => waiting.splice(index - taken, 1));
+  const filling: string[] = [];
+  for (let sum = bytes, last = lastFor.get(sum) ?? -1; last >= 0; last = lastFor.get(sum) ?? -1) {
+    filling.unshift(...waiting.splice(last, 1));
+    sum -= sizes[last] ?? sum;
+  }
+  return filling;
 }
