@@ -1,12 +1,15 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { expect } from "chai";
+import { callText } from "../../../packages/nodes/src/engine/call-text.ts";
 import { Breach } from "../../../packages/nodes/src/engine/checks.ts";
 import { readGenesis } from "../../../packages/nodes/src/engine/genesis.ts";
 import { type ChainConditions, KILL_MICROS_MAX } from "../../../packages/nodes/src/engine/steps.ts";
 import { genesisFileOf } from "../../../packages/nodes/src/genesis-file.ts";
 import { Testbed } from "../../../packages/nodes/src/simulation/testbed.ts";
 import { QUERY } from "../../../packages/nodes/test/engine/in-process.ts";
+import { chainFinding } from "../../../packages/testing/src/application/finding.ts";
 import { type ChainRig, executeAgain, replayChain } from "../../../packages/testing/src/application/run.ts";
+import { shrinkChain } from "../../../packages/testing/src/application/shrink.ts";
 import { toyApplication } from "./support.ts";
 
 describe("the processes of a simulated chain", function () {
@@ -60,6 +63,36 @@ describe("the processes of a simulated chain", function () {
     const { ledger } = await boot([], { smallBlocks: { validators: 4, room: 800 } });
     const files = testbed.layout.replicas.map((node) => readGenesis(readFileSync(genesisFileOf(node), "utf8")));
     expect(files).to.deep.equal(files.map(() => ({ ...ledger.genesis, time: 10n ** 18n })));
+  });
+
+  it("says how many calls of CheckTx have no answer, because any of them might have caused the crash", async () => {
+    const chain = await boot(["ends-in-check"]);
+    const error = await testbed.run(chain.play({ txs: ["poison=1", "b=2", "c=3"] })).catch((thrown) => thrown);
+    expect(error).to.have.property("message").that.contains("replica 0 has crashed in CheckTx");
+    const texts = chain.nodes[0]?.log.slice(-1).map((entry) => callText(entry, chain));
+    expect(texts).to.deep.equal(['CheckTx("poison=1") -> no answer, nor to the 2 calls after it']);
+  });
+
+  /** Shrinks a crash. `starts` says how many chains have reached replica 1 meanwhile. */
+  async function shrunkWith(words: readonly string[]) {
+    await boot(["records", "ends-in-block", ...words]);
+    const rig = { testbed, options: { setup: {} }, lies: [], signal: new AbortController().signal } as unknown as ChainRig;
+    const steps = [{ txs: ["a=1"], absent: 1 }, { txs: ["b=2", "poison=1"] }];
+    const run = await replayChain(rig, { origin: testbed.origin, conditions: { startMs: 1e12 }, steps });
+    if (run.kind !== "broken") throw new Error(`the chain is ${run.kind}`);
+    const calls = `${testbed.layout.replicas[1]?.dir}.calls`;
+    writeFileSync(calls, "");
+    const shrunk = await shrinkChain(rig, chainFinding(run, { needs: [], firstHeights: 2 }), () => true);
+    const starts = readFileSync(calls, "utf8").match(/^InitChain/gm)?.length;
+    return { txs: shrunk.run.script.steps.flatMap(({ txs = [] }) => txs), nodes: shrunk.run.breach.nodes, starts };
+  }
+
+  it("shrinks a crash on one process, and starts the others only to confirm the result", async () => {
+    expect(await shrunkWith([])).to.deep.equal({ txs: ["poison=1"], nodes: [0], starts: 1 });
+  });
+
+  it("shrinks a crash on all processes if one of them alone doesn't show it", async () => {
+    expect(await shrunkWith(["only-replica-2"])).to.deep.include({ txs: ["poison=1"], nodes: [2] });
   });
 
   it("keeps only the end of a long output", async () => {

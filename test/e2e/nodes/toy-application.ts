@@ -18,6 +18,9 @@ const OWN_WORDS = [
   "answers-hugely",
   "floods",
   "has-deadline",
+  "ends-in-check",
+  "ends-in-block",
+  "only-replica-2",
 ];
 const words = process.argv.slice(2);
 const home = process.env["ABCI_HOME"];
@@ -36,6 +39,9 @@ function answerTo(method: AbciMethod | undefined, request: Buffer): Buffer | nul
   if (words.includes("records")) appendFileSync(`${home}.calls`, `${method} ${request.toString("base64")}\n`);
   if (words.includes("answers-hugely") && method === "FinalizeBlock") return encodeField(1, Buffer.alloc(129 << 20));
   if (words.includes("floods") && method === "FinalizeBlock") writeSync(1, Buffer.alloc(5 << 20, "."));
+  const endsIn = words.includes("ends-in-check") ? "CheckTx" : words.includes("ends-in-block") && "FinalizeBlock";
+  const isAffected = !words.includes("only-replica-2") || home?.includes("replica-2");
+  if (method === endsIn && isAffected && request.includes("poison")) process.exit(1);
   // A file beside the node's folder stands for the wall clock.
   if (words.includes("has-deadline") && method === "FinalizeBlock" && existsSync(`${home}.later`))
     return Buffer.concat([app(method, request) ?? NO_BYTES, encodeField(5, Buffer.from("expired"))]);

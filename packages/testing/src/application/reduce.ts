@@ -12,7 +12,8 @@ const LUCK = { chances: 2, confirmations: 2, thoroughChances: 4 };
  * Each attempt that hangs waits in full, so it gets only a share of the time. The result is confirmed with all of it.
  */
 const SHARE_FOR_HANG = 0.1;
-const PLAIN_FIELDS = ["signed", "queries", "ms"];
+/** With these, the nodes execute blocks at different times, or need different keys. One process can't play that. */
+const NEED_ALL_PROCESSES = ["kill", "wipe", "whileSyncing", "absent", "unheard", "extension"] as const;
 
 /** Each candidate is simpler than `present()`, which changes whenever one has failed again. */
 export type Candidates = (present: () => ChainScript) => Iterable<ChainScript>;
@@ -27,10 +28,8 @@ export async function reduced(rig: ChainRig, first: BrokenChain, candidates: Can
   const { needs, isThorough = false, hasTime = () => true } = how;
   const { check, nodes } = first.breach;
   const isLuck = needsLuck(needs);
-  // One process is enough for a halt that needs no fault.
-  const mayBeAlone = rig.cosmos !== undefined && ["crash", "hang"].includes(check) && !first.chain.hasExtensions;
-  const isPlain = ({ steps }: ChainScript) => steps.every((step) => Object.keys(step).every((key) => PLAIN_FIELDS.includes(key)));
-  async function failure(script: ChainScript, isAlone = mayBeAlone && isPlain(script)): Promise<BrokenChain | null> {
+  let isAlone = false;
+  async function failure(script: ChainScript): Promise<BrokenChain | null> {
     const outcome = await replayChain(rig, { ...script, isAlone });
     return outcome.kind === "broken" && endAlike(outcome, first) ? outcome : null;
   }
@@ -43,12 +42,27 @@ export async function reduced(rig: ChainRig, first: BrokenChain, candidates: Can
       if ((await failure(run.script)) === null) return false;
     return true;
   }
-  async function simplest(): Promise<BrokenChain> {
+  function shortcuts(usesOneProcess: boolean): Disposable {
     const { withinMs } = testbed;
+    isAlone = usesOneProcess;
     if (check === "hang") testbed.withinMs *= SHARE_FOR_HANG;
-    using _limit = atEnd(() => Object.assign(testbed, { withinMs }));
+    return atEnd(() => {
+      isAlone = false;
+      testbed.withinMs = withinMs;
+    });
+  }
+  async function simplestAlone(): Promise<BrokenChain | null> {
+    using _shortcuts = shortcuts(true);
+    const run = await failure(withoutFields(first.script, NEED_ALL_PROCESSES));
+    return run && (await simplest(run));
+  }
+  async function simplestWithAll(): Promise<BrokenChain> {
+    using _shortcuts = shortcuts(false);
+    return await simplest(first);
+  }
+  async function simplest(start: BrokenChain): Promise<BrokenChain> {
     const chances = isLuck ? LUCK[isThorough ? "thoroughChances" : "chances"] : 1;
-    let best = first;
+    let best = start;
     const tried = new Set<string>();
     for (const candidate of candidates(() => best.script)) {
       if (!hasTime()) break;
@@ -65,8 +79,13 @@ export async function reduced(rig: ChainRig, first: BrokenChain, candidates: Can
     return best;
   }
 
-  const best = await simplest();
-  return best === first || !(check === "hang" || mayBeAlone) ? best : ((await failure(best.script, false)) ?? first);
+  // Starts take most of the time, and most halts show on one process too. A run with all of them must confirm that.
+  const mayBeAlone = ["crash", "hang"].includes(check) && !first.chain.hasExtensions && hasTime();
+  const alone = mayBeAlone ? await simplestAlone() : null;
+  const confirmed = alone && (await failure(alone.script));
+  if (confirmed !== null) return confirmed;
+  const best = await simplestWithAll();
+  return best === first || check !== "hang" ? best : ((await failure(best.script)) ?? first);
 }
 
 /** The list without one half, then without one quarter, and so on. */
