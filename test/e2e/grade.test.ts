@@ -87,6 +87,15 @@ describe("bft grade", () => {
     });
   }
 
+  it("leaves out the later stages for a program that does nothing, and says so", async () => {
+    write("idle.sh", 'while read -r line; do echo "[]"; done');
+    const { code, stdout } = await lab.run("grade", "idle.sh");
+    expect(code).to.equal(1);
+    expect(stdout).to.match(/^Stage 2 .*^Stages 3 to 7\n.* 0\/75 points\n +Not played: .*^0 of 100 points$/ms);
+    const { isUnfinished, tests } = JSON.parse((await lab.run("grade", "idle.sh", "--stage", "3", "--json")).stdout);
+    expect([isUnfinished, tests[0].failed.world]).to.deep.equal([false, 1]);
+  });
+
   it("forks a script in Python, which still loses its memory in a restart", async () => {
     const program = [
       "#!/usr/bin/env python3",

@@ -1,4 +1,5 @@
 export { type Choice, firstFailure, type Grading, NOT_LIED_TO, type TestResult, testOf, UNTESTED, ungraded } from "./grade.ts";
+export { doesNothing, LEFT_OUT, STAGES_PLAYED } from "./idle.ts";
 export { bytesIn } from "./notes.ts";
 export { budgetOf, Programs, REPEATABLE } from "./programs.ts";
 export { STAGES } from "./stages/index.ts";

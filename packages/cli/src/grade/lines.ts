@@ -17,6 +17,17 @@ export function testLines(result: TestResult, program: string, choice: Choice, c
   ];
 }
 
+/** For whole stages that have failed without being played. */
+export function leftOutLines(results: readonly TestResult[], columns: number): readonly Line[] {
+  const [first, last] = [results[0], results.at(-1)];
+  const points = `0/${sum(results, ({ maximum }) => maximum)} points`;
+  return [
+    [span(`Stages ${first?.stage} to ${last?.stage}`, "strong")],
+    [span("  ✗  ", "bad"), span(points.padStart(12))],
+    ...paragraph(`${first?.failed?.because} To play one of them, add --stage.`, columns, "plain", span(" ".repeat(19))),
+  ];
+}
+
 /** Refers to an earlier test instead of printing the same stack trace again. */
 export function withoutRepetition(result: TestResult, earlier: readonly TestResult[]): TestResult {
   const { failed } = result;

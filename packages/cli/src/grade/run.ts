@@ -5,10 +5,13 @@ import { outputLinesOf } from "@bft/basics/format";
 import {
   budgetOf,
   type Choice,
+  doesNothing,
   firstFailure,
   type Grading,
+  LEFT_OUT,
   Programs,
   STAGES,
+  STAGES_PLAYED,
   type TestResult,
   testOf,
   UNTESTED,
@@ -22,7 +25,7 @@ import { type Output, outputWidth, saveFile } from "../command-line/output.ts";
 import { narrated } from "../play/narration/narrate.ts";
 import { chartPage } from "../play/page.ts";
 import { span } from "../terminal/line.ts";
-import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.ts";
+import { gradeLine, leftOutLines, scoreLine, testLines, withoutRepetition } from "./lines.ts";
 import { type Grade, gradeObject, openGradescope } from "./reports.ts";
 import { storyOf } from "./story.ts";
 import type { Launch, Submission } from "./submissions.ts";
@@ -119,6 +122,12 @@ export async function runGrade(
     const results: TestResult[] = [];
     for (const test of tests) {
       const last = results.at(-1);
+      if (last?.stage === STAGES_PLAYED && test.stage > last.stage && doesNothing(protocol, results)) {
+        const leftOut = tests.slice(results.length).map((each) => ({ ...each, failed: { world: null, because: LEFT_OUT } }));
+        results.push(...leftOut);
+        details?.lines([[], ...leftOutLines(leftOut, columns)]);
+        break;
+      }
       const failed = last?.failed?.isUnfinished ? UNTESTED : await firstFailure(grading, testOf(test));
       const result = { ...test, points: failed === null ? test.maximum : 0, failed };
       const heading = [span(`Stage ${test.stage}  ${STAGES[test.stage - 1]?.title}`, "strong")];
