@@ -34,7 +34,7 @@ interface Benchmark {
 const USUAL: Readonly<Record<string, Benchmark>> = {
   peers: { measure: peers, minutes: 8, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
-  waits: { measure: waits, minutes: 0.6, question: "how long does a user wait for commands?" },
+  waits: { measure: waits, minutes: 5, question: "how long does a user wait for commands?" },
 };
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
@@ -58,13 +58,14 @@ ${Object.entries(BENCHMARKS)
 Without a name, these run: ${Object.keys(USUAL).join(", ")}. The times are rough, and for two idle cores.
 
   --all               run all benchmarks
-  --before <folder>   measure another built clone in turns, to judge a change (peers, protocols);
-                      with --markdown, only peers does that, and the page leaves it out;
+  --before <folder>   measure another built clone in turns, to judge a change (peers, protocols, waits);
+                      with --markdown, protocols skips that, and the page leaves it out;
                       overload also runs that clone's clients against our replicas, and its failovers
   --etcd <program>    etcd's server, if it is not on the PATH (peers)
   --cometbft <file>   the program of CometBFT 0.38, if it is not on the PATH (peers)
   --protocol <name>   measure this protocol instead of pbft (waits, overload, recovery, floods)
-  --quick             measure briefly, to see whether a benchmark works (peers, protocols, overload)
+  --rows <text>       measure only the rows that contain this text (waits)
+  --quick             measure briefly, to see whether a benchmark works (peers, protocols, waits, overload)
   --markdown <file>   write the results as a page, such as docs/results/performance.md
   --json              print the results as JSON
 
@@ -101,7 +102,7 @@ async function isBusy(): Promise<boolean> {
 
 const [flag, text] = [{ type: "boolean", default: false }, { type: "string" }] as const;
 const switches = { all: flag, quick: flag, json: flag, help: flag, list: flag };
-const options = { ...switches, before: text, etcd: text, cometbft: text, protocol: text, markdown: text };
+const options = { ...switches, before: text, rows: text, etcd: text, cometbft: text, protocol: text, markdown: text };
 const { values, positionals } = orRefuse(() => parseArgs({ allowPositionals: true, options }));
 if (values.help || values.list) {
   process.stdout.write(HELP);
@@ -116,7 +117,7 @@ const wanted = names.map((name) => {
     refuse(`there is no benchmark "${name}"; choose from: ${[...Object.keys(BENCHMARKS), ...others].join(", ")}`);
   return { name, ...(BENCHMARKS[name] as Benchmark) };
 });
-const { protocol: named = "pbft", etcd = "etcd", cometbft = "cometbft", quick: isQuick } = values;
+const { protocol: named = "pbft", etcd = "etcd", cometbft = "cometbft", rows = null, quick: isQuick } = values;
 const protocol = isCustomModule(named) ? resolve(named) : named;
 findFilesWith(bundled);
 allowCustomModules();
@@ -147,7 +148,7 @@ for (const { name, measure, minutes } of wanted) {
   process.stderr.write(`\nmeasuring ${name}${isQuick ? "" : `, for about ${minutes} min`}\n`);
   const progress = (step: number, steps: number, what: string) => void process.stderr.write(`  ${step}/${steps} ${what}\n`);
   const compares = values.markdown === undefined || name !== "protocols";
-  const section = await measure({ protocol, before: compares ? before : null, etcd, cometbft, isQuick, progress });
+  const section = await measure({ protocol, before: compares ? before : null, rows, etcd, cometbft, isQuick, progress });
   sections.push(section);
   if (!values.json) process.stdout.write(`\n${sectionText(section)}`);
   // An interrupted run leaves what it has measured.

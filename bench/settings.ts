@@ -6,6 +6,8 @@ export interface Settings {
   readonly protocol: ProtocolName;
   /** The folder of another built clone, which is measured in turns with this one. */
   readonly before: string | null;
+  /** Only the rows whose names contain this text are measured. */
+  readonly rows: string | null;
   /** The programs of the peers. */
   readonly etcd: string;
   readonly cometbft: string;
