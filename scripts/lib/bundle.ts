@@ -183,7 +183,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins: Plug
       ...singleFile,
       outdir,
       plugins: [...plugins, rarelyNeededApart(".")],
-      entryPoints: [path.join(cli, "src", "replica-main.ts")],
+      entryPoints: ["replica-main.ts", "replica.ts"].map((file) => path.join(cli, "src", file)),
     }),
     bundleOnce({
       ...singleFile,

@@ -33,7 +33,13 @@ describe("large libraries", () => {
     file.endsWith(".js"),
   );
 
-  for (const file of ["start.cjs", "main.js", "replica-main.cjs", ...commands.map((command) => `commands/${command}`)])
+  for (const file of [
+    "start.cjs",
+    "main.js",
+    "replica-main.cjs",
+    "replica.cjs",
+    ...commands.map((command) => `commands/${command}`),
+  ])
     it(`are not loaded when ${file} starts`, () => {
       expect(largeLibrariesIn(loadedBy(path.join(bundle, file), false))).to.deep.equal([]);
     });

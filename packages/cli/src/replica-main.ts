@@ -1,9 +1,6 @@
-import { parseArgs } from "node:util";
-import { runReplica } from "@bft/replica/process";
-import { liesIn } from "./run/lies.ts";
+import { createRequire } from "node:module";
+import { cacheModules } from "./command-line/code-cache.ts";
 
-// Each replica of `bft up` runs this program.
-const { values } = parseArgs({ options: { dir: { type: "string" }, id: { type: "string" } } });
-
-const dir = values.dir ?? ".bft";
-void runReplica({ dir, id: Number(values.id), behaviour: liesIn(dir) });
+// Each replica of `bft up` runs this program. It is apart from replica.ts, so that Node.js can cache that file's code.
+cacheModules(__filename);
+createRequire(__filename)("./replica.cjs");

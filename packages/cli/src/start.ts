@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { acceptSupervisor, SUPERVISED } from "@bft/modules/supervised";
-import { runCached } from "./command-line/code-cache.ts";
+import { cacheModules, runCached } from "./command-line/code-cache.ts";
 import { isUnderNohup, NOHUP } from "./command-line/nohup.ts";
 import { needsSupervisor, supervise } from "./command-line/supervisor.ts";
 
@@ -15,7 +15,10 @@ delete process.env[NOHUP];
 const quick = quickProgramFor(argv);
 if (!isSupervised && (duties.watchesCode || duties.ignoresHangUp)) void supervise(duties, argv.includes("--json"));
 else if (quick !== null) runCached(join(__dirname, "quick", `${quick}.cjs`));
-else void import("./main.ts");
+else {
+  cacheModules(__filename);
+  void import("./main.ts");
+}
 
 /**
  * People wait for these commands again and again, so each has a program of its own in quick/

@@ -5,7 +5,7 @@
 // the checksums of the text and of the bytecode. Any difference means that the file is compiled as usual.
 
 import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { createRequire, enableCompileCache } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
@@ -48,6 +48,17 @@ function writeCache(path: string, key: string, code: Buffer): void {
   using _unfinished = atEnd(() => rmSync(unfinished, { force: true }));
   writeFileSync(unfinished, Buffer.concat([Buffer.from(`${key} ${crc32(code)}\n`), code]), { mode: 0o644 });
   renameSync(unfinished, path);
+}
+
+/**
+ * Lets Node.js cache the modules that this process loads from now on; it makes the checks itself. Its usual folder is
+ * in /tmp, where somebody else could have made it first.
+ */
+export function cacheModules(program: string): void {
+  const path = cacheFor(program);
+  if (path === null || process.env["NODE_COMPILE_CACHE"]) return;
+  attempt(() => mkdirSync(path, { recursive: true, mode: 0o700 }));
+  if (isOurs(path)) enableCompileCache(path);
 }
 
 /** Most runs use none of these, and loading them would take milliseconds. */

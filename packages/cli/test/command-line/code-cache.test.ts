@@ -1,7 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect } from "chai";
 
 describe("the cache of compiled code", () => {
@@ -38,6 +39,16 @@ describe("the cache of compiled code", () => {
       expect(run(text)).to.equal("the text\n");
       expect(statSync(cache()).ino, "it is written anew").not.to.equal(ino);
     }
+  });
+
+  it("lets Node.js keep its own cache in a folder that only the user can read", () => {
+    const file = join(dir, "program.cjs");
+    writeFileSync(file, "");
+    const module = new URL("../../src/command-line/code-cache.ts", import.meta.url);
+    const code = `(await import("${module}")).cacheModules(${JSON.stringify(file)}); await import("${pathToFileURL(file)}")`;
+    execFileSync(process.execPath, ["--input-type=module", "--eval", code], { env: {} });
+    expect(statSync(cache()).mode & 0o777).to.equal(0o700);
+    expect(readdirSync(cache(), { recursive: true, withFileTypes: true }).filter((each) => each.isFile())).to.have.length(1);
   });
 
   it("is not written after a failure", () => {

@@ -23,22 +23,27 @@ export type { Protocol as CustomProtocol } from "../runtime/one-file/interface.t
 /** The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];
 /** The runtime runs these protocols like a user's own protocol. */
-const MODERN = Object.entries({ hotstuff, tendermint, bullshark, mysticeti }).map(([name, module]) =>
-  protocolOfModule(name, module),
-) as unknown as typeof BUILT_IN;
+const MODERN = new Map<string, ProtocolModule>(Object.entries({ hotstuff, tendermint, bullshark, mysticeti }));
 
 /** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
 export const PROTOCOL_NAMES: readonly ProtocolName[] = BUILT_IN.map(({ name }) => name);
 /** The built-in protocols with a log. */
-export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...BUILT_IN, ...MODERN].map(({ name }) => name);
+export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...PROTOCOL_NAMES, ...MODERN.keys()];
 export const BUILT_IN_NAMES: readonly ProtocolName[] = [...ALL_PROTOCOL_NAMES, ...CLASSIC_NAMES];
 
 export const DEFAULT_PROTOCOL: ProtocolName = PBFT.name;
 
-const protocols = new Map([...BUILT_IN, ...MODERN].map((protocol) => [protocol.name, reconfiguring(protocol)]));
+const protocols = new Map(BUILT_IN.map((protocol) => [protocol.name, reconfiguring(protocol)]));
 for (const [name, classic] of Object.entries(CLASSICS)) addClassic(name, classic);
 /** Loads a user's protocol. The driver provides this function, because this package cannot read files. */
 let read: ((path: string) => CustomProtocol) | null = null;
+
+/** Checking a module takes milliseconds, so a process does that only for those that it uses. */
+function known(name: string): Protocol | undefined {
+  const module = protocols.has(name) ? undefined : MODERN.get(name);
+  if (module !== undefined) addProtocol(name, module);
+  return protocols.get(name);
+}
 
 export function readProtocolsWith(reader: (path: string) => CustomProtocol): void {
   read = reader;
@@ -62,12 +67,12 @@ export function registerProtocol(protocol: Protocol): void {
 }
 
 export function isProtocol(name: string): boolean {
-  return protocols.has(name);
+  return protocols.has(name) || MODERN.has(name);
 }
 
 export function protocolNamed(name: string): Protocol {
   if (isCustomModule(name) && !protocols.has(name) && read !== null) addProtocol(name, read(name));
-  const protocol = protocols.get(name);
+  const protocol = known(name);
   if (protocol === undefined)
     throw new RangeError(`unknown protocol "${name.slice(0, 40)}"; available protocols: ${BUILT_IN_NAMES.join(", ")}`);
   return protocol;
@@ -75,7 +80,7 @@ export function protocolNamed(name: string): Protocol {
 
 /** Null for a protocol with a log, and for an unknown name. @throws RangeError if a user's module can't be loaded */
 export function classicNamed(name: string): Classic | null {
-  const isKnown = protocols.has(name) || (isCustomModule(name) && read !== null);
+  const isKnown = isProtocol(name) || (isCustomModule(name) && read !== null);
   return isKnown ? (protocolNamed(name).classic ?? null) : null;
 }
 
@@ -90,20 +95,20 @@ export function faultyStakeFor(protocol: string, stakes: readonly number[]): num
 }
 
 export function wordsOf(protocol: string): ProtocolWords {
-  return (protocols.get(protocol) ?? PBFT).words;
+  return (known(protocol) ?? PBFT).words;
 }
 
 export function titleOf(protocol: string): string {
-  return protocols.get(protocol)?.title ?? protocol;
+  return known(protocol)?.title ?? protocol;
 }
 
 export function trustsLeader(protocol: string): boolean {
-  return protocols.get(protocol)?.toleratesLies === false;
+  return known(protocol)?.toleratesLies === false;
 }
 
 /** True if only the leader answers clients. In a file with `clientsAsk: "all"`, each replica does. */
 export function answersByLeader(protocol: string): boolean {
-  return trustsLeader(protocol) && protocols.get(protocol)?.plain?.module.clientsAsk !== "all";
+  return trustsLeader(protocol) && known(protocol)?.plain?.module.clientsAsk !== "all";
 }
 
 export function isOfUser(protocol: string): boolean {
@@ -112,7 +117,7 @@ export function isOfUser(protocol: string): boolean {
 
 /** Doesn't load a user's module. Like `wordsOf`, it takes an unknown protocol for PBFT. */
 function familyOf(protocol: string): Family {
-  return (protocols.get(protocol) ?? PBFT).family;
+  return (known(protocol) ?? PBFT).family;
 }
 
 type Questions = Readonly<Record<string, Readonly<Record<Family, unknown>>>>;
@@ -136,5 +141,5 @@ export function familyTable<const Q extends Questions>(
 
 /** Null if the protocol elects its leaders. */
 export function leaderOf(protocol: string, view: number, replicas: number): number | null {
-  return protocols.get(protocol)?.leaderOf(view, replicas) ?? null;
+  return known(protocol)?.leaderOf(view, replicas) ?? null;
 }
