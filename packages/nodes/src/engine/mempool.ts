@@ -21,8 +21,8 @@ export class Mempool {
   }
 
   /**
-   * Removes the first of `offered`, and returns those among them that get as far as CheckTx. It stops where that depends
-   * on an answer of CheckTx, so the result is the same as if each call had waited for the one before it.
+   * Takes transactions from the front of `offered`, and returns those that get as far as CheckTx. It stops where that
+   * depends on an answer, so the result is the same as if each call had waited for the one before it.
    */
   admit(offered: Buffer[], room: number, { txBytes }: EngineLine): readonly Buffer[] {
     const admitted = new Map<string, Buffer>();

@@ -237,8 +237,9 @@ export class SimulatedNode {
 }
 
 /** All nodes get the same transactions, and a waiting one is checked after each block, so each is encoded only once. */
-const CHECKS = { [CheckTxType.NEW]: new WeakMap<Buffer, Buffer>(), [CheckTxType.RECHECK]: new WeakMap<Buffer, Buffer>() };
-const requestToCheck = (tx: Buffer, type: CheckTxType) => getOrCreate(CHECKS[type], tx, () => requestTo("CheckTx", { tx, type }));
+const CHECKS = { first: new WeakMap<Buffer, Buffer>(), again: new WeakMap<Buffer, Buffer>() };
+const requestToCheck = (tx: Buffer, type: CheckTxType) =>
+  getOrCreate(type === CheckTxType.NEW ? CHECKS.first : CHECKS.again, tx, () => requestTo("CheckTx", { tx, type }));
 
 /** No check and no report reads events, or the contents of queries and chunks. A long chain must not keep them. */
 function essenceOf(effect: AppEffect, answer: Buffer): Buffer {
