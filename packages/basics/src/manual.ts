@@ -81,7 +81,6 @@ export const PAGES = {
   "go-reference": "reference/go-adapters.md",
   "report-legend": "reference/report-legend.md",
   "transcript-format": "reference/transcript-format.md",
-  "dashboard-legend": "reference/dashboard-legend.md",
   "node-clusters": "reference/node-clusters.md",
   modules: "reference/modules.md",
   scenarios: "reference/scenarios.md",
