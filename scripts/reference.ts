@@ -22,7 +22,7 @@ export async function referencePages() {
     lies: await liesPage(),
     refused: await reasonsPage(),
     "protocol-types": typesPage("protocol", "protocols", link("the tutorial", pages["tutorial-protocol"])),
-    "lie-types": typesPage("lie", "lies", link("the page on lies", pages.byzantine)),
+    "lie-types": typesPage("lie", "lies", link("the page on lies", pages.faults)),
     "service-types": typesPage("service", "services", link("the page on services", pages.services)),
     "node-types": typesPage("node", "nodes", link("the page on your own node", pages["node-files"])),
     "client-types": typesPage("client", "clients", link("the page on the client", pages.client)),

@@ -132,7 +132,7 @@ describe("the flags for a lecture", () => {
   });
 
   it("the manual's recipe with forget-accepted loses an answered operation", async () => {
-    const recipe = /### Lose an answered.*?```\n(.*?)\n```/s.exec(readFileSync(inManual("byzantine"), "utf8"))?.[1] ?? "";
+    const recipe = /### Lose an answered.*?```\n(.*?)\n```/s.exec(readFileSync(inManual("faults"), "utf8"))?.[1] ?? "";
     for (const line of recipe.split("\n").slice(0, -1)) {
       const [, ...words] = Array.from(line.matchAll(/"(.*?)"|\S+/g), ([word, quoted]) => quoted ?? word);
       await lab.ok(...words);

@@ -12,8 +12,7 @@ export const PAGES = {
   questions: "learn/questions.md",
 
   dashboard: "clusters/dashboard.md",
-  byzantine: "clusters/byzantine.md",
-  "link-faults": "clusters/link-faults.md",
+  faults: "clusters/faults.md",
   explain: "clusters/explain.md",
   evidence: "clusters/evidence.md",
   charts: "clusters/charts.md",
@@ -24,7 +23,6 @@ export const PAGES = {
   gateway: "clusters/gateway.md",
   overload: "clusters/overload.md",
   machines: "clusters/hosts.md",
-  sizes: "clusters/sizes.md",
   members: "clusters/members.md",
   backups: "clusters/backups.md",
   compatibility: "clusters/compatibility.md",

@@ -92,7 +92,7 @@ describe("files from people", () => {
       [firstProgram("services")],
       inFile("votes.js", async (path) => splitOrigin((await buildUserService(path)).code).code),
     ],
-    "protocols and lies": [[firstProgram("byzantine")], inFile("lie.js", async (path) => splitOrigin(builtModule(path)).code)],
+    "protocols and lies": [[firstProgram("faults")], inFile("lie.js", async (path) => splitOrigin(builtModule(path)).code)],
   } as const;
   /** People also edit these, or send them to others. */
   const written = {

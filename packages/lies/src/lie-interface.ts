@@ -1,6 +1,6 @@
 /**
  * A message of the cluster's protocol. `kind` is its name, such as `prepare`. To print messages, see
- * docs/clusters/byzantine.md.
+ * docs/clusters/faults.md.
  */
 export interface Message {
   readonly kind: string;

@@ -16,7 +16,7 @@ export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",
   description: [
     "The command returns when the replica answers. The replica continues with the data on its disk. For a node (bft up --node), the command waits until it has caught up.",
-    `A restart ends a pause and a lie. It also ends the faults of the replica's outgoing links, but not of its incoming ones: after bft partition 0, a restarted replica 0 can send but not receive. A node keeps all its link faults (${manualPage("link-faults")}).`,
+    `A restart ends a pause and a lie. It also ends the faults of the replica's outgoing links, but not of its incoming ones: after bft partition 0, a restarted replica 0 can send but not receive. A node keeps all its link faults (${manualPage("faults")}).`,
     `A slow disk ends with the next restart. Another program or application stays. A wiped replica counts as one of the f faults until it has caught up (${manualPage("crashes")}).`,
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
   ],

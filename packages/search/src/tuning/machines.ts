@@ -59,7 +59,7 @@ export const machines = {
   requestCounts: [1, 2],
   /** That a replica gets them in reverse order. As the next leader, it then proposes another batch. */
   reversed: ANY,
-  /** That a liar's second twin also shows one of the protocol's behaviours (docs/clusters/byzantine.md). */
+  /** That a liar's second twin also shows one of the protocol's behaviours (docs/clusters/faults.md). */
   behaviour: ANY,
   /** That the liars repeat what correct replicas say, so that any proposal gets their votes. */
   copies: ANY,
