@@ -35,7 +35,7 @@ ${command}
 \`\`\`
 
 ${sentences.join("\n")}
-[The profile](../maintainers/performance-profile.md) says where the time goes. To measure your own cluster, use [\`bft bench\`](../clusters/charts.md#measure-a-cluster).
+[The profile](../maintainers/performance-profile.md) says where the time goes. To measure your own cluster, use [\`bft bench\`](../clusters/experiments.md#measure-a-cluster).
 
 ${sections.map(sectionMarkdown).join("\n")}`;
 }

@@ -13,10 +13,7 @@ export const PAGES = {
 
   dashboard: "clusters/dashboard.md",
   faults: "clusters/faults.md",
-  explain: "clusters/explain.md",
-  evidence: "clusters/evidence.md",
-  charts: "clusters/charts.md",
-  replay: "clusters/replay.md",
+  inspect: "clusters/inspect.md",
   experiments: "clusters/experiments.md",
   services: "clusters/services.md",
   client: "clusters/client.md",

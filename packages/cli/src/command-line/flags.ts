@@ -140,7 +140,7 @@ export function serviceFlag(preset: string) {
   return textFlag(`service to replicate: kv, bank, counter or your own module (default: ${preset})`, "<name|./file.js>");
 }
 
-const AUTH = `how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (${manualPage("evidence")})`;
+const AUTH = `how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (${manualPage("inspect")})`;
 
 export const safeAuthFlag = choiceFlag(["signatures", "macs"], AUTH);
 

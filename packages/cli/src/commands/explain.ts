@@ -11,7 +11,7 @@ import { paragraph } from "../terminal/line.ts";
 export default clusterCommand({
   summary: "explain the state of a request, and what it is waiting for",
   description: [
-    `The output shows the progress at each replica, missing votes, refused messages, and what will happen next. For each rule, it cites the section of the protocol's paper. The command changes nothing. ${manualPage("explain")} describes the output.`,
+    `The output shows the progress at each replica, missing votes, refused messages, and what will happen next. For each rule, it cites the section of the protocol's paper. The command changes nothing. ${manualPage("inspect")} describes the output.`,
     "With --json: {subject, kind, verdict: {text, section}, fate, seq, requests, replicas: [{replica, phase, view, votes, ...}], causes: [{text, section}], faults, refusals, poolDrops: [{replica, count, agoMs, isRecent}], next: [{replicas, inMs, text, section}], advice, chart, ...}.",
     "Exit codes: 0 if the request could be explained, even if it is stuck; 1 if no replica or trace mentions the request.",
   ],

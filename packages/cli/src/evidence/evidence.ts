@@ -125,7 +125,7 @@ export function verdictLines(verdict: ProofFileVerdict, protocol: string): Line[
 
 const refusals: Readonly<Record<Extract<ProofFileVerdict, { ok: false }>["reason"], string>> = {
   "too-large": "the file is larger than any proof",
-  "not-a-proof-file": `the file is not a proof; ${manualPage("evidence")} describes the format`,
+  "not-a-proof-file": `the file is not a proof; ${manualPage("inspect")} describes the format`,
   "other-cluster": "the proof belongs to another cluster; name the configuration of that cluster with --cluster",
   "unknown-replica": "this cluster has no such replica",
   "signature-invalid": "a signature is not valid, so the message was forged or changed",

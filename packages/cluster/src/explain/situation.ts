@@ -140,7 +140,7 @@ export function shownSeq(replicas: readonly Observation[], subject: Subject, wit
   return slots.find((slot) => isAmong(subject, slot.contains) && !without.includes(slot.seq) && !hasLost(slot))?.seq ?? null;
 }
 
-/** The outcomes of `bft explain`, with their tones. docs/clusters/explain.md describes each one. */
+/** The outcomes of `bft explain`, with their tones. docs/clusters/inspect.md describes each one. */
 export const KINDS = {
   executed: "good",
   behind: "warn",

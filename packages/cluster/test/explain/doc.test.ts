@@ -4,8 +4,8 @@ import { inManual } from "../../../../test/support/project.ts";
 import { reasonText } from "../../src/explain/reasons.ts";
 import { KINDS } from "../../src/explain/situation.ts";
 
-describe("docs/clusters/explain.md", () => {
-  const text = readFileSync(inManual("explain"), "utf8");
+describe("docs/clusters/inspect.md", () => {
+  const text = readFileSync(inManual("inspect"), "utf8");
 
   it("describes every verdict", () => {
     expect(Object.keys(KINDS).filter((kind) => !text.includes(`\`${kind}\``))).to.deep.equal([]);

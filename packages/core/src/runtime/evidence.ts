@@ -17,7 +17,7 @@ export interface Deposition<Tag> {
   readonly tag: Tag;
 }
 
-/** How two messages can contradict each other (docs/clusters/evidence.md). */
+/** How two messages can contradict each other (docs/clusters/inspect.md). */
 export type Rule =
   | "two-pre-prepares"
   | "two-prepares"

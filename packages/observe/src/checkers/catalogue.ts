@@ -121,7 +121,7 @@ const VOTES: Descriptions = {
   },
   evidence: {
     summary: "no proof of a lie accuses a correct replica",
-    rule: "no [proof of a lie](../clusters/evidence.md) accuses a correct replica",
+    rule: "no [proof of a lie](../clusters/inspect.md#prove-a-lie) accuses a correct replica",
     protocols: "PBFT, Raft, Multi-Paxos",
   },
   "one-leader": { summary: "a term or ballot has at most one leader", protocols: "Raft, Multi-Paxos" },

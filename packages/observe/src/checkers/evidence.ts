@@ -12,7 +12,7 @@ const REST_ON_AGREEMENT: ReadonlySet<Rule> = new Set(["two-checkpoints", "two-re
 
 /**
  * No rule of `bft evidence` convicts a correct replica.
- * After a disk loss, some rules don't apply to it (docs/clusters/evidence.md).
+ * After a disk loss, some rules don't apply to it (docs/clusters/inspect.md).
  */
 export function evidence(knowledge: Knowledge): Checker {
   /** A signature is valid for only one cluster, so a replica counts as a new signer in each cluster. */

@@ -126,7 +126,7 @@ const status = v.object({
   poolFullAgoMs: v.exactOptional(number),
   links: listOf(link),
   timers: listOf(v.object({ timer: word, dueInMs: number })),
-  /** Replicas whose lies this replica can prove (docs/clusters/evidence.md). */
+  /** Replicas whose lies this replica can prove (docs/clusters/inspect.md). */
   convicted: ids,
   refused: counts,
   dropped: counts,

@@ -23,7 +23,7 @@ const base64 = v.pipe(
 const signedBytes = v.object({ kind: v.string(), payload: base64, signature: base64 });
 
 /**
- * The file of a proof (docs/clusters/evidence.md). `rule` and `kind` are only for people, and the check ignores them.
+ * The file of a proof (docs/clusters/inspect.md). `rule` and `kind` are only for people, and the check ignores them.
  */
 const proofFileSchema = v.object({
   version: v.literal(1),
