@@ -1,4 +1,4 @@
-// Runs an engine with chained blocks, such as HotStuff, in the simulator of bft. docs/engines/chains.md explains it.
+// Runs an engine with chained blocks, such as HotStuff, in the simulator of bft. docs/engines/adapters.md explains it.
 //
 // The folder engine has a toy. Replace the calls to it with calls to your engine.
 package main

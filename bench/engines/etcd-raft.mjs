@@ -17,7 +17,7 @@ const seeds = process.argv[2] ?? "100";
 const ADAPTER = "docs/examples/etcd-raft/main.go";
 const adapter = readFileSync(inRoot(ADAPTER), "utf8");
 /** The seed for engines that are as old as Debian's. */
-const seed = [...readFileSync(inRoot("docs/engines/crash-only.md"), "utf8").matchAll(/```go\n(.*?)```/gs)][1]?.[1] ?? "";
+const seed = [...readFileSync(inRoot("docs/examples/etcd-raft/README.md"), "utf8").matchAll(/```go\n(.*?)```/gs)][1]?.[1] ?? "";
 
 /** @type {readonly (readonly [name: string, change: (code: string) => string, expected: RegExp])[]} */
 const VARIANTS = [

@@ -65,7 +65,7 @@ describe("the table of engines", () => {
 });
 
 describe("the list of what an adapter doesn't test", () => {
-  const pairs: [page: string, code: string][] = [["docs/engines/crash-only.md", "docs/examples/etcd-raft/main.go"]];
+  const pairs: [page: string, code: string][] = [["docs/examples/etcd-raft/README.md", "docs/examples/etcd-raft/main.go"]];
   for (const { folder, language } of engines())
     pairs.push([
       `adapters/${folder}/README.md`,

@@ -38,8 +38,9 @@ describe("the tutorials, with the installed package", function () {
 
   it("a bug in an engine is found, and becomes a test; this needs Go 1.27", function () {
     if (!/ go1\.27\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
+    const page = readFileSync(inManual("engine"), "utf8");
     // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
-    const page = readFileSync(inManual("tutorial-engine"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
-    expect(followTutorial(page, installation).at(-1)).to.match(/^bft test .* --work 15 --seed 1$/);
+    const steps = page.slice(0, page.indexOf("## Write the adapter")).replace(/--budget (\d+)s/g, "--work $1 --seed 1");
+    expect(followTutorial(steps, installation).at(-1)).to.match(/^bft test .* --work 15 --seed 1$/);
   });
 });

@@ -46,15 +46,11 @@ export const PAGES = {
   simulator: "testing/simulator.md",
   slowdown: "testing/slowdown.md",
 
-  "tutorial-engine": "engines/tutorial.md",
   engine: "engines/adapters.md",
   "engine-lies": "engines/lies.md",
-  "engine-chains": "engines/chains.md",
   "adapter-protocol": "reference/adapter-protocol.md",
-  "engine-search": "engines/search.md",
   "engine-debug": "engines/debug.md",
   "engine-rust": "engines/rust.md",
-  "engine-crashes": "engines/crash-only.md",
 
   nodes: "nodes/tutorial.md",
   "test-nodes": "nodes/random-faults.md",

@@ -135,7 +135,7 @@ describe("the skeleton in Go, which needs Go 1.27", function () {
   });
 
   describe("with chained blocks", () => {
-    const manual = readFileSync(inProject("docs/engines/chains.md"), "utf8");
+    const manual = readFileSync(inProject("docs/engines/adapters.md"), "utf8");
     const mistakes = [...manual.matchAll(/^\| (a [^|]+) \| `(.+)` \| `(.+)` \|$/gm)];
 
     function build(correct = "", wrong = "") {

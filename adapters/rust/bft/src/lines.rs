@@ -133,7 +133,7 @@ pub struct ChainLinks {
 
 static LINKS_OF: OnceLock<fn(&Message) -> Option<ChainLinks>> = OnceLock::new();
 
-/// Lets bft attack a chain of blocks (docs/engines/chains.md). `links_of` gets each message that the replica sends,
+/// Lets bft attack a chain of blocks (docs/engines/adapters.md). `links_of` gets each message that the replica sends,
 /// including lies. Call this once, before `serve`.
 pub fn declare_chain(links_of: fn(&Message) -> Option<ChainLinks>) {
     LINKS_OF.set(links_of).expect("the chain is declared twice");

@@ -4,7 +4,7 @@ import { blocksIn } from "./invention.ts";
 import type { Json } from "./lines.ts";
 
 /**
- * The parents that a program's messages report for its blocks (docs/engines/chains.md).
+ * The parents that a program's messages report for its blocks (docs/engines/adapters.md).
  * Replicas can agree on each height, and still decide blocks that form no chain. That is judged at the end of a run, so
  * that a fork, which often begins this way, is reported as a fork.
  */

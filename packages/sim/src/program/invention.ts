@@ -33,7 +33,7 @@ export interface FieldAdapter {
   forge(body: Json, fields: Json, sign: boolean): Json;
 }
 
-/** The blocks that a message names (docs/engines/chains.md). */
+/** The blocks that a message names (docs/engines/adapters.md). */
 export type BlockNames = Readonly<Record<"vote" | "parent" | "certifies", string | undefined>>;
 
 export function blocksIn(body: Json): BlockNames {
