@@ -1,6 +1,5 @@
 /** Where each page of the manual is, within `docs`. A page keeps its name when it moves. */
 export const PAGES = {
-  why: "start/why.md",
   "which-test": "start/which-test.md",
   passes: "reference/passes.md",
 
