@@ -48,12 +48,12 @@ describe("the pages of the website", () => {
     expect([...new Set(listed)]).to.have.members(needed);
   });
 
-  it("form separate books for users and for contributors, which share only the bound on delays", () => {
+  it("form separate books for users and for contributors", () => {
     const paths = Object.keys(sidebars());
     const isForContributors = (link: string) => paths.find((path) => link.startsWith(path)) !== "/";
     expect(linksBelow("/docs/design/")).to.include.members(["/CONTRIBUTING", "/docs/design/nodes", "/docs/maintainers/release"]);
     expect(linksBelow("/docs/design/").filter((link) => !isForContributors(link))).to.deep.equal([]);
-    expect(linksBelow("/").filter(isForContributors)).to.deep.equal(["/docs/maintainers/patience"]);
+    expect(linksBelow("/").filter(isForContributors)).to.deep.equal([]);
   });
 
   it("turn the commands that open a chapter or a lesson into links, and no other command", () => {

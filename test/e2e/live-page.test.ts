@@ -8,9 +8,9 @@ import type { Browser, Page } from "puppeteer-core";
 import { errorsOf, openBrowser, openFirefox } from "../support/browser.ts";
 import { Lab, until } from "../support/lab.ts";
 import { matrix } from "../support/profile.ts";
-import { readmeBlocks } from "../support/readme.ts";
+import { filmedCommands } from "../support/readme.ts";
 
-const [[, ...README] = []] = readmeBlocks();
+const [, ...README] = filmedCommands();
 
 /** The part of `bft status --json` that the page shows too. */
 interface Status {

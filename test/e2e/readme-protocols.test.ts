@@ -1,9 +1,9 @@
 import { expect } from "chai";
 import { Lab } from "../support/lab.ts";
 import { matrix } from "../support/profile.ts";
-import { readmeBlocks } from "../support/readme.ts";
+import { filmedCommands } from "../support/readme.ts";
 
-const [[, ...first] = []] = readmeBlocks();
+const [, ...first] = filmedCommands();
 
 describe("the first block of README.md with the other protocols that tolerate lies", () => {
   // With these stakes, replicas 0 and 1 each hold exactly f.

@@ -14,6 +14,12 @@ export function readmeBlocks(): readonly (readonly ReadmeCommand[])[] {
   return Array.from(blocks, ([, block = ""]) => block.split("\n").map(commandOf));
 }
 
+/** Returns the commands of the film. README's first block has two more, which read the value back and stop the cluster. */
+export function filmedCommands(): readonly ReadmeCommand[] {
+  const [first = []] = readmeBlocks();
+  return first.slice(0, -2);
+}
+
 function commandOf(text: string): ReadmeCommand {
   const line = text.replace(/ +#.*/, "");
   const [, ...words] = Array.from(line.matchAll(/"([^"]*)"|(\S+)/g), ([, quoted, plain]) => quoted ?? plain ?? "");

@@ -1,6 +1,7 @@
 /** Where each page of the manual is, within `docs`. A page keeps its name when it moves. */
 export const PAGES = {
   "which-test": "start/which-test.md",
+  guarantees: "start/guarantees.md",
   passes: "reference/passes.md",
 
   lecture: "learn/lecture.md",

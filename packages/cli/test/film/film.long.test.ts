@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { deserialize } from "node:v8";
 import { brotliDecompressSync } from "node:zlib";
 import { expect } from "chai";
-import { readmeBlocks } from "../../../../test/support/readme.ts";
+import { filmedCommands } from "../../../../test/support/readme.ts";
 import type { Frame } from "../../src/picture/svg-screen.ts";
 import { lineText } from "../../src/terminal/line.ts";
 import { FILM, filmOf, framesOf, RECORDING, type Recording } from "./film.ts";
@@ -18,9 +18,9 @@ describe("the film in README.md", () => {
     frames = framesOf(recording);
   });
 
-  it("shows the commands of README's first block", () => {
+  it("shows the commands of README's first block, up to the lie", () => {
     const typed = recording.moments.flatMap(({ action }) => (action.kind === "typed" ? action.line : []));
-    expect(typed, STALE).to.deep.equal(readmeBlocks()[0]?.map(({ line }) => line));
+    expect(typed, STALE).to.deep.equal(filmedCommands().map(({ line }) => line));
   });
 
   it("is what the dashboard draws today", () => {

@@ -6,7 +6,7 @@ import { serialize } from "node:v8";
 import { brotliCompressSync } from "node:zlib";
 import { loadCluster } from "@bft/replica";
 import { Lab } from "../../../../test/support/lab.ts";
-import { readmeBlocks } from "../../../../test/support/readme.ts";
+import { filmedCommands } from "../../../../test/support/readme.ts";
 import { detailsReader } from "../../src/dashboard/read-details.ts";
 import type { DashboardAction } from "../../src/dashboard/state.ts";
 import { running } from "../../src/running/running.ts";
@@ -24,7 +24,7 @@ const SCENES = [
 ];
 
 async function record(lab: Lab): Promise<Recording> {
-  const [commands = []] = readmeBlocks();
+  const commands = filmedCommands();
   if (commands.length !== SCENES.length) throw new Error("README's first block has changed; give each command a scene");
   await lab.ok(...(commands[0]?.words ?? []), "--detach");
   // The dashboard shows the folder as it was named.

@@ -33,7 +33,7 @@ export interface Tactics {
 
 /**
  * "leave it out" sends the backup no batches until its timer has fired.
- * The backup is then behind, so it doesn't blame the primary (docs/maintainers/patience.md).
+ * The backup is then behind, so it doesn't blame the primary (docs/start/guarantees.md).
  */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
 

@@ -151,7 +151,7 @@ const VOTES: Descriptions = {
 };
 
 const TIME: Descriptions = {
-  "bounded-wait": { rule: "answers arrive within [a bound](../maintainers/patience.md), whatever f liars and other clients do" },
+  "bounded-wait": { rule: "answers arrive within [a bound](../start/guarantees.md), whatever f liars and other clients do" },
   "needless-view-change": { rule: "no correct primary is replaced" },
   "slow-primary": { rule: "backups replace a primary that is slow but not busy", protocols: "PBFT" },
   prompt: {

@@ -3,7 +3,7 @@ import { type Checker, checkerOf, type EventOf, type Finding, finding, list, typ
 import type { Knowledge } from "./knowledge.ts";
 
 /**
- * The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout.
+ * The longest wait for an answer (docs/start/guarantees.md). Each view change after the first doubles the timeout.
  */
 export function longestWaitMs(timing: Timing, viewChanges: number): number {
   const { faults, viewChangeTimeoutMs, statusIntervalMs, clientRetryMs, serviceMs } = timing;

@@ -31,7 +31,7 @@ function check(facts: typeof TIMELY | typeof FACTS, events: readonly Timed[], en
 describe("the longest time for which f liars can delay a request", () => {
   const ideal = { ...TIMING, statusIntervalMs: 0, clientRetryMs: 0, serviceMs: 0 };
 
-  it("is (9 · 2^(f-1) - 1) timeouts, as docs/maintainers/patience.md says", () => {
+  it("is (9 · 2^(f-1) - 1) timeouts, as docs/start/guarantees.md says", () => {
     for (const [faults, timeouts] of [
       [1, 8],
       [2, 17],

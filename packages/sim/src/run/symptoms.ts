@@ -12,7 +12,7 @@ import { viewIn } from "./fruitless-views.ts";
 // answer counts only if it is also late in the protocol's own terms (`OwnTimes`).
 
 const SYMPTOMS = ["bounded-wait", "log-bytes"];
-/** PBFT's bound lets a lying leader keep its view for eight timeouts (docs/maintainers/patience.md). */
+/** PBFT's bound lets a lying leader keep its view for eight timeouts (docs/start/guarantees.md). */
 const TIMEOUTS_PER_VIEW = 8;
 /** A chained protocol needs a few correct leaders in a row. None needs more than so many turns of them. */
 const CORRECT_TURNS_MAX = 2;

@@ -76,7 +76,7 @@ function backlogMs(
 }
 
 describe("with f liars, a backlog is answered in time, counted from the calls", () => {
-  /** docs/maintainers/patience.md */
+  /** docs/start/guarantees.md */
   const boundMs = (size: Size, faults = 1) =>
     (9 * 2 ** (faults - 1) - 1) * TIMEOUT_MS + backlogMs("pbft", size, null, { faults });
   const LIES = {

@@ -35,7 +35,7 @@ const SHARE = {
   unknownClients: 32,
   /**
    * A leader loses its view once the backups have seen a request wait for four view timeouts. They might see less than
-   * the client does, but no leader survives eight (docs/maintainers/patience.md).
+   * the client does, but no leader survives eight (docs/start/guarantees.md).
    */
   timeoutsMax: { inLaterView: 4, inSameView: 8 },
   halvingsMax: 6,

@@ -5,7 +5,7 @@ import type { Knowledge } from "../knowledge.ts";
 /** A backup judges its primary after this many requests. Each view change can double the number. */
 const REQUESTS_JUDGED = 16;
 
-/** Backups replace a primary that is slow but not busy, even if no request times out (docs/maintainers/patience.md). */
+/** Backups replace a primary that is slow but not busy, even if no request times out (docs/start/guarantees.md). */
 export function slowPrimary(knowledge: Knowledge): Checker {
   const { timing, replicas } = knowledge.facts;
   if (timing === null) return checkerOf("slow-primary", {});

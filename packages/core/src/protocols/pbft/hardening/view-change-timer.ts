@@ -9,7 +9,7 @@ import type { Slot } from "../log.ts";
 import type { ReplicaState, ViewChangeTimer } from "../state.ts";
 
 /**
- * Four rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
+ * Four rules decide when a backup gives up on its primary (docs/start/guarantees.md):
  * 1. The timer (§4.4) runs while requests wait, and none of them is executed.
  *    In a view change, it runs from a quorum of view-changes until the new-view (§4.5.2).
  * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX`
