@@ -2,6 +2,7 @@
 export const PAGES = {
   "which-test": "start/which-test.md",
   guarantees: "start/guarantees.md",
+  upgrading: "start/upgrading.md",
   passes: "reference/passes.md",
 
   lecture: "learn/lecture.md",
@@ -22,7 +23,6 @@ export const PAGES = {
   machines: "clusters/hosts.md",
   members: "clusters/members.md",
   backups: "clusters/backups.md",
-  compatibility: "clusters/compatibility.md",
 
   "tutorial-protocol": "protocols/tutorial.md",
   protocols: "protocols/from-a-paper.md",
@@ -79,7 +79,6 @@ export const PAGES = {
   "history-format": "reference/history-format.md",
   "cluster-directory": "reference/cluster-directory.md",
   metrics: "reference/metrics.md",
-  "earlier-releases": "reference/earlier-releases.md",
   commands: "reference/commands.md",
   lies: "reference/lies.md",
   refused: "reference/refused.md",

@@ -12,7 +12,7 @@ const FORMS = FORM_LIES.map(({ name }) => name).filter((name) => !SLOW.includes(
 
 function survives(upgrade: Upgrade, mayStall = true): void {
   const { violation, stats, hasLostMessage } = simulateUpgrade(upgrade);
-  // Only safety is promised once inherited padding exceeds a frame (docs/reference/earlier-releases.md).
+  // Only safety is promised once inherited padding exceeds a frame (docs/start/upgrading.md).
   if (mayStall && hasLostMessage && violation?.checker === "liveness") return;
   expect(violation, JSON.stringify(upgrade)).to.equal(null);
   expect(stats.answered).to.be.above(8);
