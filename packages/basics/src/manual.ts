@@ -69,7 +69,6 @@ export const PAGES = {
   "search-reference": "reference/search.md",
   "mutants-reference": "reference/mutants.md",
   "node-tests-reference": "reference/node-tests.md",
-  "go-reference": "reference/go-adapters.md",
   "report-legend": "reference/report-legend.md",
   "transcript-format": "reference/transcript-format.md",
   "node-clusters": "reference/node-clusters.md",
