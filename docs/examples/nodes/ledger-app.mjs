@@ -1,5 +1,5 @@
 // An ABCI application without libraries. Each transaction `account=amount` adds to an account, and must count only once.
-// It has a bug, which docs/nodes/lying-validator.md finds and fixes.
+// It has a bug, which docs/nodes/tutorial.md finds and fixes.
 //   bft up --node cometbft --app "node ledger-app.mjs"
 import { createHash } from "node:crypto";
 import { createServer } from "node:net";

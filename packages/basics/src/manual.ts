@@ -53,8 +53,6 @@ export const PAGES = {
   "engine-rust": "engines/rust.md",
 
   nodes: "nodes/tutorial.md",
-  "test-nodes": "nodes/random-faults.md",
-  "app-lies-tutorial": "nodes/lying-validator.md",
   "app-simulation": "nodes/simulation.md",
   cosmos: "nodes/cosmos.md",
   "app-lies": "nodes/lies.md",

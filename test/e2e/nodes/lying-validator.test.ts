@@ -25,11 +25,13 @@ describe("a validator that lies to its application", function () {
   });
 
   it("does what the tutorial shows, on the published CometBFT", () => {
-    const page = readFileSync(inManual("app-lies-tutorial"), "utf8")
+    const page = readFileSync(inManual("nodes"), "utf8");
+    const steps = page
+      .slice(0, page.indexOf("## Start four validators"))
       .replace(/^bft check --invariant/gm, "bft check --within 45s --invariant")
       .replace("--budget 20s", "--work 1 --seed 1")
       .replace(/^bft test .* --invariant .*/m, "$& --work 1 --seed 1 --no-fail-if-short");
     copyFileSync(inProject("docs", "examples", "nodes", "ledger-app.mjs"), join(lab.dir, "app.mjs"));
-    expect(followTutorial(page, linkProgram(lab.dir, lab.env)).at(-1)).to.equal("bft down");
+    expect(followTutorial(steps, linkProgram(lab.dir, lab.env)).at(-1)).to.equal("bft down");
   });
 });
