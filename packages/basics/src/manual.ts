@@ -20,9 +20,7 @@ export const PAGES = {
   client: "clusters/client.md",
   gateway: "clusters/gateway.md",
   overload: "clusters/overload.md",
-  machines: "clusters/hosts.md",
-  members: "clusters/members.md",
-  backups: "clusters/backups.md",
+  operate: "clusters/operate.md",
 
   "tutorial-protocol": "protocols/tutorial.md",
   protocols: "protocols/from-a-paper.md",

@@ -23,7 +23,7 @@ export default folderCommand({
     `With a single-shot protocol, such as phase-king, it judges each instance. If an instance has broken an assumption, the verdict is at best "unknown" (${manualPage("classic-clusters")}).`,
     "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
     `A search, such as the one for a valid order of the requests, gets the CPU time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
-    `For the time before a reconfiguration, the command reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("members")}).`,
+    `For the time before a reconfiguration, the command reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("operate")}).`,
     'With --json: {dir, auth, verdict, summary, unmet: [{requirement, text}], liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. If power failures have spared files, spared: [{replica, files}] names them. With --history, dir and auth are null, and readAs says how the file was understood.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, as before the first request, or for a usage error.",
   ],
