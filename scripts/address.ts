@@ -18,7 +18,7 @@ const texts = {
     address === ""
       ? "The repository has no public address yet. Whoever has a clone can copy it, or pass on the file that `npm pack` writes in it."
       : `${fence}\ngit clone ${address} bft\ncd bft\n./bft up\n${fence}`,
-  "docs/clusters/client.md": [
+  "docs/clusters/clients.md": [
     `${fence}sh`,
     ...(address === "" ? [] : [`npm install git+${address}    # npm 12 also needs --allow-git=root`]),
     `npm install ./${packageFile}    # ${address === "" ? "" : "or "}the file that npm pack writes in a clone`,

@@ -25,7 +25,7 @@ export async function referencePages() {
     "lie-types": typesPage("lie", "lies", link("the page on lies", pages.faults)),
     "service-types": typesPage("service", "services", link("the page on services", pages.services)),
     "node-types": typesPage("node", "nodes", link("the page on your own node", pages["node-files"])),
-    "client-types": typesPage("client", "clients", link("the page on the client", pages.client)),
+    "client-types": typesPage("client", "clients", link("the page on the client", pages.clients)),
   };
   const generated = new Map(
     Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]),

@@ -101,8 +101,8 @@ describe("the npm package", () => {
     expect(measured.clients.operationsPerSecond).to.be.above(0);
   });
 
-  it("the first program in docs/clusters/client.md runs with the installed package", async () => {
-    writeFileSync(join(dir, "program.js"), firstProgram("client"));
+  it("the first program in docs/clusters/clients.md runs with the installed package", async () => {
+    writeFileSync(join(dir, "program.js"), firstProgram("clients"));
     expect(await inFolder("node", "program.js")).to.equal("1\n");
   });
 

@@ -4,7 +4,7 @@
 #   bft up --detach && bft gateway --redis 6380 &
 #   tclsh <this file> 6380                        # or name some of the files: ... 6380 unit/expire unit/multi
 #
-# A test that fails counts only if it uses nothing but the commands in docs/clusters/gateway.md.
+# A test that fails counts only if it uses nothing but the commands in docs/clusters/clients.md.
 
 lassign $argv gateway_port
 set units [lrange $argv 1 end]
@@ -15,7 +15,7 @@ if {$units eq {}} {
     }
 }
 
-# These tests use only our commands, but need something that docs/clusters/gateway.md excludes.
+# These tests use only our commands, but need something that docs/clusters/clients.md excludes.
 set limits {
     {Very big payload} "a value has at most 65,000 bytes"
     {CONFIG GET hidden configs} "only Redis has this setting"
@@ -32,10 +32,10 @@ proc text_of {path} {
     return $text
 }
 
-# The commands in the table of docs/clusters/gateway.md. Of CONFIG, there is only GET. Scripts work only for locks, and CLIENT TRACKING needs
+# The commands in the table of docs/clusters/clients.md. Of CONFIG, there is only GET. Scripts work only for locks, and CLIENT TRACKING needs
 # publish/subscribe.
 set listed {}
-foreach line [split [text_of [file join [file dirname [file normalize [info script]]] .. .. docs/clusters/gateway.md]] \n] {
+foreach line [split [text_of [file join [file dirname [file normalize [info script]]] .. .. docs/clusters/clients.md]] \n] {
     if {[regexp {^\| (?:strings|numbers|keys|deadlines|transactions|connection) \|} $line]} {
         foreach name [regexp -all -inline {[A-Z]{3,}} $line] {lappend listed [string tolower $name]}
     }

@@ -17,9 +17,7 @@ export const PAGES = {
   inspect: "clusters/inspect.md",
   experiments: "clusters/experiments.md",
   services: "clusters/services.md",
-  client: "clusters/client.md",
-  gateway: "clusters/gateway.md",
-  overload: "clusters/overload.md",
+  clients: "clusters/clients.md",
   operate: "clusters/operate.md",
 
   "tutorial-protocol": "protocols/tutorial.md",

@@ -20,7 +20,7 @@ const DRAIN_MS = 2000;
 export default folderCommand({
   summary: "let programs in any language use the cluster, over HTTP or the Redis protocol",
   description: [
-    `The gateway is a client of the cluster: in PBFT it waits for f+1 equal answers (a quorum with fast reads), so a replica's lie never reaches your program. HTTP works with every service, the Redis protocol only with kv. ${manualPage("gateway")} lists Redis commands and limits.`,
+    `The gateway is a client of the cluster: in PBFT it waits for f+1 equal answers (a quorum with fast reads), so a replica's lie never reaches your program. HTTP works with every service, the Redis protocol only with kv. ${manualPage("clients")} lists Redis commands and limits.`,
     "Only programs on this host can connect. With --host others can too, and then they need a token. Ctrl-C ends the gateway; the cluster keeps running.",
     'With --json: {event: "up", host, http, redis} with the ports, once the gateway is ready.',
   ],

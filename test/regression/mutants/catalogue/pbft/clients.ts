@@ -132,7 +132,7 @@ export const PBFT_CLIENTS = mutantsOf("pbft", [
   },
   {
     name: "a-stopped-call-was-not-executed",
-    section: "docs/clusters/client.md",
+    section: "docs/clusters/clients.md",
     what: "tells a program that its open calls never execute if the client stops",
     breaks: { Client: { mayHaveExecuted: () => () => false } },
   },
