@@ -66,7 +66,6 @@ export const PAGES = {
   "report-legend": "reference/report-legend.md",
   "transcript-format": "reference/transcript-format.md",
   "node-clusters": "reference/node-clusters.md",
-  modules: "reference/modules.md",
   scenarios: "reference/scenarios.md",
   "trace-format": "reference/trace-format.md",
   "history-format": "reference/history-format.md",
