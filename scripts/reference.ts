@@ -5,7 +5,7 @@ import { buildProgram } from "./build.ts";
 import { importSource, inRoot } from "./lib/paths.ts";
 import { runMain } from "./lib/say.ts";
 import { commandsPage } from "./reference/commands.ts";
-import { liesPage, reasonsPage, withCheckersTable } from "./reference/lists.ts";
+import { liesPage, reasonsPage, withCheckersTable, withMetricsTable } from "./reference/lists.ts";
 import { withPassTables } from "./reference/passes.ts";
 import { typesPage } from "./reference/types.ts";
 
@@ -32,6 +32,8 @@ export async function referencePages() {
   );
   const passes = `docs/${pages.passes}`;
   generated.set(passes, withPassTables(readFileSync(inRoot(passes), "utf8")));
+  const metrics = `docs/${pages.metrics}`;
+  generated.set(metrics, await withMetricsTable(readFileSync(inRoot(metrics), "utf8")));
   const checkers = `docs/${pages.checkers}`;
   return generated.set(checkers, await withCheckersTable(readFileSync(inRoot(checkers), "utf8")));
 }

@@ -125,3 +125,17 @@ export async function withCheckersTable(page: string) {
   ]);
   return page.replace(CHECKERS_TABLE, () => table(["checker", "rule", "for"], rows));
 }
+
+type Metric = { name: string; type: string; labels: readonly string[]; help: string };
+
+const METRICS_TABLE = /^\| Metric \|.*(?:\n\|.*)*/m;
+
+/** Returns the page on metrics with a current table. Only a replica's status yields the metrics, so this uses the tests' example. */
+export async function withMetricsTable(page: string) {
+  if (!METRICS_TABLE.test(page)) throw new Error('the page on metrics needs a table whose first column is "Metric"');
+  const { allMetrics } = await importSource("replica/test/metrics/support.ts");
+  const metrics: readonly Metric[] = await allMetrics();
+  const code = (name: string) => `\`${name}\``;
+  const rows = metrics.map(({ name, type, labels, help }) => [code(name), type, labels.map(code).join(", "), help]);
+  return page.replace(METRICS_TABLE, () => table(["Metric", "Type", "Labels", "Meaning"], rows));
+}

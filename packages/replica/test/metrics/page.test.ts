@@ -1,11 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import { inManual } from "../../../../test/support/project.ts";
-import { metricsPage } from "../../src/metrics/metrics.ts";
-import { OBSERVED } from "./support.ts";
+import { allMetrics, newPage, OBSERVED } from "./support.ts";
 import { type PageMetric, parsePage } from "./text-format.ts";
-
-const newPage = () => metricsPage({ cluster: "c1", replica: "1" });
 
 /** Returns the values of one metric, with its own labels as the keys. */
 function valuesOf(page: readonly PageMetric[], name: string): Record<string, number> {
@@ -17,15 +14,6 @@ function valuesOf(page: readonly PageMetric[], name: string): Record<string, num
       return [Object.values(own).join(" "), value];
     }),
   );
-}
-
-/** In the order of the docs, which end with the histogram. `labels` omits the labels that all metrics or histograms have. */
-async function allMetrics() {
-  const metrics = parsePage(await newPage().render(OBSERVED)).map(({ name, type, help, samples }) => {
-    const { cluster: _cluster, replica: _replica, le: _le, ...own } = samples[0]?.labels ?? {};
-    return { name, type, help, labels: Object.keys(own) };
-  });
-  return [...metrics.slice(1), ...metrics.slice(0, 1)];
 }
 
 describe("the metrics page", () => {

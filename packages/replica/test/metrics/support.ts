@@ -1,5 +1,6 @@
 import type { ReplicaStatus } from "../../src/admin/status.ts";
-import type { Observed } from "../../src/metrics/metrics.ts";
+import { metricsPage, type Observed } from "../../src/metrics/metrics.ts";
+import { parsePage } from "./text-format.ts";
 
 const NO_FAULTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
 
@@ -77,4 +78,15 @@ function slot(seq: number, prePrepared: boolean, executed: boolean): ReplicaStat
   const digest = prePrepared ? "ab".repeat(32) : null;
   const votes = { prepares: [], prepared: executed, commits: [], committed: executed, executed, contrary: [] };
   return { seq, view: 3, digest, requests: 1, operations: 1, contains: [], prePrepared, ...votes };
+}
+
+export const newPage = () => metricsPage({ cluster: "c1", replica: "1" });
+
+/** In the order of the docs, which end with the histogram. `labels` omits the labels that all metrics or histograms have. */
+export async function allMetrics() {
+  const metrics = parsePage(await newPage().render(OBSERVED)).map(({ name, type, help, samples }) => {
+    const { cluster: _cluster, replica: _replica, le: _le, ...own } = samples[0]?.labels ?? {};
+    return { name, type, help, labels: Object.keys(own) };
+  });
+  return [...metrics.slice(1), ...metrics.slice(0, 1)];
 }
