@@ -1,5 +1,5 @@
 // @ts-check
-// `npm run bench -- flaws` measures the search of `bft sim explore` for docs/learn/flaws.md. For each published flaw and seed, it prints the
+// `npm run bench -- flaws` measures the search of `bft sim explore` for docs/learn/play.md. For each published flaw and seed, it prints the
 // processor time until the finding. `--repairs 5m` searches each repaired protocol instead. Names choose some of the flaws.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -60,7 +60,7 @@ describe("the pages of the website", () => {
     const text = pages.get("docs/learn/lecture.md");
     expect(text).to.contain('<a href="../../play.html#chapter=2" target="_self">`bft play --chapter 2`</a>');
     expect(text).to.contain('<a href="../../play.html#board=three-replicas" target="_self">`bft play three-replicas`</a>');
-    expect(pages.get("docs/learn/board.md")).to.contain("bft play simplex").and.not.contain("#board=simplex");
+    expect(pages.get("docs/learn/play.md")).to.contain("bft play simplex").and.not.contain("#board=simplex");
   });
 
   it("have nothing outside code that VitePress would take for an unknown tag or for a formula", () => {

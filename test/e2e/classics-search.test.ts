@@ -132,7 +132,7 @@ describe("the commands that search a classic", () => {
       expect((await json("sim", "replay", `.bft-sim/latest/${name}.txt`)).violation.checker).to.equal(breaks);
       await lab.ok("new", "protocol", name, "--like", name);
       expect(read(`${name}.js`)).to.include(`// Flaw: ${title}.`);
-      expect(manual("flaws")).to.include(`| \`${name}\` | ${title} | ${breaks} |`);
+      expect(manual("play")).to.include(`| \`${name}\` | ${title} | ${breaks} |`);
     });
   }
 

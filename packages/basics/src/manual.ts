@@ -7,9 +7,7 @@ export const PAGES = {
 
   lecture: "learn/lecture.md",
   play: "learn/play.md",
-  board: "learn/board.md",
   classics: "learn/classics.md",
-  flaws: "learn/flaws.md",
   questions: "learn/questions.md",
 
   dashboard: "clusters/dashboard.md",

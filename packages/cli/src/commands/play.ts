@@ -26,7 +26,7 @@ export default folderCommand({
   summary: "break a cluster in the browser, and see why it survives or fails",
   description: [
     "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. In the ninth, you are the traitor among the Byzantine generals. The file works offline.",
-    `With an argument, the page is a board: you lose messages, cause timeouts and lie by clicks, and the real code answers. A lesson of bft flaws is a level, in which you break PBFT without one of its rules. A finding opens with its counterexample, and you can change its run. A protocol of one file begins with two requests (${manualPage("board")}).`,
+    `With an argument, the page is a board: you lose messages, cause timeouts and lie by clicks, and the real code answers. A lesson of bft flaws is a level, in which you break PBFT without one of its rules. A finding opens with its counterexample, and you can change its run. A protocol of one file begins with two requests (${manualPage("play")}).`,
     "With --json: {output}, or {url} with --live.",
   ],
   examples: [

@@ -1,5 +1,5 @@
 /**
- * A published protocol with a flaw. Its file is core/src/protocols/flaws/<name>.ts, and docs/learn/flaws.md names the
+ * A published protocol with a flaw. Its file is core/src/protocols/flaws/<name>.ts, and docs/learn/play.md names the
  * sources.
  */
 export interface Flaw {

@@ -10,7 +10,7 @@ import { lineText, lineWidth } from "../../src/terminal/line.ts";
 describe("the catalogue of bft flaws", () => {
   it("has the same protocols as the core, and the same facts as the manual", () => {
     expect(FLAW_NAMES).to.have.members(Object.keys(FLAWED));
-    const manual = readFileSync(inManual("flaws"), "utf8");
+    const manual = readFileSync(inManual("play"), "utf8");
     for (const { name, protocol, year, harm, foundBy, foundIn } of FLAWS)
       expect(manual).to.include(`/flaws/${name}.ts) | ${protocol} | ${year} | ${harm} | ${foundBy}, ${foundIn} |`);
   });

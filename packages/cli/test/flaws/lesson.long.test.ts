@@ -173,7 +173,7 @@ describe("a lesson of bft flaws", () => {
   it("is shown in the manual as a terminal of 80×24 shows it", async () => {
     const rule = ruleNamed("no-commit-phase");
     const lines = ruleLessonLines(rule, await comparisonOf(rule), SMALL).map((line) => lineText(line).trimEnd());
-    expect(readFileSync(inManual("flaws"), "utf8")).to.include(lines.join("\n"));
+    expect(readFileSync(inManual("play"), "utf8")).to.include(lines.join("\n"));
   });
 
   it("lists each replica's part below its step if the columns don't fit", async () => {

@@ -3,7 +3,7 @@ import { invariant } from "@bft/core";
 import type { Attack, ClassicName, ClassicPromise } from "@bft/core/classics";
 import { bundled } from "../base/bundled.ts";
 
-/** A usual mistake in a single-shot protocol: one edit of its template. docs/learn/flaws.md lists them too. */
+/** A usual mistake in a single-shot protocol: one edit of its template. docs/learn/play.md lists them too. */
 export interface UsualMistake {
   readonly name: string;
   readonly protocol: ClassicName;
