@@ -8,7 +8,6 @@ export const PAGES = {
   lecture: "learn/lecture.md",
   play: "learn/play.md",
   classics: "learn/classics.md",
-  questions: "learn/questions.md",
 
   dashboard: "clusters/dashboard.md",
   faults: "clusters/faults.md",

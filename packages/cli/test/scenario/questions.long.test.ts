@@ -1,7 +1,5 @@
-import { readFileSync } from "node:fs";
 import { type Outcome, runScenario, type Scenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inManual } from "../../../../test/support/project.ts";
 import { entryLines, introLines, questionIn, questionListLines } from "../../src/scenario/lines.ts";
 import { loadScenario, questionScenarios } from "../../src/scenario/load.ts";
 import { lineText, lineWidth } from "../../src/terminal/line.ts";
@@ -53,10 +51,10 @@ describe("the questions about PBFT", () => {
         .and.to.have.property("sim");
   });
 
-  it("take one line each in the list, and stand in the manual in the same order", () => {
-    expect(questionListLines(questions, COLUMNS)).to.have.length(questions.length + 2);
-    const manual = readFileSync(inManual("questions"), "utf8");
-    const rows = Array.from(manual.matchAll(/^\| (.*\?) \| \[`(.*)`\]/gm), ([, question, name]) => [question, name]);
-    expect(rows).to.deep.equal(questions.map(({ about, name }) => [questionIn(about), name]));
+  it("take one line each in the list, with their names and in their order", () => {
+    const lines = questionListLines(questions, COLUMNS).map(lineText);
+    expect(lines).to.have.length(questions.length + 2);
+    const rows = lines.slice(1, -1).map((line) => /^(\S+) +(.*\?) *$/.exec(line)?.slice(1));
+    expect(rows).to.deep.equal(questions.map(({ about, name }) => [name, questionIn(about)]));
   });
 });
