@@ -1,6 +1,6 @@
 export const STARTERS = {
   python: `#!/usr/bin/env python3
-"""A replica that does nothing yet. Next: docs/course/1-one-replica.md"""
+"""A replica that does nothing yet. Next: docs/course/stages.md"""
 import json
 import sys
 
@@ -47,7 +47,7 @@ for text in sys.stdin:
     actions.clear()
 `,
   javascript: `#!/usr/bin/env node
-// A replica that does nothing yet. Next: docs/course/1-one-replica.md
+// A replica that does nothing yet. Next: docs/course/stages.md
 const readline = process.getBuiltinModule("node:readline"); // unlike require or import, this works in any folder
 
 let actions = []; // what to do in answer to the line that was read last
@@ -70,7 +70,7 @@ readline.createInterface({ input: process.stdin }).on("line", (text) => {
   actions = [];
 });
 `,
-  go: `// A replica that does nothing yet. Next: docs/course/1-one-replica.md
+  go: `// A replica that does nothing yet. Next: docs/course/stages.md
 package main
 
 import (
