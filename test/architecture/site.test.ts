@@ -51,7 +51,11 @@ describe("the pages of the website", () => {
   it("form separate books for users and for contributors", () => {
     const paths = Object.keys(sidebars());
     const isForContributors = (link: string) => paths.find((path) => link.startsWith(path)) !== "/";
-    expect(linksBelow("/docs/design/")).to.include.members(["/CONTRIBUTING", "/docs/design/nodes", "/docs/maintainers/release"]);
+    expect(linksBelow("/docs/design/")).to.include.members([
+      "/CONTRIBUTING",
+      "/docs/design/nodes",
+      "/docs/maintainers/performance-profile",
+    ]);
     expect(linksBelow("/docs/design/").filter((link) => !isForContributors(link))).to.deep.equal([]);
     expect(linksBelow("/").filter(isForContributors)).to.deep.equal([]);
   });

@@ -48,5 +48,5 @@ function valuesOf({ options }: Word): readonly string[] {
   return options ?? ["<value>"];
 }
 
-// Prints the list for a new release (docs/maintainers/release.md).
+// Prints the list for a new release (CONTRIBUTING.md#releases).
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(commandWords(process.argv[2]).join("\n"));
