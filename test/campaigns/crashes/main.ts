@@ -8,7 +8,7 @@ import type { Step } from "./step.ts";
 import { STEPS } from "./steps.ts";
 import { type Outcome, tryOut } from "./trial.ts";
 
-/** The command `npm run campaign -- sweep` (docs/maintainers/sweep.md). */
+/** The command `npm run campaign -- sweep` (docs/maintainers/campaigns.md#the-crash-sweep). */
 const { values } = parseArgs({
   options: {
     step: { type: "string", default: Object.keys(STEPS).join(",") },

@@ -28,7 +28,7 @@ function isCovered({ protocol }: Mutant, { seed, checker, plan }: Catch, ground:
 
 /** Repeats the recorded runs of these mutants. Call it inside `describe`. */
 export function itCatches(mutants: readonly Mutant[]): void {
-  // A few of the blind mutants survive (docs/maintainers/negative-controls.md).
+  // A few of the blind mutants survive (docs/maintainers/campaigns.md#planted-bugs).
   for (const mutant of mutants.filter(({ name, isBlind }) => isBlind !== true || recorded.has(name))) {
     const { name, section, what } = mutant;
     it(`the simulator catches the mutant ${name} (${section}), which ${what}`, async () => {

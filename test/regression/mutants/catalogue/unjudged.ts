@@ -1,7 +1,8 @@
 import { type Mutant, mutantsOf } from "../mutant.ts";
 
 /**
- * Bugs that wait for a judgement, because no seed is known that catches them. docs/maintainers/negative-controls.md describes how to write one.
+ * Bugs that wait for a judgement, because no seed is known that catches them.
+ * docs/maintainers/campaigns.md#write-a-planted-bug describes how to write one.
  * The long tier checks that they can be applied, but does not yet ask whether the simulator catches them.
  *
  * Patterns for `breaks`:
