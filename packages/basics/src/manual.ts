@@ -48,7 +48,6 @@ export const PAGES = {
   nodes: "nodes/tutorial.md",
   "app-simulation": "nodes/simulation.md",
   cosmos: "nodes/cosmos.md",
-  "app-lies": "nodes/lies.md",
   crashes: "nodes/crashes.md",
   "power-failures": "nodes/power-failures.md",
   "node-files": "nodes/custom.md",

@@ -18,7 +18,7 @@ export function whyNoTwins({ title, tolerates, setUpTwin }: NodeSystem): string 
 
 export function whyNoAppLies(system: NodeSystem, layout: Cluster): string | null {
   const { title, tolerates, validatorAddress, lastDecision } = system;
-  const see = `see ${manualPage("app-lies")}`;
+  const see = `see ${manualPage("app-simulation")}`;
   if (tolerates === "crashes") return `${title} tolerates only crashes`;
   const [node] = layout.replicas;
   if (!node || !validatorAddress || !lastDecision) return `the file for ${title} has no relay for ABCI; ${see}`;

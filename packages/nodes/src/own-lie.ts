@@ -47,7 +47,7 @@ export function loadOwnLie(file: string, name = file): AppLie {
   const { issues } = v.safeParse(fileSchema, lie);
   if (issues !== undefined || typeof lie === "function") {
     const problem = issues && typeof lie === "object" ? problemOf(issues) : "its default export is no object";
-    const next = `for an example: ${bft`new lie mine --node`} (${manualPage("app-lies")})`;
+    const next = `for an example: ${bft`new lie mine --node`} (${manualPage("app-simulation")})`;
     const place = (issues && placeOfIssue(file, issues)) ?? name;
     throw new ClusterError("bad-lie", `${place} is no lie for a validator: ${problem}; ${next}`);
   }

@@ -244,7 +244,7 @@ export const settingFlags = {
 };
 
 export const invariantFlag = Flags.string({
-  summary: `for nodes: a command that checks the state of one node, and exits with 1 if that is wrong (${manualPage("app-lies")})`,
+  summary: `for nodes: a command that checks the state of one node, and exits with 1 if that is wrong (${manualPage("app-simulation")})`,
   helpValue: "<command>",
   async parse(command) {
     if (command.trim() === "") throw misuse("--invariant needs a command; an empty one would always hold");

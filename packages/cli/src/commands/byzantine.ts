@@ -21,7 +21,7 @@ export default folderCommand({
   description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan, and so do all replicas that collude. A restarted replica is honest again.",
     `A node (bft up --node) gets a twin with the same key, which a kill or a restart ends. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (${manualPage("nodes")}).`,
-    `A validator of CometBFT can also lie to the application, with a false proposal, commit or vote extension. The command waits for its turn, and says what has become of the lie. If the lie has no chance, the exit code is 1 (${manualPage("app-lies")}).`,
+    `A validator of CometBFT can also lie to the application, with a false proposal, commit or vote extension. The command waits for its turn, and says what has become of the lie. If the lie has no chance, the exit code is 1 (${manualPage("app-simulation")}).`,
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
     "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. A lie to the application adds lies: [{replica, lie, told, whyNot, ...}]. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
   ],

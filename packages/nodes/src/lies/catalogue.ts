@@ -17,7 +17,7 @@ const NO_EXTENSION = "no variant has changed its vote extension";
 const ABOUT_COMMITS = { needs: ["injection"], lacks: "no variant has changed the commit" } as const;
 
 /**
- * The built-in lies to an application. A new one also needs a row in docs/nodes/lies.md.
+ * The built-in lies to an application. A new one also needs a row in docs/nodes/simulation.md.
  * A test begins with the first variant of each lie.
  * Saved scenarios choose a variant by its position, so add a new variant at the end of its list.
  */
