@@ -1,5 +1,5 @@
 // npm run campaign -- nodes <evidence|fork|apps> [runs] [node]
-// Measures the figures in docs/reference/node-clusters.md, with the programs from the PATH.
+// Measures the figures in docs/nodes/real-nodes.md, with the programs from the PATH.
 import { median } from "@bft/core";
 import { doubleSignWith } from "../../e2e/nodes/support.ts";
 import { Lab } from "../../support/lab.ts";

@@ -21,7 +21,7 @@ export default anyClusterCommand({
   description: [
     "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another host, systemd, Docker or Kubernetes starts it again there.",
     `With --at-height, --at-log or --at-write, the command first waits for that moment (${manualPage("crashes")}). If the moment doesn't come, the replica keeps running, and the exit code is 1.`,
-    `With --power-failure, the replica also loses what it has not synced. Start it with bft restart --track-writes first (${manualPage("power-failures")}).`,
+    `With --power-failure, the replica also loses what it has not synced. Start it with bft restart --track-writes first (${manualPage("crashes")}).`,
     'With --json: {replica, did: "killed"}. After a wait, the field "moment" says when, or is null. A power failure adds discarded: {bytes, files, spared, whySpared}.',
   ],
   examples: [

@@ -12,7 +12,7 @@ import { numberFlag, textFlag } from "../command-line/flags.ts";
 
 export const loadFlags = {
   load: textFlag(
-    `on real processes: a command that prints the load, one operation in each line (${manualPage("node-tests-reference")})`,
+    `on real processes: a command that prints the load, one operation in each line (${manualPage("node-clusters")})`,
     "<command>",
   ),
   clients: numberFlag(`on real processes: number of clients in the load (default: ${CLIENTS})`, 1, 64),

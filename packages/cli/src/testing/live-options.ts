@@ -142,7 +142,7 @@ async function requireUsable(
   if (system.submit === undefined)
     throw misuse(`${node} has no submit(), so no request can get through; see ${manualPage("node-files")}`);
   if (!hasCommand && (system.load ?? system.sample) === undefined)
-    throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("node-tests-reference")})`);
+    throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("node-clusters")})`);
   if ((genesis !== undefined || voteExtensions) && system.validatorAddress === undefined)
     throw misuse("--genesis and --vote-extensions are only for CometBFT");
   if ((examples ?? gasPrices) !== undefined && (node !== COSMOS || hasCommand))

@@ -27,7 +27,7 @@ export function sparedNamed(files: readonly string[]): string {
 
 /** What follows `not tested` beside a verdict. */
 export function sparedText(files: readonly string[], owners = ""): string {
-  const why = `these files were spared, so the verdict says nothing about their syncs (${manualPage("power-failures")})`;
+  const why = `these files were spared, so the verdict says nothing about their syncs (${manualPage("crashes")})`;
   return `power failures in ${sparedNamed(files)}${owners}: ${why}`;
 }
 

@@ -153,7 +153,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     });
     if (run.kind === "violated") this.#add(run, context);
     if (tally.counts.requests === 0) {
-      const advice = `give bft requests that your application accepts, with --load (${manualPage("node-tests-reference")})`;
+      const advice = `give bft requests that your application accepts, with --load (${manualPage("node-clusters")})`;
       throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
     }
     if (run.kind === "unknown") this.#addUnjudged(run, context);
