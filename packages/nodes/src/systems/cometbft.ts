@@ -1,4 +1,4 @@
-// Runs unchanged CometBFT validators. docs/nodes/custom.md explains each field.
+// Runs unchanged CometBFT validators. docs/nodes/custom.md explains such a file.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";

@@ -1,4 +1,4 @@
-// Runs unchanged members of etcd. docs/nodes/custom.md explains each field.
+// Runs unchanged members of etcd. docs/nodes/custom.md explains such a file.
 import { createHash } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import type { Block, ErrorDetails, Node, NodeSystem } from "../interface.ts";
