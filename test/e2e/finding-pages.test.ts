@@ -76,7 +76,7 @@ describe("the pages about findings", () => {
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("transcripts", "write-a-transcript").replace(
+    const page = exampleOf("write-a-transcript").replace(
       /^bft test \.\/mine\.ts$/m,
       "$& --work 1 --seed 1 --no-fail-if-short",
     );

@@ -49,7 +49,6 @@ describe("the pages about the search", function () {
     // What a search finds depends on the host's speed, so this replays the runs that the page shows.
     cpSync(inProject("test", "e2e", "ibft-seal"), join(dir, "bft-test", "mine.ts", "findings"), { recursive: true });
     const page = exampleOf("test")
-      .concat(exampleOf("sharding"))
       .replace(/^bft test \.\/mine\.ts(?= +#)/m, "$& --replay-only")
       .replaceAll("--work 2 --seed 7", "--work 6 --seed 7")
       .replace("--budget 100ms", "$& --jobs 1");

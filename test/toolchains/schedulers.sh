@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does a small experiment as a whole, with GNU parallel and as a Slurm array, as docs/testing/sharding.md describes, and compares
+# Does a small experiment as a whole, with GNU parallel and as a Slurm array, as docs/examples/ci shows, and compares
 # the tables. Needs root, and the Debian packages parallel and slurm-wlm. Slurm runs only on this machine, and only for this test.
 set -euo pipefail
 bft=${BFT:-$(cd "$(dirname "$0")/../.." && pwd)/packages/cli/bin/bft.js}

@@ -4,7 +4,7 @@ import { apartFromLimits, CutShort, limited, unlessCut, type WorkLimit } from "@
 import { type SearchBudget, stopwatch } from "./clock.ts";
 import { memoryLimit } from "./memory.ts";
 
-// The rule of the budget (docs/reference/bft-test.md). The simulator is synchronous, and nobody knows in advance how
+// The rule of the budget (docs/testing/ci.md). The simulator is synchronous, and nobody knows in advance how
 // long a run of a user's protocol takes. So a command does each piece of simulated work through `Timetable.within`,
 // and `countWork` cuts that piece short, at the next step of any replica, as soon as one of these holds:
 //
