@@ -18,8 +18,8 @@ function keepOnly(name: string): string {
   return `rm -rf ${FINDINGS} && mkdir -p ${FINDINGS} && cp "${inProject("docs", "examples", "findings", name)}" ${FINDINGS}`;
 }
 
-function exampleOf(...pages: readonly PageName[]): string {
-  return pages.map((page) => readFileSync(inManual(page), "utf8")).join("\n");
+function exampleOf(page: PageName): string {
+  return readFileSync(inManual(page), "utf8");
 }
 
 describe("the pages about findings", () => {
@@ -35,7 +35,7 @@ describe("the pages about findings", () => {
   it("the stories of a fork and of a stall quote the wrong lines", () => {
     const search = "bft test ./mine.ts --seed 1 --jobs 1";
     const replay = (name: string) => `${keepOnly(name)}\nbft test ./mine.ts --replay-only`;
-    const page = exampleOf("stories", "stalls").replace(search, replay(FORK)).replace(search, replay(STALL));
+    const page = exampleOf("stories").replace(search, replay(FORK)).replace(search, replay(STALL));
     expect(follow(page).at(-1)).to.include("--replay-only");
   });
 

@@ -30,7 +30,6 @@ export const PAGES = {
 
   test: "testing/ci.md",
   stories: "testing/counterexamples.md",
-  stalls: "testing/stalls.md",
   "write-a-transcript": "testing/write-a-transcript.md",
   mutants: "testing/mutants.md",
   explore: "testing/search.md",
@@ -55,7 +54,6 @@ export const PAGES = {
   runtime: "reference/runtime.md",
   "search-reference": "reference/search.md",
   "mutants-reference": "reference/mutants.md",
-  "report-legend": "reference/report-legend.md",
   "transcript-format": "reference/transcript-format.md",
   scenarios: "reference/scenarios.md",
   "trace-format": "reference/trace-format.md",
