@@ -29,7 +29,7 @@ const PBFT_PASS = `no violation found in …
 /** The example of a page, with short budgets, and without the lines that depend on them. */
 function exampleOf(page: PageName): string {
   return withWork(readFileSync(inManual(page), "utf8"), 2)
-    .replace(/^## Reference.*/ms, "")
+    .replace(/^## (?:Reference|Simulate random faults).*/ms, "")
     .replace(/^```yaml\n.*?\n```$/gms, "")
     .replace(/^passed: .*/gm, "$&…")
     .replace(/^ {2}searched .*?(?=\n```)/ms, "  searched …\n  never ran …\n  not tried …")

@@ -33,8 +33,6 @@ export const PAGES = {
   "write-a-transcript": "testing/write-a-transcript.md",
   mutants: "testing/mutants.md",
   explore: "testing/search.md",
-  simulator: "testing/simulator.md",
-  slowdown: "testing/slowdown.md",
 
   engine: "engines/adapters.md",
   "engine-lies": "engines/lies.md",
@@ -52,7 +50,6 @@ export const PAGES = {
   glossary: "reference/glossary.md",
   checkers: "reference/checkers.md",
   runtime: "reference/runtime.md",
-  "search-reference": "reference/search.md",
   "mutants-reference": "reference/mutants.md",
   "transcript-format": "reference/transcript-format.md",
   scenarios: "reference/scenarios.md",

@@ -27,7 +27,7 @@ export const GUARANTEES: Descriptions = {
   },
   liveness: {
     summary: "requests get answers",
-    rule: "after the faults end, requests get answers, and replicas catch up. A violation is [a stall](search.md#what-counts-as-a-stall)",
+    rule: "after the faults end, requests get answers, and replicas catch up. A violation is [a stall](../testing/search.md#what-counts-as-a-stall)",
   },
 };
 

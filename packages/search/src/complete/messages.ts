@@ -45,7 +45,7 @@ export interface Messages {
 /**
  * All messages that correct replicas send in any run. Each exists in n copies, one signed by each replica.
  * A liar can send any copy that has its own signature, so the search keeps no state for a liar
- * (docs/reference/search.md).
+ * (docs/testing/search.md).
  */
 export function messagesOf(processes: Processes): Messages {
   const all: Message[] = [];

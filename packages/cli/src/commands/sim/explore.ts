@@ -42,7 +42,7 @@ const FILES = {
 export default command({
   summary: "search a protocol for forks and stalls, and try everything within a bound",
   description: [
-    `A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between the guided search (long runs with twins and invented messages), random runs of single steps, the runs of bft sim run, crashes at chosen moments, and an exhaustive search of two views (${manualPage("search-reference")}). It needs to know nothing about the protocol.`,
+    `A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between the guided search (long runs with twins and invented messages), random runs of single steps, the runs of bft sim run, crashes at chosen moments, and an exhaustive search of two views (${manualPage("explore")}). It needs to know nothing about the protocol.`,
     `For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (${manualPage("engine")}).`,
     `For a single-shot protocol, such as phase-king, it tries every attack in one thread, and ends at the first that violates a property (${manualPage("classics-search")}).`,
     "With --views or --timeouts, it does the exhaustive search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",

@@ -22,7 +22,7 @@ import { closingLines, costText, type Worst, worstLines } from "../../slowdown/l
 export default command({
   summary: "measure how much one liar or one client can slow a correct client",
   description: [
-    `Each seed is one attack on a simulated cluster with the settings of bft up and a good network. The attack runs twice: once with the lie, and once with a silent replica or client instead. The factor compares the longest wait of a correct client, or the time in which a restarted replica catches up (${manualPage("slowdown")}).`,
+    `Each seed is one attack on a simulated cluster with the settings of bft up and a good network. The attack runs twice: once with the lie, and once with a silent replica or client instead. The factor compares the longest wait of a correct client, or the time in which a restarted replica catches up (${manualPage("explore")}).`,
     "The command shows the worst attack of a liar and the worst of a client, and saves both runs of each as transcripts.",
     "With --json: {protocol, from, seeds, done, interrupted, limit, findings, worst: [{culprit, seed, behaviour, liar, absent, load, delayMs, of, wait: {ms, isOpen}, control, factor, deposes, lies, violation, repeat, replay}]}.",
     "Exit codes: 0 if nothing was found; 1 if a factor reaches --limit, a client deposes a correct leader, or a rule is broken; 2 for a usage error, or if nobody ever lied; 130 if you interrupted it before it found anything.",
