@@ -46,7 +46,7 @@ export default command({
     `With --app, the command plays CometBFT around real processes of your application, and checks what the specification of ABCI requires of it. A finding is a file with the chain's steps, which replays exactly (${manualPage("app-simulation")}). With --node, this simulation gets the first fifth of the budget.`,
     "With --json, the simulation of CometBFT adds application: {chains, blocks, sent, succeeded, invariants, faults, lies, whyNot, requested, replayFlags}.",
     `With --node or --live, the command starts real clusters, causes random faults under load, ends them, and checks. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("node-clusters")}).`,
-    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants-reference")} has its JSON and exit codes.`,
+    `With --mutants, the command searches mutants of a one-file protocol, and lists those that survive. Each mutant is a copy in which one check, threshold, remembered field or message is weakened. The budget is for all mutants; by default, it is 20s for each mutant of a job. Survivors fail the test only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
