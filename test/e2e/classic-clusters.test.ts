@@ -199,7 +199,7 @@ describe("classics on real processes", () => {
   });
 
   it("replays the transcript in the manual, and passes none that breaks an assumption", async () => {
-    const [text = ""] = /purpose: A traitor[^`]+/.exec(readFileSync(inManual("transcript-format"), "utf8")) ?? [];
+    const [text = ""] = /purpose: A traitor[^`]+/.exec(readFileSync(inManual("write-a-transcript"), "utf8")) ?? [];
     async function replay(transcript: string) {
       write("run.txt", transcript);
       const { code, stdout } = await lab.run("sim", "replay", "run.txt", "--trace", "run.jsonl");

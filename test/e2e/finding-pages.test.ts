@@ -76,10 +76,9 @@ describe("the pages about findings", () => {
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("write-a-transcript").replace(
-      /^bft test \.\/mine\.ts$/m,
-      "$& --work 1 --seed 1 --no-fail-if-short",
-    );
+    const page = exampleOf("write-a-transcript")
+      .replace(/^## Settings.*/ms, "")
+      .replace(/^bft test \.\/mine\.ts$/m, "$& --work 1 --seed 1 --no-fail-if-short");
     const commands = follow(planting + page);
     expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
     expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts");

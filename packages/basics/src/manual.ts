@@ -50,7 +50,6 @@ export const PAGES = {
   glossary: "reference/glossary.md",
   checkers: "reference/checkers.md",
   runtime: "reference/runtime.md",
-  "transcript-format": "reference/transcript-format.md",
   scenarios: "reference/scenarios.md",
   "trace-format": "reference/trace-format.md",
   "history-format": "reference/history-format.md",

@@ -243,7 +243,6 @@ describe("a transcript with a mistake", () => {
 
 describe("the manual on transcripts", () => {
   const guide = readFileSync(inManual("write-a-transcript"), "utf8");
-  const reference = readFileSync(inManual("transcript-format"), "utf8");
   // The page's repaired protocol is a copy of Tendermint.
   const example = (/^```txt\n(.*?)^```/ms.exec(guide)?.[1] ?? "").replace("./mine.ts", "tendermint");
 
@@ -254,7 +253,7 @@ describe("the manual on transcripts", () => {
   });
 
   it("lists only actions that are valid in a transcript", () => {
-    const section = /^## Lines of a script\n(.*?)^## /ms.exec(reference)?.[1] ?? "";
+    const section = /^## Lines of a script\n(.*?)^## /ms.exec(guide)?.[1] ?? "";
     const firstCells = section.match(/^\| `[^|]+/gm) ?? [];
     const lines = firstCells.flatMap((cell) => cell.match(/`[^`]+`/g) ?? []).map((quoted) => quoted.slice(1, -1));
     expect(lines).to.include.members(["wipe 2", "grow --f 2", "end of faults", "; clients are idle"]);

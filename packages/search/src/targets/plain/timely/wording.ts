@@ -7,7 +7,7 @@ import { preimageOf } from "../forgery/hashes.ts";
 import { isPublic } from "../overheard.ts";
 
 /**
- * Puts a lie into the words of a transcript (docs/reference/transcript-format.md). `known` has the messages that
+ * Puts a lie into the words of a transcript (docs/testing/write-a-transcript.md). `known` has the messages that
  * came before it.
  */
 export function wordingOf({ message: { kind, ...fields } }: Envelope, { roles, log }: Snapshot, known: number): Wording {
