@@ -19,11 +19,7 @@ export const PAGES = {
 
   "tutorial-protocol": "protocols/tutorial.md",
   protocols: "protocols/from-a-paper.md",
-  decisions: "protocols/certificates.md",
   idioms: "protocols/idioms.md",
-  dag: "protocols/dag.md",
-  stakes: "protocols/stakes.md",
-  "fault-budgets": "protocols/fault-budgets.md",
   "classics-interface": "protocols/single-shot.md",
   "classics-search": "protocols/single-shot-search.md",
   "classic-clusters": "protocols/single-shot-clusters.md",

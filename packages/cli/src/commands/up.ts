@@ -46,7 +46,7 @@ export default folderCommand({
     "bft up --f 2 --detach # seven replicas in the background",
     "bft up --replicas 3 --f 1 # one replica too few, so one liar can cause a fork",
     "bft up --protocol raft # three replicas that trust their leader",
-    `bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (${manualPage("stakes")})`,
+    `bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (${manualPage("runtime")})`,
     "bft up --protocol oral-messages --replicas 3 # three generals, of whom one can be a traitor",
     `bft up --node cometbft # four unchanged validators, with the program from the PATH (${manualPage("nodes")})`,
     "bft up --view-timeout 20s # leave time to talk through a view change",

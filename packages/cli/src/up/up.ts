@@ -36,7 +36,7 @@ import { span } from "../terminal/line.ts";
 import { protocolChanged, scansAreCut, sourceChanged } from "./custom-service.ts";
 import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.ts";
 
-/** So many liars have thousands of routes for their blocks (docs/protocols/dag.md). */
+/** So many liars have thousands of routes for their blocks (docs/protocols/idioms.md). */
 const MANY_LIARS = 5;
 
 interface Start extends PreparedCluster {

@@ -83,7 +83,7 @@ const VOTES: Descriptions = {
   "same-leaders": {
     summary: "correct replicas commit and skip the same leaders",
     rule: "in each round, all replicas commit the same block of the leader, or all skip it",
-    protocols: "[DAGs](../protocols/dag.md)",
+    protocols: "[DAGs](../protocols/idioms.md#dags)",
   },
   "one-block": {
     summary: "a correct replica makes one block in a round",

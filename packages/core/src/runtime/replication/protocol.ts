@@ -43,7 +43,7 @@ export function macRule(protocol: Pick<Protocol, "codec" | "macs">): (payload: U
 export function whyNoStakes({ name, title, acceptsStakes }: Pick<Protocol, "name" | "title" | "acceptsStakes">): string | null {
   if (acceptsStakes === true) return null;
   if (isCustomModule(name) || name === title)
-    return `${name} does not declare that it accepts stakes; see docs/protocols/stakes.md`;
+    return `${name} does not declare that it accepts stakes; see docs/reference/runtime.md`;
   return `${title} gives each replica one vote, and accepts no stakes; choose a protocol that does, such as tendermint`;
 }
 

@@ -5,7 +5,7 @@ export const RUNTIME = [
   ...runtimeMutantsOf("./two-chain.js", [
     {
       name: "certificates-skip-justifies",
-      section: "docs/protocols/certificates.md",
+      section: "docs/protocols/idioms.md",
       what: "keeps and forwards a certificate in which a liar's vote claims a lock without evidence",
       breaks: { Claims: { isJustified: () => () => true } },
     },

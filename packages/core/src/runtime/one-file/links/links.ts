@@ -34,7 +34,7 @@ export interface LinkRules {
 type Signature = Omit<SignedVote, "message">;
 
 /**
- * Gets the blocks of one epoch to the protocol, each after all that it links to (docs/protocols/dag.md).
+ * Gets the blocks of one epoch to the protocol, each after all that it links to (docs/protocols/idioms.md).
  *
  *   arrives -> `receive` -> Waiting -> `admit` -> BlockStore -> the rules -> `keep` -> log and trace
  *                              |
