@@ -13,7 +13,7 @@ describe("the commands that search a classic", () => {
   const read = (file: string) => readFileSync(join(lab.dir, file), "utf8");
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
   const manual = (page: PageName) => readFileSync(inManual(page), "utf8");
-  const example = /```ts\n(import type.*?)```/s.exec(manual("classics-interface"))?.[1] ?? "";
+  const example = /```ts\n(import type.*?)```/s.exec(manual("single-shot"))?.[1] ?? "";
 
   async function json(...args: readonly string[]) {
     const { code, stdout } = await lab.run(...args, "--json");

@@ -20,9 +20,7 @@ export const PAGES = {
   "tutorial-protocol": "protocols/tutorial.md",
   protocols: "protocols/from-a-paper.md",
   idioms: "protocols/idioms.md",
-  "classics-interface": "protocols/single-shot.md",
-  "classics-search": "protocols/single-shot-search.md",
-  "classic-clusters": "protocols/single-shot-clusters.md",
+  "single-shot": "protocols/single-shot.md",
 
   test: "testing/ci.md",
   stories: "testing/counterexamples.md",

@@ -20,7 +20,7 @@ export default folderCommand({
   description: [
     "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It does not judge a replica after its first lie.",
     `With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (${manualPage("node-clusters")}).`,
-    `With a single-shot protocol, such as phase-king, it judges each instance. If an instance has broken an assumption, the verdict is at best "unknown" (${manualPage("classic-clusters")}).`,
+    `With a single-shot protocol, such as phase-king, it judges each instance. If an instance has broken an assumption, the verdict is at best "unknown" (${manualPage("single-shot")}).`,
     "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
     `A search, such as the one for a valid order of the requests, gets the CPU time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
     `For the time before a reconfiguration, the command reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("operate")}).`,

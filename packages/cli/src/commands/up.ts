@@ -36,7 +36,7 @@ export default folderCommand({
   description: [
     "It resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, needs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft need 2f+1 replicas, of which f can crash. An existing cluster keeps settings that you omit.",
     `With --replicas, f is the most that so many replicas allow, and the quorum follows from both. With --f as well, there can be too few, and then no guarantee holds (${manualPage("faults")}).`,
-    `Single-shot protocols keep no log, and decide one value for each bft submit: oral-messages, phase-king, dolev-strong, bracha and ben-or (${manualPage("classic-clusters")}).`,
+    `Single-shot protocols keep no log, and decide one value for each bft submit: oral-messages, phase-king, dolev-strong, bracha and ben-or (${manualPage("single-shot")}).`,
     "In a terminal, you see the dashboard. Ctrl-C or q stops all replicas, and the next bft up continues with their data. If some replicas cannot start, the others run without them.",
     'With --json, the command prints one object per line. The first is {event: "up", ..., replicas: [{id, pid, address, metrics, recovers}], failed: [{id, why}]}. With --detach, it is the only one.',
     "Exit codes: 0 after an orderly stop; 1 if no replica could start or, with --detach, if too few are running to answer requests.",

@@ -300,7 +300,7 @@ function whyClassicCannotRun({ protocol, trace }: ClusterConfig, replicas: numbe
 /** Call this before anything that needs requests, a service or a state. */
 export function refuseWithoutLog({ protocol }: Pick<ClusterConfig, "protocol">): void {
   if (classicNamed(protocol) !== null)
-    throw new ClusterError("no-log", `${noLogText(protocol)}; ${manualPage("classic-clusters")} lists what works with it`);
+    throw new ClusterError("no-log", `${noLogText(protocol)}; ${manualPage("single-shot")} lists what works with it`);
 }
 
 /**
