@@ -133,7 +133,9 @@ export function runUnlessAborted([program = "", ...words]: readonly string[], si
   return new Promise((resolve, reject) => {
     const child = execFile(program, words, { timeout: RUN_MS, killSignal: "SIGKILL", signal }, (error, stdout, stderr) => {
       if (error === null) return resolve(stdout.trim() || stderr.trim());
-      if (systemCode(error) === "ENOENT") return reject(new Error(`there is no program ${program} in the PATH`));
+      if (systemCode(error) === "ENOENT")
+        return reject(new Error(`there is no program ${program}${program.includes("/") ? "" : " in the PATH"}`));
+      if (systemCode(error) === "EACCES") return reject(new Error(`${program} is no program that can be run`));
       const why = (stderr.trim() || stdout.trim()).split("\n").at(-1) || String(error.signal ?? error.code);
       reject(new Error(`${oneLine([program, ...words].join(" "))} has failed: ${oneLine(why)}`));
     });

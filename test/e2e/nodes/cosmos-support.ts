@@ -20,5 +20,5 @@ export function testOfToyChain({ dir }: Lab, variant: Variant): readonly string[
   });
   execFileSync(process.execPath, ["--snapshot-blob", snapshot, "--build-snapshot", outfile, variant], { stdio: "pipe" });
   writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" --snapshot-blob "${snapshot}" -- "$@"\n`, { mode: 0o755 });
-  return ["test", "--node", "cosmos", "--app", program, "--simulation-only", "--folder", "f"];
+  return ["test", "--node", "cosmos", "--app", "./toyd", "--simulation-only", "--folder", "f"];
 }

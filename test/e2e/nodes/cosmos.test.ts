@@ -1,8 +1,9 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readChain } from "@bft/testing/application/file";
 import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
+import { stranger } from "../../../packages/nodes/test/cosmos/support.ts";
 import { Lab } from "../../support/lab.ts";
 import { testOfToyChain } from "./cosmos-support.ts";
 import type { Variant } from "./toy-chain.ts";
@@ -59,6 +60,29 @@ describe("bft test --node cosmos", function () {
       const without = await search("has-vault", 1, ...ONE_NODE, "--without", "toy.vault");
       expect([without.code, without.obstacles]).to.deep.equal([0, []]);
       expect(without.notTested).to.include("toy.vault, which --without leaves out");
+    });
+
+    it("plays the examples without faults at first, so that it blames none that works", async () => {
+      const seller = stranger(1);
+      // The toy derives the id from the height, so the bid fails if a liar delays the auction.
+      const messages = [
+        { "@type": `/${OPEN}`, seller, price: { denom: "stake", amount: "5" } },
+        { "@type": `/${BID}`, bidder: seller, auction_id: "7200", amount: "6", refund_to: seller },
+        { "@type": `/${BID}`, bidder: seller, auction_id: "1", amount: "6", refund_to: seller },
+      ];
+      mkdirSync(join(lab.dir, "examples"));
+      for (const [index, message] of messages.entries())
+        writeFileSync(join(lab.dir, "examples", `${index + 1}.json`), JSON.stringify({ body: { messages: [message] } }));
+      const { notTested } = await search("correct", 1, "--behaviour", "tx-omit", "--examples", "examples");
+      expect(notTested.filter((text) => text.includes("example"))).to.deep.equal([
+        "examples/3.json, which fails with: there is no auction 1",
+      ]);
+    });
+
+    it("needs --app, because a pass for another chain would mislead", async () => {
+      const { code, stderr } = await lab.run("test", "--node", "cosmos");
+      expect(code).to.equal(2);
+      expect(stderr).to.contain("--node cosmos needs --app with the program of a chain");
     });
 
     it("gives non-determinism in two kinds of message two ids", async () => {

@@ -169,6 +169,13 @@ describe("a Cosmos chain's own module", function () {
       expect(verdict.unmet[0]?.text).to.contain("--examples").and.contain(`--without ${MODULE}`);
     });
 
+    it("gets no verdict either if the flags name only faults of real nodes", async () => {
+      const flags = ["--faults", "slow-link", "--budget", "60s", "--no-fail-if-short", "--json"];
+      const { code, stdout } = await lab.run("test", "--node", "cosmos", "--app", "chain", ...flags);
+      const { unmet }: VerdictJson = JSON.parse(stdout);
+      expect([code, unmet.map(({ requirement }) => requirement)], stdout).to.deep.equal([2, ["module"]]);
+    });
+
     it("is listed as not tested in a pass with --without", async () => {
       const { notTested } = await verdictOf(0, ...search(WORK.least), "--without", MODULE);
       expect(notTested.join("\n")).to.contain(MODULE);

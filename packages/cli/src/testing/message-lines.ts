@@ -10,7 +10,7 @@ export function moduleTexts(messages: MessageCoverage): readonly string[] {
   const reserved = all.filter(({ isReserved }) => isReserved).length;
   const total = `${all.filter(({ succeeded }) => succeeded > 0).length} of ${counted(all.length, "kind")} succeeded`;
   return [
-    `${total}${reserved > 0 ? `; ${reserved} of the others are only for governance` : ""}`,
+    `${total}${reserved > 0 ? `; the signer of ${reserved} others is an authority` : ""}`,
     ...byModule(messages).map(([module, kinds]) => `${module}: ${kindsText(module, kinds)}`),
   ];
 }
@@ -23,7 +23,7 @@ function kindsText(module: string, kinds: readonly NamedKind[]): string {
   const good = kinds.filter(({ succeeded }) => succeeded > 0);
   const others = kinds.filter(({ succeeded }) => succeeded === 0);
   const byReason = groupBy(others, ({ isReserved, error }) =>
-    isReserved ? "only for governance" : shorten(error, ERROR_COLUMNS) || "the test ended before its turn",
+    isReserved ? "the signer is an authority" : shorten(error, ERROR_COLUMNS) || "the test ended before its turn",
   );
   const never = [...byReason].map(([reason, same]) => `${same.map(nameOf).join(", ")} (${reason})`);
   const counts = good.map((kind) => `${kind.succeeded} ${nameOf(kind)}`).join(", ");

@@ -20,11 +20,11 @@ describe("the lines about the messages of a Cosmos chain", () => {
       "toy.auction.v1.MsgOpen": times(3),
     };
     expect(moduleTexts({ ...BANK, ...GOV, ...auction, ...VAULT })).to.deep.equal([
-      "3 of 9 kinds succeeded; 2 of the others are only for governance",
+      "3 of 9 kinds succeeded; the signer of 2 others is an authority",
       "toy.auction: 2 MsgBid, 3 MsgOpen; never MsgCancel, MsgClose (too late)",
-      "toy.vault: never MsgLock (the test ended before its turn), MsgUpdateParams (only for governance)",
+      "toy.vault: never MsgLock (the test ended before its turn), MsgUpdateParams (the signer is an authority)",
       "cosmos.bank: 9 MsgSend",
-      "cosmos.gov: never MsgCancel (no proposal), MsgUpdateParams (only for governance)",
+      "cosmos.gov: never MsgCancel (no proposal), MsgUpdateParams (the signer is an authority)",
     ]);
   });
 

@@ -71,7 +71,7 @@ export class KindCorpus {
     return this.#valid.size > 0;
   }
 
-  /** Whether only the chain's governance may send it, by the name of its signer or by an error. */
+  /** Whether its signer seems to be an authority such as governance, by the name of that field or by an error. */
   get isReserved(): boolean {
     return !this.isValid && (this.#hasAuthority || this.#isRefusedForSigner);
   }
@@ -92,7 +92,7 @@ export class KindCorpus {
   get count(): KindCount {
     const [most] = [...this.#failures.values()].sort((a, b) => b.count - a.count);
     const { succeeded, isReserved } = this;
-    const error = this.isValid && succeeded === 0 ? ONLY_SIMULATED : oneLine(most?.latest.error ?? "");
+    const error = this.isValid && succeeded === 0 ? ONLY_SIMULATED : oneLine(most?.latest.error ?? "").replace(/^: /, "");
     return { succeeded, isReserved, error, failures: most?.count ?? 0 };
   }
 

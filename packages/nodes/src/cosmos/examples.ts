@@ -12,7 +12,7 @@ const FILE_BYTES_MAX = 4 << 20;
 const FILES_MAX = 200;
 
 const exampleSchema = v.looseObject({ body: v.looseObject({ messages: v.pipe(v.array(messageSchema), v.nonEmpty()) }) });
-const NO_EXAMPLE = "it has no body.messages; save what your chain's command tx … --generate-only prints";
+const ADVICE = "save one transaction in each file, as your chain's command tx … --generate-only prints it";
 
 /** Reads one file, or the files `*.json` of a folder, in the order of the numbers and letters in their names. */
 export async function readExamples(path: string): Promise<LoadPlan["examples"]> {
@@ -38,8 +38,8 @@ async function messagesIn(file: string) {
   if (bytes === null) throw new Error(`it has more than ${FILE_BYTES_MAX >> 20} MB`);
   const text = decodeText(bytes);
   const problem = await jsonProblem(text);
-  if (problem !== null) throw new Error(`${problem}; each transaction needs a file of its own`);
+  if (problem !== null) throw new Error(`${problem}; ${ADVICE}`);
   const { success, output } = v.safeParse(exampleSchema, JSON.parse(text));
-  if (!success) throw new Error(NO_EXAMPLE);
+  if (!success) throw new Error(`it has no body.messages; ${ADVICE}`);
   return output.body.messages;
 }

@@ -40,6 +40,7 @@ export class Inventor {
   readonly #theme: string | undefined;
   readonly #extremeShare: number;
   readonly #script: Example[];
+  readonly #isFirst: boolean;
   /** The modules whose parameters and lists it has read. */
   readonly #surveyed = new Set<string>();
   readonly #sent = new Map<KindCorpus, number>();
@@ -51,6 +52,7 @@ export class Inventor {
     const all = [...known.kinds.values()];
     const isLeftOut = ({ isBlamed }: KindCorpus) => !isFirst && random.chance(isBlamed ? RATES.blamedLeftOut : RATES.kindLeftOut);
     this.#known = known;
+    this.#isFirst = isFirst;
     this.#random = random;
     this.#kinds = all.filter((kind) => !isLeftOut(kind));
     const preferred = all.filter(({ module }) => known.preferred.includes(module));
@@ -64,6 +66,11 @@ export class Inventor {
   /** An example counts on the ids of a new chain, so nothing is invented until all examples have had their blocks. */
   get hasExamples(): boolean {
     return this.#script.length > 0;
+  }
+
+  /** The first chain shows whether the examples work as they are, so no fault may come between them. */
+  get hasPlainExamples(): boolean {
+    return this.#isFirst && this.hasExamples;
   }
 
   /** The accounts that send before one block, if these clients do. */

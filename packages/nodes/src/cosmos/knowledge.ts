@@ -1,5 +1,5 @@
-import { prefixed } from "@bft/basics/format";
-import { distinct, groupBy, listed, nearest, without } from "@bft/core";
+import { counted, prefixed } from "@bft/basics/format";
+import { distinct, groupBy, listed, nearest, truthy, without } from "@bft/core";
 import type { DescMessage } from "@bufbuild/protobuf";
 import { oneLine } from "../answers.ts";
 import type { KnownChain } from "./client.ts";
@@ -60,7 +60,13 @@ export class LoadKnowledge {
     const failed = [...this.exampleErrors].flatMap(([source, error]) =>
       error === null ? [] : `${source}, which fails with: ${oneLine(error)}`,
     );
-    return [...(leftOut.length > 0 ? [`${listed(leftOut)}, which --without leaves out`] : []), ...failed, LIMITS];
+    const untried = this.examples.filter(({ source }) => !this.exampleErrors.has(source)).length;
+    return truthy([
+      leftOut.length > 0 && `${listed(leftOut)}, which --without leaves out`,
+      ...failed,
+      untried > 0 && `${untried} of ${counted(this.examples.length, "example")}, because no chain has got so far`,
+      LIMITS,
+    ]);
   }
 
   /** @param needs those of a finding, some of which are kinds of message */

@@ -12,7 +12,7 @@ import {
   REPETITIONS,
 } from "./transactions.ts";
 
-const NO_TRANSACTIONS = "it had too few transactions to work with; while it lies, submit some that your application accepts";
+const NO_TRANSACTIONS = "it had too few transactions to work with; it needs some that your application accepts while it lies";
 const NO_EXTENSION = "no variant has changed its vote extension";
 const ABOUT_COMMITS = { needs: ["injection"], lacks: "no variant has changed the commit" } as const;
 

@@ -50,7 +50,7 @@ describe("the files of --examples", () => {
 
   it("have one transaction each", async () => {
     const refusal = await refusalOf(readExamples(fileWith(`${TX}\n${TX}\n`)));
-    expect(refusal).to.match(/^--examples: .*1\.json: .*; each transaction needs a file of its own$/);
+    expect(refusal).to.match(/^--examples: .*1\.json: .*; save one transaction in each file, .*$/);
   });
 
   it("have whole transactions, with at least one message that has a type", async () => {

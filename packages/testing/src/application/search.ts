@@ -124,6 +124,11 @@ async function playDrawn({ rig, tally, shares, stock, isOver }: ChainSearch, dra
   const waiting = isSmall ? earlier.splice(0, SIZES_SAMPLED) : [];
   let [bytes, injected] = [0, 0];
   for (let count = 1, isLast = false; !isLast; count++) {
+    while (!isOver() && (await inventions?.hasPlainExample(player))) {
+      const step = { signed: (await inventions?.take(player, [])) ?? [] };
+      const result = await player.play(step, player.takeAsked());
+      tally.noteHeight({ txs: [...player.txs] }, result, chain);
+    }
     // The Cosmos SDK answers no query before its first block.
     const { clients, each } = draw.drawClients(count > 1 && (isSmall || shares.allows("load")) ? options.setup.load.clients : 0);
     const signed = (await inventions?.take(player, clients)) ?? [];

@@ -38,18 +38,18 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
   readonly savesEachImprovement = true;
   readonly #simulated: ApplicationSubject;
   readonly #real: RealClusterSubject;
-  readonly #searchesBoth: boolean;
+  readonly #hasFaults: boolean;
   readonly #share: number;
 
-  /** @param searchesBoth false if the flags leave the simulation nothing to do but to replay its findings */
-  constructor(simulated: ApplicationSubject, real: RealClusterSubject, searchesBoth: boolean) {
+  /** @param hasFaults whether the flags leave the simulation any. If not, it only replays, or counts messages */
+  constructor(simulated: ApplicationSubject, real: RealClusterSubject, hasFaults: boolean) {
     this.name = real.name;
     this.title = real.title;
     this.options = { ...real.options, simulated: simulated.options };
     this.#simulated = simulated;
     this.#real = real;
-    this.#searchesBoth = searchesBoth;
-    this.#share = SIMULATED_SHARES[simulated.inventsLoad ? "invented" : "usual"];
+    this.#hasFaults = hasFaults;
+    this.#share = SIMULATED_SHARES[simulated.inventsLoad && hasFaults ? "invented" : "usual"];
   }
 
   async replay(file: string, text: string, context: Context): Promise<SubjectReplay<Finding> | null> {
@@ -63,7 +63,7 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
     const { budget } = context;
     const usedMs = stopwatch("clock");
     const first = { ...context, budget: clockBudget(this.#share * budget.ms), jobs: 1, needsMore: () => false };
-    if (this.#searchesBoth) await this.#simulated.search(partOf(first));
+    if (this.#hasFaults || this.#simulated.inventsLoad) await this.#simulated.search(partOf(first));
     const leftMs = Math.max(budget.ms - usedMs(), KEPT_SHARE * (1 - this.#share) * budget.ms);
     if (!context.signal.aborted) await this.#real.search(partOf({ ...context, budget: { ...budget, ms: leftMs } }));
   }
@@ -100,8 +100,9 @@ export class ApplicationAndNodesSubject implements TestSubject<Finding> {
     const requested = ONLY_SIMULATED_FAULTS.filter((name) => application?.requested.includes(name));
     const [{ subject, counts }, ...modules] = observed;
     const fault = counts.fault.filter(({ name }) => requested.some((each) => each === name));
-    const simulated = { subject, counts: { ...counts, fault } };
-    const isNeeded = requested.length > 0 || (this.#searchesBoth && this.#simulated.inventsLoad);
+    const ofNodes = real.observed.flatMap((each) => ("any-fault" in each.counts ? each.counts["any-fault"] : []));
+    const simulated = { subject, counts: { ...counts, fault, ...(!this.#hasFaults && { "any-fault": ofNodes }) } };
+    const isNeeded = requested.length > 0 || this.#simulated.inventsLoad;
     const misses = application?.chains && errors.length === 0 ? unmetIn([simulated]).map(({ text }) => text) : [];
     const gaps = distinct(isNeeded ? [] : [...errors, ...misses]).map((why) => `a part of the simulation, because ${why}`);
     return {

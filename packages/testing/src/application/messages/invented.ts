@@ -24,6 +24,11 @@ export class ChainInventions {
     this.#seed = seed;
   }
 
+  /** Whether the next block must get an example, and no fault. */
+  async hasPlainExample({ wallet }: ChainPlayer): Promise<boolean> {
+    return wallet?.isReady === true && (this.#inventor ?? (await this.#begin(wallet))).hasPlainExamples;
+  }
+
   /** The transactions for the next block, if these clients have a turn. */
   async take(player: ChainPlayer, clients: readonly number[]): Promise<Sending[]> {
     const { wallet, chain } = player;
