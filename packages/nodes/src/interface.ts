@@ -233,8 +233,8 @@ export interface Decision {
 }
 
 /**
- * A user's own lie of a validator on CometBFT (docs/nodes/simulation.md). Each function gets the truth, and returns what to
- * send instead, or undefined to be honest this time. A string stands for its bytes in UTF-8.
+ * A user's own lie of a validator on CometBFT (docs/nodes/simulation.md). Each function gets the truth, and returns
+ * what to send instead, or undefined to be honest this time. A string stands for its bytes in UTF-8.
  */
 export interface ValidatorLie {
   /** Changes the transactions that the application's PrepareProposal has returned. */
