@@ -18,7 +18,7 @@ const rebuilt = adaptersAffectedBy(files?.filter((file) => !isOwnTest(file)) ?? 
 
 // A change to a skeleton can bring one of its known bugs back, so CI then adds its tests. The nightly tier has them anyway.
 const changedSkeletons = ["go", "rust"].filter((name) => rebuilt.includes(name) || rebuilt.includes(`${name}-chained`));
-for (const name of scaled(changedSkeletons, [])) await import(`../toolchains/adapters/${name}.test.js`);
+for (const name of scaled(changedSkeletons, [])) await import(`../toolchains/adapters/${name}.test.ts`);
 
 describe("the adapters, which need Go or Rust", function () {
   this.timeout(3_600_000);

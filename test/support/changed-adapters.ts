@@ -12,11 +12,19 @@ export function lastRelease(): string | undefined {
   return /^## .*, commit (\w+)$/m.exec(readFileSync(inProject("CHANGELOG.md"), "utf8"))?.[1];
 }
 
-/** Returns null if git doesn't know the commit, as in a shallow clone or a ZIP. */
+/** A line of prose. A directive such as `//go:build` has no space. */
+const COMMENT = "^[[:space:]]*//[/!]? ";
+
+/** Leaves out files in which only comments differ. Null if git doesn't know the commit, as in a shallow clone or a ZIP. */
 export function filesChangedSince(commit = "unknown"): readonly string[] | null {
   const git = (...args: string[]) => spawnSync("git", [...args, "--", "adapters"], { cwd: inProject(), encoding: "utf8" });
-  const lists = [git("diff", "--name-only", "--no-renames", commit), git("ls-files", "--others", "--exclude-standard")];
-  return lists.every(({ status }) => status === 0) ? lists.flatMap(({ stdout }) => stdout.split("\n")) : null;
+  const lists = [
+    git("diff", "--numstat", `-I${COMMENT}`, "--no-renames", commit),
+    git("ls-files", "--others", "--exclude-standard"),
+  ];
+  return lists.every(({ status }) => status === 0)
+    ? lists.flatMap(({ stdout }) => stdout.replace(/^.*\t/gm, "").split("\n"))
+    : null;
 }
 
 /** An adapter's own tests are no part of the program that is built from it. */
