@@ -31,7 +31,7 @@ export type ChainPlan = Pick<ChainOptions, "conditions" | "lies" | "allowsRepeat
  * for each node's RPC. It runs one chain after the other.
  *
  * In a chain that `isAlone`, the first process answers for all nodes, and equal calls reach it once. That needs all
- * nodes to execute each block together, and no vote extensions. It can show a halt, but no difference.
+ * nodes to execute each block together, and no node's own key. It can show a halt, but no difference.
  *
  * Tasks run one at a time, and a query over RPC is a task. So no query comes within a height unless a step says so.
  */

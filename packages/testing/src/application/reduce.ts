@@ -80,7 +80,7 @@ export async function reduced(rig: ChainRig, first: BrokenChain, candidates: Can
   }
 
   // Starts take most of the time, and most halts show on one process too. A run with all of them must confirm that.
-  const mayBeAlone = ["crash", "hang"].includes(check) && !first.chain.hasExtensions && hasTime();
+  const mayBeAlone = ["crash", "hang"].includes(check) && hasTime();
   const alone = mayBeAlone ? await simplestAlone() : null;
   const confirmed = alone && (await failure(alone.script));
   if (confirmed !== null) return confirmed;
