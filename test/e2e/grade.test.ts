@@ -92,6 +92,8 @@ describe("bft grade", () => {
     const { code, stdout } = await lab.run("grade", "idle.sh");
     expect(code).to.equal(1);
     expect(stdout).to.match(/^Stage 2 .*^Stages 3 to 7\n.* 0\/75 points\n +Not played: .*^0 of 100 points$/ms);
+    const all = JSON.parse((await lab.run("grade", "idle.sh", "--json")).stdout);
+    expect([all.isUnfinished, all.tests.at(-1).failed.isLeftOut]).to.deep.equal([false, true]);
     const { isUnfinished, tests } = JSON.parse((await lab.run("grade", "idle.sh", "--stage", "3", "--json")).stdout);
     expect([isUnfinished, tests[0].failed.world]).to.deep.equal([false, 1]);
   });

@@ -17,8 +17,9 @@ export interface TestResult {
   /**
    * `world` is the first one that failed.
    * It is null if the program passed every world but did too little, or if time ran out.
+   * A test `isLeftOut` if the program does nothing, so that it can't get the points.
    */
-  readonly failed: { readonly world: number | null; readonly because: string; readonly isUnfinished?: true } | null;
+  readonly failed: Readonly<{ world: number | null; because: string; isUnfinished?: true; isLeftOut?: true }> | null;
 }
 
 export type Grading = Readonly<{ protocol: ProgramProtocol; programs: Programs; choice: Choice }>;

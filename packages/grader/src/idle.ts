@@ -8,8 +8,12 @@ import type { TestResult } from "./grade.ts";
 /** These stages are always played, because they tell a beginner what to write first. */
 export const STAGES_PLAYED = 2;
 
-export const LEFT_OUT =
-  "Not played: with 1, 4 and 7 replicas, the program has answered each line with an empty list, so no client can get an answer.";
+export const LEFT_OUT = {
+  world: null,
+  because:
+    "Not played: with 1, 4 and 7 replicas, the program has answered each line with an empty list, so no client can get an answer.",
+  isLeftOut: true,
+} as const;
 
 const EVERY_KIND_OF_LINE: Trouble = { clients: 3, requests: 24, happens: [...at(500, kill(0)), ...at(800, restart(0))] };
 /** Each size of cluster that the stages use. */

@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { expect } from "chai";
 import { callText } from "../../../packages/nodes/src/engine/call-text.ts";
 import { Breach } from "../../../packages/nodes/src/engine/checks.ts";
@@ -70,7 +70,17 @@ describe("the processes of a simulated chain", function () {
     const error = await testbed.run(chain.play({ txs: ["poison=1", "b=2", "c=3"] })).catch((thrown) => thrown);
     expect(error).to.have.property("message").that.contains("replica 0 has crashed in CheckTx");
     const texts = chain.nodes[0]?.log.slice(-1).map((entry) => callText(entry, chain));
-    expect(texts).to.deep.equal(['CheckTx("poison=1") -> no answer, nor to the 2 calls after it']);
+    expect(texts).to.deep.equal(['CheckTx("poison=1") -> no answer, nor to the 2 calls sent with it; any can be the cause']);
+  });
+
+  it("takes no application for one that hangs because it answers a group of calls late", async () => {
+    await boot(["holds-groups"]);
+    testbed.withinMs = 5_000;
+    const rig = { testbed, options: { setup: {} }, lies: [], signal: new AbortController().signal } as unknown as ChainRig;
+    const script = { origin: testbed.origin, conditions: { startMs: 1e12 }, steps: [{ txs: ["a=1", "b=2"] }, {}] };
+    const outcome = await replayChain(rig, script);
+    expect(outcome.kind === "holds" && outcome.chain.ledger.blocks.length).to.equal(2);
+    expect(existsSync(`${testbed.layout.replicas[0]?.dir}.held`), "it has got a group").to.equal(true);
   });
 
   /** Shrinks a crash. `starts` says how many chains have reached replica 1 meanwhile. */

@@ -18,6 +18,7 @@ const OWN_WORDS = [
   "answers-hugely",
   "floods",
   "has-deadline",
+  "holds-groups",
   "ends-in-check",
   "ends-in-block",
   "only-replica-2",
@@ -57,6 +58,9 @@ const overSocket = createServer({ noDelay: true }, (socket) => {
   if (words.includes("ends-at-hangup")) socket.on("close", () => process.exit());
   socket.on("data", (chunk: Buffer) => {
     unread = Buffer.concat([unread, chunk]);
+    // This stands for an application that needs longer for two calls than one may take.
+    const isGroup = unread.includes("a=1") && unread.includes("b=2") && unread[1] === 8 * METHODS.CheckTx.field + 2;
+    if (words.includes("holds-groups") && isGroup) return writeFileSync(`${home}.held`, "");
     for (let next = boundsOf(unread); next !== null && next.end <= unread.length; next = boundsOf(unread)) {
       for (const { number, value } of fieldsOf(unread.subarray(next.start, next.end))) {
         const answer = answerTo(

@@ -56,7 +56,7 @@ function writeCache(path: string, key: string, code: Buffer): void {
  */
 export function cacheModules(program: string): void {
   const path = cacheFor(program);
-  if (path === null || process.env["NODE_COMPILE_CACHE"]) return;
+  if (path === null || process.env["NODE_COMPILE_CACHE"] || process.env["NODE_DISABLE_COMPILE_CACHE"]) return;
   attempt(() => mkdirSync(path, { recursive: true, mode: 0o700 }));
   if (isOurs(path)) enableCompileCache(path);
 }

@@ -25,7 +25,7 @@ export default command({
     "Your program reads one line of JSON and answers with one line of JSON. The simulator runs it as every replica of a cluster, in test cases (worlds) with more and more faults. docs/course teaches how to write it, stage by stage.",
     "This is not a sandbox. If you don't trust the author of a program, grade it in a container without a network.",
     "Name a program, or a folder in which its file is named replica, with or without an extension. A named program runs in its own folder, and the command of --run in the current one. If you name several programs, it prints one line for each.",
-    "With --json, for each program: {program, points, isUnfinished, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because, command}}]}. With --rules: {rules: [{stage, test, rule, worlds}]}.",
+    "With --json, for each program: {program, points, isUnfinished, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because, command, isLeftOut}}]}. With --rules: {rules: [{stage, test, rule, worlds}]}.",
     "Exit codes: 0 if the program passed all tests, or with --classroom; 1 if it did not; 2 for a usage error.",
   ],
   examples: [

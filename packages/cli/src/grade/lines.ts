@@ -51,7 +51,9 @@ export function scoreLine(results: readonly TestResult[], { world }: Choice): Li
 
 export function gradeLine(grade: Grade, columns: number): Line {
   const first = grade.results.find(({ failed }) => failed !== null);
-  const why = headline(grade.unusable ?? (first === undefined ? "" : `stage ${first.stage}: ${first.failed?.because}`));
+  const leftOut = grade.results.find(({ failed }) => failed?.isLeftOut);
+  const idle = leftOut && `it does nothing, so the stages from ${leftOut.stage} on were not played`;
+  const why = headline(grade.unusable ?? idle ?? (first === undefined ? "" : `stage ${first.stage}: ${first.failed?.because}`));
   const [points, unfinished] = [pointsOf(grade), whyUnfinished(grade)];
   const name = span(`  ${grade.submission.name}  `);
   if (unfinished !== null)

@@ -123,7 +123,7 @@ export async function runGrade(
     for (const test of tests) {
       const last = results.at(-1);
       if (last?.stage === STAGES_PLAYED && test.stage > last.stage && doesNothing(protocol, results)) {
-        const leftOut = tests.slice(results.length).map((each) => ({ ...each, failed: { world: null, because: LEFT_OUT } }));
+        const leftOut = tests.slice(results.length).map((each) => ({ ...each, failed: LEFT_OUT }));
         results.push(...leftOut);
         details?.lines([[], ...leftOutLines(leftOut, columns)]);
         break;

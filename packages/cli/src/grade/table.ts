@@ -109,9 +109,13 @@ function cellOf({ points, maximum, failed }: TestResult, earlier: string): strin
 
 /** The reason and the command for a test without points, which can belong to an earlier grading. */
 function problemIn(name: string, earlier: Row, { submission, choice, results, unusable }: Grade): readonly [string, string] {
+  const leftOut = results.some(({ failed }) => failed?.isLeftOut) ? " It does nothing, so the later stages were not played." : "";
   const result = results.find((each) => columnOf(each) === name);
   if (result !== undefined)
-    return [unusable ?? `${name} ${result.title}: ${result.failed?.because}`, commandAgain(submission.typed, result, choice)];
+    return [
+      unusable ?? `${name} ${result.title}: ${result.failed?.because}${leftOut}`,
+      commandAgain(submission.typed, result, choice),
+    ];
   if (TESTS.find((test) => isProblem(earlier[test] ?? "")) === name) return [earlier[PROBLEM] ?? "", earlier[SEE_IT] ?? ""];
   const [stage = 0, test = 0] = name.split(".").map(Number);
   const alone: Choice = { ...choice, test: null };

@@ -82,7 +82,8 @@ export function callText({ effect, answer, error, sentAfter }: LoggedEffect, cha
   const call = `${effect.method}(${requestText(effect.method, effect.request, chain)})`;
   if (effect.kind === "interrupt") return `${call}, with a kill after ${effect.micros} µs`;
   if (error !== undefined) return `${call} -> error: ${inOneLine(error)}`;
-  if (sentAfter !== undefined) return `${call} -> no answer, nor to the ${counted(sentAfter, "call")} after it`;
+  if (sentAfter !== undefined)
+    return `${call} -> no answer, nor to the ${counted(sentAfter, "call")} sent with it; any can be the cause`;
   const outcome = answer === null ? "no answer" : answerText(effect.method, answer);
   return outcome === "" ? call : `${call} -> ${outcome}`;
 }

@@ -35,7 +35,7 @@ export type LoggedEffect = Readonly<{
   answer: Buffer | null;
   /** The application's own text. */
   error?: string;
-  /** So many later calls were already sent. A crash can lose answers, so one of those might have caused it. */
+  /** As in `AppFailure`. */
   sentAfter?: number;
 }>;
 
@@ -115,11 +115,11 @@ export class SimulatedNode {
     return this.#logged(effect, yield* perform(effect), height);
   }
 
-  #logged(effect: AppEffect, reply: AppReply, height: number, sentAfter = 0): AppReply {
+  #logged(effect: AppEffect, reply: AppReply, height: number): AppReply {
     if (Buffer.isBuffer(reply)) this.log.push({ effect, height, answer: essenceOf(effect, reply) });
     else if (reply.kind === "error" || reply.kind === "refusal")
       this.log.push({ effect, height, answer: null, error: reply.text });
-    else this.log.push({ effect, height, answer: null, ...(sentAfter > 0 && { sentAfter }) });
+    else this.log.push({ effect, height, answer: null, ...(reply.sentAfter && { sentAfter: reply.sentAfter }) });
     return reply;
   }
 
@@ -173,7 +173,7 @@ export class SimulatedNode {
     const checks = txs.map((tx) => ({ tx, effect: { ...call, request: requestToCheck(tx, type) } }));
     const replies = yield checks.map(({ effect }) => effect);
     for (const [index, { tx, effect }] of checks.entries()) {
-      const reply = this.#logged(effect, replyAt(replies, index), height, checks.length - index - 1);
+      const reply = this.#logged(effect, replyAt(replies, index), height);
       const answer = this.#fieldsIn(this.#answerIn(reply, effect, height), "CheckTx", height);
       this.mempool.note(tx, answer, this.ledger.params.blockGas);
       onAnswer?.(tx, answer);

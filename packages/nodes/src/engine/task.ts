@@ -18,7 +18,12 @@ export const REFUSABLE_CALLS = ["Query", "ListSnapshots", "LoadSnapshotChunk"] a
  * The process has hung up or ended, has answered with the error `text`, or has not answered in time. An error is only
  * a `refusal` if CometBFT goes on after it.
  */
-export type AppFailure = Readonly<{ kind: "ended" | "error" | "refusal" | "silent"; text: string }>;
+export type AppFailure = Readonly<{
+  kind: "ended" | "error" | "refusal" | "silent";
+  text: string;
+  /** So many later calls had already left. An application can hold answers back, so one of those might be the cause. */
+  sentAfter?: number;
+}>;
 
 /** Only a call's answer has bytes. */
 export type AppReply = Buffer | AppFailure;

@@ -42,6 +42,8 @@ export class AppProcess {
   readonly template: string;
   /** Null until the first start. */
   isGrpc: boolean | null = null;
+  /** Whether several calls may be open at once. */
+  sendsTogether = true;
   /** Where the output of the latest start begins in the log. */
   logStart = 0;
   /** By method, how long its latest call has taken. */
@@ -68,11 +70,14 @@ export class AppProcess {
     const calls = effects.filter((effect) => effect.kind === "call");
     const [first, second] = calls;
     const requests = calls.map(({ request }) => request);
-    const sent = first && second && this.#connectionFor(first.method)?.callAll?.(first.method, requests);
+    const isGroup = this.sendsTogether && first !== undefined && second !== undefined;
+    const sent = (isGroup && this.#connectionFor(first.method)?.callAll?.(first.method, requests)) || [];
     const replies: AppReply[] = [];
     for (const [index, effect] of effects.entries()) {
       const latest = replies.at(-1) ?? NO_BYTES;
-      replies.push(Buffer.isBuffer(latest) ? await this.#performOne(effect, withinMs, signal, sent?.[index]) : latest);
+      const reply = Buffer.isBuffer(latest) ? await this.#performOne(effect, withinMs, signal, sent[index]) : latest;
+      const sentAfter = sent.length - index - 1;
+      replies.push(Buffer.isBuffer(reply) || sentAfter <= 0 ? reply : { ...reply, sentAfter });
     }
     return replies;
   }

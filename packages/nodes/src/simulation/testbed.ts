@@ -133,6 +133,11 @@ export class Testbed {
     this.queries.length = 0;
   }
 
+  /** From now on, each call waits for the answer before it. */
+  callOneByOne(): void {
+    for (const process of this.#processes) process.sendsTogether = false;
+  }
+
   /** How long the latest call of this method has taken on a node. Undefined if it has had none. */
   tookMicros(id: number, method: AbciMethod): number | undefined {
     return this.#processes[id]?.tookMicros.get(method);

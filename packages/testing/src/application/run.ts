@@ -242,12 +242,27 @@ function startFailure({ failure }: Breach, { crash, lastWords }: Pick<BrokenChai
   );
 }
 
+/**
+ * An application may answer a group of calls only when it has done them all, which can take longer than one call may.
+ * So only a silence after a single call is a hang.
+ */
+export function mightBeSlow(outcome: ChainOutcome): boolean {
+  const failure = outcome.kind === "broken" ? outcome.breach.failure : null;
+  return failure?.kind === "silent" && failure.sentAfter !== undefined;
+}
+
+export function replayOneByOne(rig: ChainRig, script: ChainScript & ChainStart, doubts: string[] = []): Promise<ChainOutcome> {
+  rig.testbed.callOneByOne();
+  return replayOnce(rig, script, doubts);
+}
+
 /** Plays a script again. `doubts` gets the reasons for which a check of the invariant has had no verdict. */
-export function replayChain(
-  rig: ChainRig,
-  { steps, ...start }: ChainScript & ChainStart,
-  doubts: string[] = [],
-): Promise<ChainOutcome> {
+export async function replayChain(rig: ChainRig, script: ChainScript & ChainStart, doubts: string[] = []): Promise<ChainOutcome> {
+  const outcome = await replayOnce(rig, script, doubts);
+  return mightBeSlow(outcome) ? replayOneByOne(rig, script, doubts) : outcome;
+}
+
+function replayOnce(rig: ChainRig, { steps, ...start }: ChainScript & ChainStart, doubts: string[]): Promise<ChainOutcome> {
   const { againAfterMs, followsClock } = start.conditions;
   // With the old times, each deadline would have passed before the first execution.
   const conditions = { ...start.conditions, ...(againAfterMs !== undefined && followsClock && { startMs: Date.now() }) };

@@ -6,7 +6,7 @@ import { ChainDraw, type ChainView } from "./draw.ts";
 import { ChainLoad } from "./load.ts";
 import { ChainInventions, type InventedLoad } from "./messages/invented.ts";
 import { CHAIN_RATES } from "./rates.ts";
-import { type ChainOutcome, type ChainPlayer, type ChainRig, runChain, whyUnknown } from "./run.ts";
+import { type ChainOutcome, type ChainPlayer, type ChainRig, mightBeSlow, replayOneByOne, runChain, whyUnknown } from "./run.ts";
 import type { ScriptStep } from "./step.ts";
 import { type OperationStock, sizeInBlock } from "./stock.ts";
 import type { ChainTally } from "./tally.ts";
@@ -97,7 +97,9 @@ export async function searchChain(search: ChainSearch, seed: number): Promise<Ch
       tally.lastRefusal = player.chain.lastRefusal ?? load.lastFailure ?? tally.lastRefusal;
     }
   });
-  const outcome = (await inventions?.confirm(rig, played, start, isAlone)) ?? played;
+  const isDoubtful = played.kind === "broken" && mightBeSlow(played);
+  const ended = isDoubtful ? await replayOneByOne(rig, { ...played.script, isAlone }) : played;
+  const outcome = (await inventions?.confirm(rig, ended, start, isAlone)) ?? ended;
   if (outcome.kind === "cut" && draw.conditions.smallBlocks && !tally.hasTriedLimits && !tally.whyNot.has("small-limits"))
     tally.whyNot.set("small-limits", outcome.why);
   return outcome;
