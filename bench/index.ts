@@ -34,7 +34,7 @@ interface Benchmark {
 const USUAL: Readonly<Record<string, Benchmark>> = {
   peers: { measure: peers, minutes: 8, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
-  waits: { measure: waits, minutes: 5, question: "how long does a user wait for commands?" },
+  waits: { measure: waits, minutes: 7, question: "how long does a user wait for commands?" },
 };
 
 const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
