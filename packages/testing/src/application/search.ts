@@ -99,6 +99,7 @@ export async function searchChain(search: ChainSearch, seed: number): Promise<Ch
   });
   const isDoubtful = played.kind === "broken" && mightBeSlow(played);
   const ended = isDoubtful ? await replayOneByOne(rig, { ...played.script, isAlone }) : played;
+  tally.hangsOnlyInGroups ||= isDoubtful && ended.kind !== "broken";
   const outcome = (await inventions?.confirm(rig, ended, start, isAlone)) ?? ended;
   if (outcome.kind === "cut" && draw.conditions.smallBlocks && !tally.hasTriedLimits && !tally.whyNot.has("small-limits"))
     tally.whyNot.set("small-limits", outcome.why);

@@ -17,6 +17,8 @@ const CUT_ADVICE = "change the genesis or the load so that this doesn't happen, 
 /** A lie waits for a height with transactions, so in a short test the liar can get nearly all of them. */
 const HONEST_TURNS_MIN = 5;
 const ONLY_LIARS = "transactions have succeeded only in the blocks of a liar; check that PrepareProposal keeps them";
+const ONE_BY_ONE =
+  "several calls of CheckTx at once, as CometBFT sends them: the application didn't answer such a group in time, so bft sent one call at a time";
 const STRANDED = "a node's return after an outage if retain_height has pruned its missing blocks, because no snapshot was there";
 const NO_LIAR = "no validator has less than a third of the power";
 const NO_EXTENSIONS = "the chain has no vote extensions; if your application has them, add --vote-extensions";
@@ -32,6 +34,8 @@ export class ChainTally {
   whyUnknown: string | null = null;
   hasDrawnDowntime = false;
   hasExtensions = false;
+  /** Set if a silence has vanished when the calls came one at a time. */
+  hangsOnlyInGroups = false;
   readonly doubts: string[] = [];
   /** Why chains have ended early. */
   readonly cuts: string[] = [];
@@ -148,6 +152,7 @@ export class ChainTally {
     const { failed, fruitful } = this.#turns;
     return truthy([
       this.#hasStrandedNode && STRANDED,
+      this.hangsOnlyInGroups && ONE_BY_ONE,
       this.cuts.length > 0 && `the rest of ${counted(this.cuts.length, "chain")}, because ${this.cuts[0]}`,
       failed > 0 && failed <= fruitful && `${failed} of ${counted(failed + fruitful, "turn")} of the load: ${this.#loadFailure}`,
       this.#absence.most > 0 &&
