@@ -61,6 +61,8 @@ export class PlainNode extends SearchNode<Envelope> implements Replica {
   #rounds = 0;
   #copy: PlainNode | null = null;
   #changes = 0;
+  /** The length of the timer that has fired since the latest event. */
+  #firedMs: number | undefined;
   #outbox: Post[] = [];
 
   constructor(setting: Setting, id: number, state: Readonly<NodeState>) {
@@ -79,6 +81,7 @@ export class PlainNode extends SearchNode<Envelope> implements Replica {
     this.followState();
     this.#questions = null;
     this.#asking = null;
+    this.#firedMs = undefined;
     this.#outbox = [];
     this.inbox = [];
     this.proofs.length = 0;
@@ -179,6 +182,11 @@ export class PlainNode extends SearchNode<Envelope> implements Replica {
     return this.whyNeedless(message, this.executed, this.high) !== null;
   }
 
+  override fire(name: string): boolean {
+    this.#firedMs = this.state.timers.find((timer) => timer.name === name && !timer.fired)?.ms;
+    return super.fire(name);
+  }
+
   /** Runs the rules for one event. Returns what they have sent. @throws whatever they throw */
   react(news: Envelope | null, now: number): readonly Post[] {
     countWork("step of a node");
@@ -188,8 +196,12 @@ export class PlainNode extends SearchNode<Envelope> implements Replica {
     this.#changes = 0;
     this.#rounds = 0;
     this.#news = news;
+    const [firedMs, memory] = [this.#firedMs, this.remembered.saved];
+    this.#firedMs = undefined;
     this.runRules(news);
     this.inbox.length = 0;
+    if (firedMs !== undefined && this.falseMemory === null && (memory !== this.remembered.saved || executed !== state.executed))
+      this.#setting.shortestWorkMs = Math.min(this.#setting.shortestWorkMs, firedMs);
     if (this.#advance === "skipped") return NONE;
     this.timers.set();
     if (this.kinds.resent.length > 0 && (told !== state.told || executed !== state.executed))

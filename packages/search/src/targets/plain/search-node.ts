@@ -71,7 +71,6 @@ export abstract class SearchNode<Vote extends Readonly<{ from: number; message: 
     if (effect.kind === "start-timer") {
       const { delayMs: ms } = effect;
       timers.push({ name, round: this.timers.running.get(name)?.round, ms, due: this.eventTime + ms, fired: false });
-      this.#setting.shortestTimerMs = Math.min(this.#setting.shortestTimerMs, ms);
     }
     this.state.timers = timers;
   }

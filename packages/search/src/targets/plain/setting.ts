@@ -66,8 +66,8 @@ export class Setting {
   readonly skips = new Skips();
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
   hasHiddenState = false;
-  /** Of all timers that the protocol has been seen to start. */
-  shortestTimerMs = Number.POSITIVE_INFINITY;
+  /** The shortest timer at whose end a replica has been seen to remember or execute something. */
+  shortestWorkMs = Number.POSITIVE_INFINITY;
   #hashes = new Memo<string>();
   readonly #sha256: (bytes: Uint8Array) => string;
   readonly #pins: Pins;

@@ -13,7 +13,10 @@ export function isShort({ plan }: Setting, { ms }: Pick<Timer, "ms">): boolean {
   return ms < SHORT_SHARE * plan.settings.viewChangeTimeoutMs;
 }
 
-/** Whether any replica has started a short timer so far, and so has work that a restart can interrupt. */
-export function hasShortTimers(setting: Setting): boolean {
-  return isShort(setting, { ms: setting.shortestTimerMs });
+/**
+ * Whether the protocol has work that a restart can interrupt. Many short timers only repeat a message, such as a
+ * request for a missing block. To play for a restart within those would take tries from the usual attacks.
+ */
+export function hasShortWork(setting: Setting): boolean {
+  return isShort(setting, { ms: setting.shortestWorkMs });
 }

@@ -7,7 +7,7 @@ import { executedIn, type Snapshot } from "../cluster.ts";
 import type { Ballot } from "../envelopes.ts";
 import type { NodeState } from "../node-state.ts";
 import type { Roles } from "../setting.ts";
-import { hasShortTimers } from "../short-timers.ts";
+import { hasShortWork } from "../short-timers.ts";
 import { Stances } from "./stance.ts";
 
 /** What `Overturn` plays against, and with whom. */
@@ -28,7 +28,7 @@ export function againstDecision({ roles, nodes }: Snapshot, random: Random, { ov
   const executedBy = (id: number) => (nodes[id] as NodeState).executed;
   const [longest = [], second = []] = roles.correct.map(executedBy).sort((a, b) => b.length - a.length);
   const seq = random.pick([longest.length, Math.min(longest.length, second.length + 1)]);
-  const interrupts = hasShortTimers(roles.setting) && random.chance(restarts.interrupt.tries);
+  const interrupts = hasShortWork(roles.setting) && random.chance(restarts.interrupt.tries);
   // The others often include one that knows the decision, so a quorum for a rival can need the decider.
   const deciderStays = random.chance(interrupts ? tuning.deciderStaysIfInterrupting : tuning.deciderStays);
   return {
