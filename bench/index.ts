@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { isCustomModule, sum, truthy } from "@bft/core";
@@ -10,7 +10,7 @@ import { findFilesWith } from "@bft/testing/base/bundled";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { bundled } from "../packages/cli/src/command-line/bundled.ts";
 import { inProject } from "../test/support/project.ts";
-import { page } from "./page.ts";
+import { withFigures } from "./page.ts";
 import { type Section, sectionText } from "./report.ts";
 import { experiments } from "./sections/experiments.ts";
 import { floods } from "./sections/floods.ts";
@@ -30,7 +30,7 @@ interface Benchmark {
   readonly question: string;
 }
 
-/** These run by default, and docs/results/performance.md shows them. */
+/** These run by default, and docs/results.md#performance shows them. */
 const USUAL: Readonly<Record<string, Benchmark>> = {
   peers: { measure: peers, minutes: 8, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
@@ -66,7 +66,7 @@ Without a name, these run: ${Object.keys(USUAL).join(", ")}. The times are rough
   --protocol <name>   measure this protocol instead of pbft (waits, overload, recovery, floods)
   --rows <text>       measure only the rows that contain this text (waits)
   --quick             measure briefly, to see whether a benchmark works (peers, protocols, waits, overload)
-  --markdown <file>   write the results as a page, such as docs/results/performance.md
+  --markdown <file>   write the results between the marks of a page, such as docs/results.md
   --json              print the results as JSON
 
 Each of the following runs alone, and has its own arguments: npm run bench -- <name> [arguments]
@@ -130,11 +130,7 @@ const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), ${Math.rou
 // The page names no folders of this machine.
 const shown = [...positionals, values.all && "--all", isQuick && "--quick", values.protocol && `--protocol ${named}`];
 const origin = {
-  command: truthy([
-    "npm run bench --",
-    ...shown,
-    `--markdown docs/results/${basename(values.markdown ?? "performance.md")}`,
-  ]).join(" "),
+  command: truthy(["npm run bench --", ...shown, "--markdown docs/results.md"]).join(" "),
   date: new Date().toISOString().slice(0, 10),
   commit: commitOf(inProject()),
   before: before && commitOf(before),
@@ -143,15 +139,19 @@ const origin = {
   isQuick,
 };
 
+const { markdown } = values;
+const pageWith = (file: string, measured: readonly Section[]) => withFigures(readFileSync(file, "utf8"), origin, measured);
+if (markdown !== undefined) orRefuse(() => pageWith(markdown, []));
+
 const sections: Section[] = [];
 for (const { name, measure, minutes } of wanted) {
   process.stderr.write(`\nmeasuring ${name}${isQuick ? "" : `, for about ${minutes} min`}\n`);
   const progress = (step: number, steps: number, what: string) => void process.stderr.write(`  ${step}/${steps} ${what}\n`);
-  const compares = values.markdown === undefined || name !== "protocols";
+  const compares = markdown === undefined || name !== "protocols";
   const section = await measure({ protocol, before: compares ? before : null, rows, etcd, cometbft, isQuick, progress });
   sections.push(section);
   if (!values.json) process.stdout.write(`\n${sectionText(section)}`);
   // An interrupted run leaves what it has measured.
-  if (values.markdown !== undefined) writeFileSync(values.markdown, page(origin, sections));
+  if (markdown !== undefined) writeFileSync(markdown, pageWith(markdown, sections));
 }
 if (values.json) process.stdout.write(`${JSON.stringify({ ...origin, sections }, null, 2)}\n`);

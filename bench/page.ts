@@ -1,6 +1,6 @@
 import { type Section, sectionMarkdown } from "./report.ts";
 
-/** Where and how the figures of a page were measured. */
+/** Where and how the figures were measured. */
 export interface Origin {
   readonly command: string;
   readonly date: string;
@@ -11,31 +11,17 @@ export interface Origin {
   readonly isQuick: boolean;
 }
 
-const WHOLE_PAGE = {
-  title: "Performance",
-  introduction: "This page shows the latency, throughput and CPU time of real clusters.",
-};
+const MARKED = /(?<=^<!-- bench -->\n).*?(?=^<!-- \/bench -->$)/ms;
 
-/** Returns the text of a page such as docs/results/performance.md. All its figures come from one run. */
-export function page(origin: Origin, sections: readonly Section[]): string {
+/** Returns a page such as docs/results.md with the figures of one run between its marks. @throws if it has no marks */
+export function withFigures(page: string, origin: Origin, sections: readonly Section[]): string {
+  if (!MARKED.test(page)) throw new Error("the page needs the lines <!-- bench --> and <!-- /bench -->, for the figures");
   const { command, date, commit, machine, wasBusy, isQuick } = origin;
   const sentences = [
     `One run on ${date}, of commit ${commit}, on ${machine}.`,
-    "Servers and clients share these cores, so trust the ratios more than the figures, which [vary between runs](variation.md).",
     ...(wasBusy ? ["**Other programs kept the machine busy, so only CPU times mean something.**"] : []),
     ...(isQuick ? ["**This was a quick run, with a few short measurements.**"] : []),
   ];
-  const { title, introduction } = (sections.length === 1 ? sections[0]?.ownPage : undefined) ?? WHOLE_PAGE;
-  return `# ${title}
-
-${introduction} The following command runs the measurements, and writes the page:
-
-\`\`\`
-${command}
-\`\`\`
-
-${sentences.join("\n")}
-[The profile](../maintainers/performance-profile.md) says where the time goes. To measure your own cluster, use [\`bft bench\`](../clusters/experiments.md#measure-a-cluster).
-
-${sections.map(sectionMarkdown).join("\n")}`;
+  const parts = [`\`\`\`\n${command}\n\`\`\`\n`, `${sentences.join("\n")}\n`, ...sections.map(sectionMarkdown)];
+  return page.replace(MARKED, () => parts.join("\n"));
 }

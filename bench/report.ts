@@ -13,8 +13,6 @@ export interface Row {
 
 export interface Section {
   readonly title: string;
-  /** The beginning of a page that has only this section. */
-  readonly ownPage?: Readonly<{ title: string; introduction: string }>;
   /** Explains what the section shows, and how it is measured. */
   readonly about: string;
   readonly rows: readonly Row[];
@@ -64,7 +62,7 @@ export function sectionMarkdown({ title, about, rows, noteHeading = "note", rema
     columns.map(({ rule }) => rule),
     ...rows.map((_, index) => columns.map(({ cells }) => cells[index])),
   ].map((cells) => `| ${cells.join(" | ")} |`);
-  return `${truthy([`## ${title}`, about, table.join("\n"), remarks.join("\n")]).join("\n\n")}\n`;
+  return `${truthy([`### ${title}`, about, table.join("\n"), remarks.join("\n")]).join("\n\n")}\n`;
 }
 
 /** Rounds a value to three significant digits, or to a whole number if it is 100 or more. */

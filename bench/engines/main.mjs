@@ -1,5 +1,5 @@
 // @ts-check
-// `npm run bench -- engines` builds, lints and searches the engines in `adapters`, and prints the table of docs/results/engines.md.
+// `npm run bench -- engines` builds, lints and searches the engines in `adapters`, and prints the table of docs/results.md#real-engines.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";

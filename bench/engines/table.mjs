@@ -1,5 +1,5 @@
 // @ts-check
-// Judges searches, and writes the table of docs/results/engines.md.
+// Judges searches, and writes the table of docs/results.md#real-engines.
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { sourcesIn } from "../../scripts/lib/adapters.ts";
@@ -74,7 +74,7 @@ function markdown([head = [], ...rows]) {
 export function tableOf(results) {
   const rows = results.flatMap(({ engine, pinned, bugs }) => {
     const speed = pinned === null ? "" : Math.round(pinned.heights / pinned.seconds);
-    const name = `**${engine.name}** ([not tested](../../adapters/${engine.folder}/README.md#not-tested))`;
+    const name = `**${engine.name}** ([not tested](../adapters/${engine.folder}/README.md#not-tested))`;
     return [
       [name, linesOf(engine.folder), speed, "", `${engine.version}: ${verdictOf(pinned, null, engine).text}`],
       ...bugs.map(({ bug, before, after }) => [

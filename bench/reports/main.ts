@@ -1,4 +1,4 @@
-// `npm run bench -- reports` measures how often a report leads to a known mistake (docs/results/reports.md).
+// `npm run bench -- reports` measures how often a report leads to a known mistake (docs/results.md#reports).
 
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -122,11 +122,6 @@ export async function overload(settings: Settings): Promise<Section> {
   }
   return {
     title: `More load than a cluster can serve (${protocolNamed(protocol).title}, unless named)`,
-    ownPage: {
-      title: "Performance under overload",
-      introduction:
-        "This page shows how many calls a real cluster answers under too much load, and how soon it replaces a leader.",
-    },
     about: ABOUT,
     rows,
     changes,

@@ -25,7 +25,7 @@ describe("the table of engines", () => {
     );
     const table = tableOf([{ engine: { folder: "go-ibft", name: "x", version: "v1" }, pinned: search(null), bugs: [] }]);
     expect(table).to.include(`README.md#not-tested)) | ${texts.join("").match(/\n/g)?.length} | 50 |  | v1: nothing in 2 s |`);
-    expect(readFileSync(inManual("engines"), "utf8")).to.include(/\[not tested\]\S+/.exec(table)?.[0]);
+    expect(readFileSync(inManual("results"), "utf8")).to.include(/\[not tested\]\S+/.exec(table)?.[0]);
   });
 
   for (const [afterFix, finding, text] of [
@@ -42,7 +42,7 @@ describe("the table of engines", () => {
     });
 
   it("gives CometBFT and go-ibft no clean result, also in the docs", () => {
-    const parts = readFileSync(inManual("engines"), "utf8").split(/^\| \*\*|\n\n/m);
+    const parts = readFileSync(inManual("results"), "utf8").split(/^\| \*\*|\n\n/m);
     for (const name of ["CometBFT", "go-ibft"]) {
       expect(engines().find((each: { name: string }) => each.name === name).noCleanResult).to.equal(true);
       expect(parts.find((part) => part.startsWith(`${name}**`)))

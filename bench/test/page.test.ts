@@ -1,6 +1,6 @@
 import { expect } from "chai";
-import { page } from "../page.ts";
-import { row, sectionText } from "../report.ts";
+import { type Origin, withFigures } from "../page.ts";
+import { row, type Section, sectionText } from "../report.ts";
 import { LARGE, LONE, OPEN_CALLS, peersSection, SEPARATE } from "../sections/peers.ts";
 
 const SECTIONS = [{ title: "A", about: "why", rows: [row("it", 3, "ms", 2)] }];
@@ -13,19 +13,23 @@ const ORIGIN = {
   isQuick: false,
 };
 
-describe("docs/results/performance.md", () => {
+const MARKS = "before\n<!-- bench -->\nold\n<!-- /bench -->\nafter\n";
+const page = (origin: Origin, sections: readonly Section[]) => withFigures(MARKS, origin, sections);
+
+describe("the performance in docs/results.md", () => {
   it("has the figures with their command, commit and machine", () => {
     const text = page(ORIGIN, SECTIONS);
     expect(text).to.contain("```\nnpm run bench\n```").and.contain("| it | 3 ms | × 1.5 |");
     expect(text).to.contain("commit 0123abcd, on 1 core").and.not.contain("**");
   });
 
-  it("promises CPU times only if its only section has no introduction of its own", () => {
-    const own = { ...SECTIONS[0], ownPage: { title: "B", introduction: "It counts calls." } };
-    expect(page(ORIGIN, SECTIONS)).to.match(/^# Performance\n\n.*CPU time/);
-    expect(page(ORIGIN, [own]))
-      .to.match(/^# B\n\nIt counts calls\./)
-      .and.not.contain("CPU time");
+  it("replaces only the text between the marks, and refuses a page without them", () => {
+    const text = page(ORIGIN, SECTIONS);
+    expect(text)
+      .to.match(/^before\n<!-- bench -->\n```.*\|\n<!-- \/bench -->\nafter\n$/s)
+      .and.not.contain("old");
+    expect(withFigures(text, ORIGIN, SECTIONS)).to.equal(text);
+    expect(() => withFigures("somebody's notes", ORIGIN, SECTIONS)).to.throw("<!-- bench -->");
   });
 
   it("warns if the machine was busy, or if the run was short", () => {

@@ -3,6 +3,7 @@ export const PAGES = {
   "which-test": "start/which-test.md",
   guarantees: "start/guarantees.md",
   upgrading: "start/upgrading.md",
+  results: "results.md",
   passes: "reference/passes.md",
 
   lecture: "learn/lecture.md",
@@ -57,20 +58,6 @@ export const PAGES = {
   "service-types": "reference/service-types.md",
   "node-types": "reference/node-types.md",
   "client-types": "reference/client-types.md",
-
-  engines: "results/engines.md",
-  performance: "results/performance.md",
-  "overload-results": "results/overload.md",
-  "cost-results": "results/costs.md",
-  "two-hosts": "results/variation.md",
-  "search-results": "results/search.md",
-  "node-results": "results/nodes.md",
-  "app-results": "results/applications.md",
-  "dag-results": "results/dag.md",
-  "slowdown-results": "results/slowdown.md",
-  "history-results": "results/histories.md",
-  "report-results": "results/reports.md",
-  "experiments-accuracy": "results/accuracy.md",
 } as const;
 
 export type PageName = keyof typeof PAGES;

@@ -22,7 +22,7 @@ describe("The network of an experiment", () => {
       expect(wire({ loss, roundTripMs }).throughput() / megabitsOf(rateOf(loss, roundTripMs))).to.be.within(0.75, 1.3);
   });
 
-  it("gives the figures in docs/results/accuracy.md", () => {
+  it("gives the figures in docs/results.md#experiments-beside-published-measurements", () => {
     const rows = [0, 0.01, 0.05].flatMap((loss) => {
       const link = () => wire({ loss, megabitsPerSecond: 1000 });
       const row = (what: string, figures: readonly number[], digits: number) =>
@@ -34,7 +34,7 @@ describe("The network of an experiment", () => {
         row("a long transfer, in Mbit/s", [link().throughput(loss === 0 ? 1e11 : 30e6), megabitsOf(rate)], loss === 0 ? 0 : 2),
       ];
     });
-    const page = readFileSync(inManual("experiments-accuracy"), "utf8");
+    const page = readFileSync(inManual("results"), "utf8");
     expect(rows.filter((row) => !page.includes(row))).to.deep.equal([]);
   });
 

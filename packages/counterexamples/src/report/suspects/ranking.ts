@@ -13,7 +13,7 @@ import { valueText } from "./values.ts";
 export type Candidate = Reached &
   Readonly<{ question: AnsweredQuestion; source: QuotedSource; score: number; isRare: boolean; isParting: boolean }>;
 
-/** What a sign is worth at its full strength. docs/results/reports.md says how these were chosen. */
+/** What a sign is worth at its full strength. docs/results.md#reports says how these were chosen. */
 const POINTS = {
   /** For each unit of the distance from the statement that acts. */
   distance: -0.125,
