@@ -57,7 +57,7 @@ export function describeMutant(mutant: Mutant, found: Catch | undefined): string
   return `${mutant.name} (${mutant.section}): ${mutant.what}; ${result}`;
 }
 
-/** The table in docs/maintainers/campaigns.md#planted-bugs. */
+/** A table of how many planted bugs are caught, by protocol. */
 export function describeCatches(mutants: readonly Mutant[], catches: ReadonlyMap<string, Catch>): string {
   const share = (some: readonly Mutant[]) => `${some.filter(({ name }) => catches.has(name)).length} of ${some.length}`;
   const row = (title: string, some: readonly Mutant[]) =>
