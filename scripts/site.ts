@@ -18,10 +18,12 @@ async function writeSource() {
     mkdirSync(path.dirname(path.join(source, file)), { recursive: true });
     writeFileSync(path.join(source, file), text);
   }
-  cpSync(inRoot("docs", "examples"), path.join(source, "docs", "examples"), { recursive: true });
   // VitePress copies this folder as it is.
   const files = path.join(source, "public");
-  cpSync(inRoot("docs", "examples"), path.join(files, "docs", "examples"), { recursive: true });
+  // An example's README is one of the pages.
+  const filter = (file: string) => !file.endsWith(".md");
+  for (const folder of [source, files])
+    cpSync(inRoot("docs", "examples"), path.join(folder, "docs", "examples"), { recursive: true, filter });
   cpSync(inRoot("packages", "cli", "bundle", "play.html"), path.join(files, "play.html"));
   const packing = await run("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", files], { capture: true });
   if (packing.code !== 0) throw new UserError(`npm could not pack bft:\n${packing.output}`);
