@@ -16,7 +16,7 @@ const register: Plugin = {
     onLoad({ filter: /[/\\]core[/\\]src[/\\]protocols[/\\]index\.ts$/ }, ({ path }) => {
       const registry = readFileSync(path, "utf8");
       expect(registry).to.include(REGISTRY.from);
-      return { contents: `import { SEQUENCER } from "${TOY}";\n${registry.replace(REGISTRY.from, REGISTRY.to)}` };
+      return { contents: `import { SEQUENCER } from "${TOY}";\n${registry.replace(REGISTRY.from, REGISTRY.to)}`, loader: "ts" };
     });
   },
 };
