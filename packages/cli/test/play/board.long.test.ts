@@ -79,6 +79,17 @@ describe("the levels of the board", () => {
     expect(viewChangeOn(await boardOf(level, "pbft"))).to.deep.equal(viewChangeOn(await boardOf(level)));
   });
 
+  it("saves a lie that lacks a field of the level's protocol with the value that the board has used", async () => {
+    const level = BOARD_LEVELS.find(({ name }) => name === "no-signatures") ?? expect.fail();
+    const moves = attackOn(level)
+      .filter((move) => move.kind === "lie" && move.to === 1)
+      .map((move) => (move.kind === "lie" ? { ...move, wording: move.wording.replace(", name: 0", "") } : move));
+    const position = (await boardOf(level)).play(moves);
+    expect(position.picture.endings[1]?.executed).to.have.length(1);
+    expect(position.transcript().match(/ tells /g)).to.have.length(moves.length);
+    expect(savedVerdict(position)).to.equal(null);
+  });
+
   it("seeded random moves never fork the whole PBFT, and the saved transcript gives the board's verdict", async () => {
     const kinds = new Set<string>();
     const verdicts = new Set<string | null>();

@@ -22,8 +22,8 @@ export class ScriptedMessages {
   readonly missed = new Map<UntimedAction, string>();
   /** The message of each lie that has been told. */
   readonly told = new Map<Telling, Signed>();
-  /** The first lie that lacks a field of today's messages. */
-  incomplete: Readonly<{ action: Telling; field: string }> | null = null;
+  /** The first lie that lacks a field of today's messages. `completed` is the same lie, with the guessed values. */
+  incomplete: Readonly<{ action: Telling; field: string; completed: Telling }> | null = null;
   /** The lines that name a field which their message doesn't have, each with the first such field. */
   readonly ignored = new Map<UntimedAction, string>();
   /** True if a line can refer to the messages of the run. Then `add` must get them all. */
@@ -82,10 +82,10 @@ export class ScriptedMessages {
   tell(action: Telling): Signed | null {
     const signed = this.#lieFor(action);
     if (signed === null) return null;
+    const field = this.#forger.guessed;
+    if (field !== null) this.incomplete ??= { action, field, completed: this.#lieInWords(action, signed) };
     this.#unread.push(signed);
     this.told.set(action, signed);
-    const field = this.#forger.guessed;
-    if (field !== null) this.incomplete ??= { action, field };
     return signed;
   }
 
@@ -141,9 +141,14 @@ export class ScriptedMessages {
   inWords(action: Delivery | Telling): Delivery | Telling | null {
     const signed = action.kind === "tell" ? this.#lieFor(action) : this.sentFor(action)?.signed;
     if (!signed) return null;
+    if (action.kind === "tell") return this.#lieInWords(action, signed);
+    const content = contentOf(this.#protocol, signed);
+    return WHOLE_KIND.test(content.kind) ? { ...action, message: this.#read().sentWordingOf(content) } : action;
+  }
+
+  #lieInWords(action: Telling, signed: Signed): Telling {
     const content = contentOf(this.#protocol, signed);
     if (!WHOLE_KIND.test(content.kind)) return action;
-    if (action.kind === "deliver") return { ...action, message: this.#read().sentWordingOf(content) };
     // The forger doesn't know the proofs of a protocol that declares no certificates.
     if (signed.kind === "own" && !simTraits(this.#protocol).hasOwnKinds) return action;
     return { kind: "tell", replica: action.replica, receiver: action.receiver, wording: this.#read().lieWordingOf(content) };
