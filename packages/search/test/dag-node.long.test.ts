@@ -106,8 +106,10 @@ describe("a node of the search round by round", () => {
   it("finds a batch by its digest where a real replica does, and fetches it from another node otherwise", () => {
     const found = new Set<boolean>();
     const protocol = noting("fetch", (replica) => () => {
-      const digests = replica.dag.pending.filter(({ from }) => from !== replica.id).map(({ message }) => message.batch.digest);
-      const held = digests.map((digest) => replica.fetch(digest) !== null);
+      const blocks = replica.dag.pending.map(({ from, message }) => ({ from, digest: message.batch.digest }));
+      // A replica is not sure to find the batch of its own block (`DagNode.held`), and a liar can copy that batch.
+      const own = new Set(blocks.filter(({ from }) => from === replica.id).map(({ digest }) => digest));
+      const held = blocks.filter(({ digest }) => !own.has(digest)).map(({ digest }) => replica.fetch(digest) !== null);
       for (const each of held) found.add(each);
       return held;
     });
