@@ -9,8 +9,11 @@ export const SOURCES = inProject("test", "toolchains", "nodes", "chain");
 /** Without optimizations, a build takes about two minutes. */
 const GO_FLAGS = ["-mod=mod", "-gcflags=all=-N -l -dwarf=false", "-ldflags=-s -w"];
 
-/** The SDK's go.mod pins all other modules, among them gogoproto with its generator. */
-const PROTOCOMPILE = "github.com/bufbuild/protocompile v0.14.1";
+/**
+ * The SDK's go.mod pins all other modules, among them gogoproto with its generator. Protocompile raises the version of
+ * google.golang.org/protobuf, and the golang/protobuf of the SDK 0.50.4 doesn't compile with that one.
+ */
+const MODULES = ["github.com/bufbuild/protocompile v0.14.1", "github.com/golang/protobuf v1.5.4"];
 
 /** The SDK replaces these modules, so a chain must do that too. */
 const REPLACEMENTS = [
@@ -34,7 +37,8 @@ export async function buildChain(sdk: string, purpose: string): Promise<string> 
   const run = (program: string, ...words: string[]) =>
     promisify(execFile)(program, words, { cwd, env: { ...process.env, CGO_ENABLED: "0" } });
   cpSync(SOURCES, cwd, { recursive: true });
-  const lines = ["module chain", "go 1.27", `require github.com/cosmos/cosmos-sdk ${sdk}`, `require ${PROTOCOMPILE}`];
+  const required = [`github.com/cosmos/cosmos-sdk ${sdk}`, ...MODULES].map((each) => `require ${each}`);
+  const lines = ["module chain", "go 1.27", ...required];
   writeFileSync(join(cwd, "go.mod"), [...lines, ...REPLACEMENTS.map((each) => `replace ${each}`)].join("\n"));
 
   await run("go", "build", ...GO_FLAGS, "-o", "tools/", "./protoc", "github.com/cosmos/gogoproto/protoc-gen-gocosmos");
