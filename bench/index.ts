@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { isCustomModule, sum, truthy } from "@bft/core";
@@ -128,7 +128,13 @@ if (before !== null && !existsSync(join(before, "packages", "cli", "oclif.manife
 
 const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), ${Math.round(totalmem() / 2 ** 30)} GB, Node ${process.version}, ${process.platform}`;
 // The page names no folders of this machine.
-const shown = [...positionals, values.all && "--all", isQuick && "--quick", values.protocol && `--protocol ${named}`];
+const shown = [
+  ...positionals,
+  values.all && "--all",
+  isQuick && "--quick",
+  values.protocol && `--protocol ${isCustomModule(named) ? `./${basename(named)}` : named}`,
+  rows && `--rows "${rows}"`,
+];
 const origin = {
   command: truthy(["npm run bench --", ...shown, "--markdown docs/results.md"]).join(" "),
   date: new Date().toISOString().slice(0, 10),
