@@ -90,6 +90,17 @@ describe("the levels of the board", () => {
     expect(savedVerdict(position)).to.equal(null);
   });
 
+  it("saves the same guess for each receiver of a lie, although the replicas vote in between", async () => {
+    const level = BOARD_LEVELS.find(({ name }) => name === "no-signatures") ?? expect.fail();
+    const wording = "prepare {view: 0, seq: 1, digest: <digest of set seat Bob>}";
+    const lieTo = (to: number, view: number): BoardMove => ({ kind: "lie", view, from: 0, to, wording });
+    const proposals = attackOn(level).slice(0, 3);
+    const position = (await boardOf(level)).play([...proposals, lieTo(2, 0), lieTo(3, 1)]);
+    const saved = position.transcript().match(/(?<= tells \d: )prepare .*/g) ?? [];
+    expect(saved).to.deep.equal([saved[0], saved[0]]);
+    expect(savedVerdict(position)).to.equal(position.picture.verdict.checker);
+  });
+
   it("seeded random moves never fork the whole PBFT, and the saved transcript gives the board's verdict", async () => {
     const kinds = new Set<string>();
     const verdicts = new Set<string | null>();

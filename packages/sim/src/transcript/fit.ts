@@ -1,4 +1,4 @@
-import type { Plan } from "../plan/plan.ts";
+import type { Plan, Telling } from "../plan/plan.ts";
 import { simulate } from "../run/simulate.ts";
 import type { World } from "../world/world.ts";
 import { writeUntimedAction } from "./actions.ts";
@@ -8,23 +8,35 @@ import { type Transcript, tracedRun } from "./transcript.ts";
 
 /**
  * The transcript of a changed run that has no violation. A replay would call it stale because of the lines that the
- * change has left without effect, so those are left out. The replicas never act on such a line, but leaving out a
- * refused lie can shift random delays. If that causes a violation, the line stays. A lie that lacks a field can have
- * an effect, so it gets the value that the run has guessed.
+ * change has left without effect, so those are left out, and a lie that lacks a field gets the value that the run has
+ * guessed. Leaving out a refused lie can shift random delays, or take a name from a later line. If the run then has a
+ * violation or executes other batches, the line stays.
  */
 export function passingTranscript(purpose: string, changed: Plan): Transcript {
   const transcriptOf = (plan: Plan): Transcript => ({ purpose, plan, violated: null, trace: null });
   let observed = observe(changed);
+  let executions: string | undefined;
   for (;;) {
     const misfit = misfitIn(transcriptOf(observed.report.plan), observed);
     const mended = misfit && mendedPlan(observed, misfit);
     const next = mended && observe(mended);
     if (next === null || next.report.violation !== null) break;
+    executions ??= executionsIn(changed);
+    if (executionsIn(next.report.plan) !== executions) break;
     observed = next;
   }
   const { plan } = observed.report;
   // In a file without a trace, a replay takes a field that the protocol lacks for a typing error.
   return { ...transcriptOf(plan), trace: ignoredFieldIn(observed) && tracedRun(plan, simulate).trace };
+}
+
+/** What each replica executes, whenever it does. */
+function executionsIn(plan: Plan): string {
+  const executions = new Set<string>();
+  simulate(plan, (event) => {
+    if (event.kind === "executed") executions.add(`${event.replica} ${event.seq} ${event.digest}`);
+  });
+  return [...executions].sort().join();
 }
 
 /** Null if no change helps. */
@@ -33,9 +45,14 @@ function mendedPlan(observed: Observed, misfit: Misfit): Plan | null {
   const { incomplete } = (observed.watcher.world as World).scripted;
   const line = plan.actions[misfit.action];
   if (line !== undefined && line === incomplete?.action) {
-    const completed = { ...incomplete.completed, at: line.at };
-    const isSame = writeUntimedAction(completed) === writeUntimedAction(line);
-    return isSame ? null : { ...plan, actions: plan.actions.with(misfit.action, completed) };
+    const { action, completed } = incomplete;
+    const wordsOf = (lie: Telling) => writeUntimedAction({ ...lie, receiver: action.receiver });
+    if (wordsOf(completed) === wordsOf(action)) return null;
+    // The run has made the same guess for all receivers of this lie.
+    const actions = plan.actions.map((each) =>
+      each.kind === "tell" && wordsOf(each) === wordsOf(action) ? { ...completed, receiver: each.receiver, at: each.at } : each,
+    );
+    return { ...plan, actions };
   }
   const idle = [misfit, ...missedLines(observed)].map(({ action }) => action);
   const shorter = withoutLines(plan, new Set(idle));
