@@ -92,10 +92,10 @@ describe("the levels of the board", () => {
 
   it("saves the same guess for each receiver of a lie, although the replicas vote in between", async () => {
     const level = BOARD_LEVELS.find(({ name }) => name === "no-signatures") ?? expect.fail();
-    const wording = "prepare {view: 0, seq: 1, digest: <digest of set seat Bob>}";
-    const lieTo = (to: number, view: number): BoardMove => ({ kind: "lie", view, from: 0, to, wording });
-    const proposals = attackOn(level).slice(0, 3);
-    const position = (await boardOf(level)).play([...proposals, lieTo(2, 0), lieTo(3, 1)]);
+    const lieTo = (to: number) => `liar 0 tells ${to}: prepare {view: 0, seq: 1, digest: <digest of set seat Bob>}`;
+    const opening = (await boardOf(level)).play(attackOn(level).slice(0, 1)).transcript();
+    const text = opening.replace(/^.* end of faults/m, `1 ms  ${lieTo(2)}\n13000 ms  ${lieTo(3)}\n$&`);
+    const position = new Board(text).play([]);
     const saved = position.transcript().match(/(?<= tells \d: )prepare .*/g) ?? [];
     expect(saved).to.deep.equal([saved[0], saved[0]]);
     expect(savedVerdict(position)).to.equal(position.picture.verdict.checker);
