@@ -11,7 +11,6 @@ import { ClusterClient } from "../client/cluster-client.ts";
 import type { ClusterConfig } from "../cluster/config.ts";
 import { loadCluster } from "../cluster/directory.ts";
 import { ClusterPaths } from "../cluster/paths.ts";
-import { usableCores } from "../cores.ts";
 import { connected } from "../ports.ts";
 import { processesOf } from "../processes/find.ts";
 import { lookUpProcess, type ProcessIdentity } from "../processes/lock.ts";
@@ -24,7 +23,6 @@ import {
 } from "../processes/process-file.ts";
 import { expirePsAnswer } from "../processes/ps.ts";
 import { whyNoThreads } from "../processes/threads.ts";
-import { heapOptions } from "./heap-options.ts";
 
 /** Replaying a whole log can take hours, but no single record takes this long. */
 const STALLED_AFTER_MS = 120_000;
@@ -66,10 +64,8 @@ export async function startReplica(options: StartOptions): Promise<StartedProces
   const running = replicaHere(dir, id);
   if (running !== null) throw new ClusterError("refused", `replica ${id} is already running (process ${running.pid})`);
   refuseOtherResults(dir, id, config);
-  const neighbours = config.replicas.filter(({ host }) => host === config.replicas[id]?.host);
-  const heap = heapOptions({ clients: config.clients.length, replicas: neighbours.length, cores: usableCores() });
   try {
-    return await spawned({ ...options, command: [...heap, ...options.command] });
+    return await spawned(options);
   } catch (error) {
     throw new ClusterError("start-failed", `replica ${id} did not start: ${reasonOf(error)}`, { cause: error });
   }
