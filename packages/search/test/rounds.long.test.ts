@@ -83,7 +83,7 @@ describe("the search round by round", () => {
       return { ...rules, accepts };
     };
     addProtocol("./weak-links.js", { ...bullshark, start });
-    expectFork(knownFinding("dag-weak-links", () => searched({ protocol: "./weak-links.js", replicas: 4 }, 12_000).found));
+    expectFork(knownFinding("dag-weak-links", () => searched({ protocol: "./weak-links.js", replicas: 4 }, 3_000).found));
   });
 
   it(`${FINDS} a quorum that lacks one unit of stake`, () => {
