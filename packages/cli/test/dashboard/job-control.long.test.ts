@@ -5,7 +5,7 @@ import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
 import { SettableClocks } from "../../../../test/support/clocks.ts";
-import { isAlive, Lab, until } from "../../../../test/support/lab.ts";
+import { isAlive, Lab, PATIENCE_MS, until } from "../../../../test/support/lab.ts";
 import { inProject } from "../../../../test/support/project.ts";
 import { prepareCluster } from "../support/prepare.ts";
 
@@ -39,8 +39,11 @@ function openShell(LC_ALL = "C.UTF-8") {
           return at >= 0;
         });
       };
+      const patience = AbortSignal.timeout(PATIENCE_MS);
+      patience.addEventListener("abort", () => wake());
       while (!isComplete()) {
         if (child.exitCode !== null) throw new Error(`the shell has ended after ${JSON.stringify(output)}`);
+        if (patience.aborted) throw new Error(`expected ${JSON.stringify(expected)} in ${JSON.stringify(output)}`);
         await new Promise<void>((resolve) => {
           wake = resolve;
         });
@@ -162,7 +165,8 @@ describe("the dashboard in a shell", () => {
       await shell.after(() => process.kill(Number(pid), "SIGSTOP"), "Stopped");
       expect(await shell.type("fg\r", ALTERNATE, "help")).to.match(whole);
       await shell.type("?", "return to the shell");
-      await shell.type("q", "history");
+      // Wait for words that the help lacks, because two keys that arrive together count as pasted text.
+      await shell.type("q", "Nothing to show yet");
       await shell.type("q", "\u001b[?1049l");
     } finally {
       shell.close();
