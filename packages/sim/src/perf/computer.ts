@@ -72,10 +72,12 @@ export class Computer {
   /** When the network link will have sent (`outFree`) and received (`inFree`) all bytes that wait for it. */
   outFree = 0;
   inFree = 0;
-  bytesOut = 0;
   busyUs = 0;
   helpersUs = 0;
   readonly #scheduler: Scheduler;
+  #bytesOut = 0;
+  /** What waits for the link, and when it will have left. */
+  readonly #leaving = new Queue<{ readonly bytes: number; readonly leftAt: number }>();
   #us = 0;
   #jobs = new Queue<Job>();
   readonly #helperFreeAt: number[] = [];
@@ -86,6 +88,22 @@ export class Computer {
   constructor(hardware: Hardware, scheduler: Scheduler) {
     this.hardware = hardware;
     this.#scheduler = scheduler;
+  }
+
+  /** The bytes that have left the computer, without those that still wait for its link. */
+  get bytesOut(): number {
+    this.#countWhatHasLeft();
+    return this.#bytesOut;
+  }
+
+  occupyLink(bytes: number, notBefore: number): void {
+    this.#countWhatHasLeft();
+    this.outFree = Math.max(this.outFree, notBefore, this.#scheduler.now) + bytes * this.hardware.msPerByte;
+    this.#leaving.push({ bytes, leftAt: this.outFree });
+  }
+
+  #countWhatHasLeft(): void {
+    while ((this.#leaving.first?.leftAt ?? Infinity) <= this.#scheduler.now) this.#bytesOut += this.#leaving.shift()?.bytes ?? 0;
   }
 
   spend(us: number): void {

@@ -60,7 +60,7 @@ type Used = Pick<Computer, "busyUs" | "helpersUs" | "bytesOut">;
 type MeasuredAnswer = Readonly<Record<"dueMs" | "atMs" | "operations" | "refused" | "region", number> & { messages?: number }>;
 
 /** Raise this number if the same setting gives other figures than in the last release. */
-export const MODEL = 3;
+export const MODEL = 4;
 
 export const SLICES = 100;
 /** The warm-up and plots use steps of several slices. Replicas answer in batches, so single slices vary too much. */

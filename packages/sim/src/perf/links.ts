@@ -61,8 +61,7 @@ export function linksOf({ roundTripMs, jitter, loss, seed }: Network, computers:
   /** Returns the size on the wire. */
   function occupySender(from: Computer, bytes: number, notBefore: number): number {
     const size = bytes + Math.ceil(bytes / PACKET_BYTES) * HEADER_BYTES;
-    from.bytesOut += size;
-    from.outFree = Math.max(from.outFree, notBefore, scheduler.now) + size * from.hardware.msPerByte;
+    from.occupyLink(size, notBefore);
     return size;
   }
 

@@ -58,6 +58,13 @@ describe("The network of an experiment", () => {
     expect(wire({ megabitsPerSecond: 10 }).latencyMs(60_000, 1)).to.be.closeTo(50 + 51.1 + 1.2, 0.1);
   });
 
+  it("counts as sent only what has left an overloaded link", () => {
+    const load = { clients: 16, rate: 200 };
+    const { megabitsOut, keptUp } = measured({ replicas: 16, roundTripMs: [[2]], megabitsPerSecond: 10, load }, 10_000);
+    expect(keptUp).to.equal(false);
+    expect(megabitsOut).to.be.within(9, 10);
+  });
+
   it("forgets what waits in the connections of a crashed replica, and sends it nothing", () => {
     const { links, send, finish } = wire({ loss: 0.01 });
     const arrived: string[] = [];
