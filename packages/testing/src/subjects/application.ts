@@ -2,7 +2,7 @@ import { atAsyncEnd } from "@bft/basics/at-end";
 import { reasonOf } from "@bft/basics/cli-error";
 import { counted } from "@bft/basics/format";
 import type { Observed } from "@bft/basics/pass/requirements";
-import { clamp, distinct, getOrCreate, range, sum, truthy, without } from "@bft/core";
+import { clamp, distinct, getOrCreate, range, truthy, without } from "@bft/core";
 import { COSMOS } from "@bft/nodes";
 import { type AppLie, type ChainOrigin, Testbed } from "@bft/nodes/simulation";
 import { chainText, readChain, type SavedChain } from "../application/file.ts";
@@ -17,6 +17,7 @@ import { chainReport } from "../application/report.ts";
 import { type BrokenChain, type ChainRig, executeAgain, type HeldChain, replayChain } from "../application/run.ts";
 import { searchChain, TimeShares } from "../application/search.ts";
 import { shrinkChain } from "../application/shrink.ts";
+import { Sightings } from "../application/sightings.ts";
 import { OperationStock } from "../application/stock.ts";
 import { symptomOfChain } from "../application/symptom.ts";
 import { ChainTally } from "../application/tally.ts";
@@ -59,8 +60,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
   readonly #lies: readonly AppLie[];
   readonly #tally: ChainTally;
   readonly #errors: string[] = [];
-  /** By symptom, how many chains have ended with it. */
-  readonly #seen = new Map<string, number>();
+  readonly #sightings = new Sightings();
   /** One for each job. */
   readonly #invented: InventedLoad[] = [];
   #genesisChanges: readonly string[] | undefined;
@@ -146,7 +146,7 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
     };
     if (this.#errors.length > 0) return;
     await Promise.all(range(jobs).map((job) => this.#withRig(this.#options.setup.size, context, (rig) => work(rig, job))));
-    if (findings.searched.every(({ isKnown }) => isKnown)) this.#endedByKnown = sum(this.#seen.values(), Number);
+    if (findings.searched.every(({ isKnown }) => isKnown)) this.#endedByKnown = this.#sightings.chains;
   }
 
   /**
@@ -154,13 +154,16 @@ export class ApplicationSubject implements TestSubject<ChainFinding> {
    */
   async #examine(rig: ChainRig, run: BrokenChain, shares: TimeShares, { findings }: Context): Promise<void> {
     const symptom = symptomOfChain(run);
-    const count = (this.#seen.get(symptom) ?? 0) + 1;
-    this.#seen.set(symptom, count);
-    const isDue = count === 1 || (shares.isTimed ? shares.allows("examining") : Number.isInteger(Math.log2(count)));
+    const { count, isNew } = this.#sightings.add(symptom, run.script);
+    const isDue = isNew || (shares.isTimed ? shares.allows("examining") : Number.isInteger(Math.log2(count)));
     const finding = isDue || !needsExperiments(run) ? await shares.spend("examining", () => identify(rig, run)) : null;
-    if (finding === null) this.#unexamined += 1;
-    else findings.add(finding);
-    for (const { knowledge } of this.#invented) knowledge?.blame(finding?.needs ?? []);
+    if (finding === null) {
+      this.#unexamined += 1;
+      return;
+    }
+    findings.add(finding);
+    this.#sightings.explain(symptom, run.script, finding.needs);
+    for (const { knowledge } of this.#invented) knowledge?.blame(finding.needs);
   }
 
   simpler(present: ChainFinding, found: ChainFinding): ChainFinding {

@@ -23,6 +23,13 @@ export function kindsIn(script: ChainScript): readonly string[] {
   return distinct(messagesIn(script).map(kindOf)).sort();
 }
 
+/** Those that have succeeded in a block. */
+export function executedKindsIn({ steps }: ChainScript): readonly string[] {
+  const sent = steps.flatMap(({ signed = [] }) => signed);
+  const executed = sent.filter(({ failure, simulatedBy }) => failure === undefined && simulatedBy === undefined);
+  return distinct(executed.flatMap(({ messages }) => messages.map(kindOf)));
+}
+
 function keeping(script: ChainScript, isKept: (message: ChainMessage, sending: Sending) => boolean): ChainScript {
   const ids = script.steps.flatMap(({ signed = [] }) =>
     signed.flatMap((sending) =>
