@@ -19,7 +19,7 @@ describe("clusters with more replicas than f needs", () => {
     for (const replicas of spares.map((spare) => replicasFor(1) + spare))
       it(`keep the guarantees of ${protocol} with ${replicas} replicas`, () => {
         for (const seed of seeds(1, 20)) {
-          const command = `bft sim run --protocol ${protocol} --f 1 --set replicas=${replicas} --set size=small --seed ${seed}`;
+          const command = `bft sim replay --protocol ${protocol} --f 1 --set replicas=${replicas} --set size=small --seed ${seed}`;
           expect(simulate(drawPlan(seed, { protocol, f: 1, replicas, size: "small" })).violation, command).to.equal(null);
         }
       });
