@@ -66,6 +66,10 @@ describe("a cluster in which lies were told under an earlier release", () => {
     survives({ protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "pad", after: "silent", seed: 14_162 });
   });
 
+  it("keeps the votes of a replica whose messages repeat a padded vote", () => {
+    survives({ protocol: "hotstuff", releases: ["0.4.0", TODAY], before: "large-vote", after: "silent", seed: 2_180 }, false);
+  });
+
   const EXCEEDING = [
     ["hotstuff", "huge-vote", 14_179, "log-bytes"],
     ["hotstuff", "pad", 177_200, "frame-limit"],

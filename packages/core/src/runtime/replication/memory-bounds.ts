@@ -19,7 +19,7 @@ import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.ts";
 // - `states`, whose size depends on the service. A state includes the last `clientWindow` results of each client.
 // - What a protocol of one file itself remembers, asks for (one-file/replica/fetching.ts), or gives as proof of a
 //   decision.
-// - The excess of one message that is larger than `heard` allows for all. Each pile keeps its latest message.
+// - One message that is larger than `heard` allows for all. Each pile keeps its latest message.
 // - Oversized batches and votes from the time of an earlier release (one-file/replica/earlier-forms.ts).
 // - About a megabyte for the digests of small records (one-file/replica/hashes.ts).
 // - A few numbers for each client (active-clients.ts).
