@@ -240,7 +240,9 @@ function* falsePresent(lecture: Lecture, truth: Truth, { run, end }: Playback, p
     if (run.stateAt(id, end).lastExecuted !== lastExecuted) yield `hides how far replica ${id} is`;
     const own = truth.all("executed").filter(({ replica, requests }) => replica === id && requests.length > 0);
     const newest = Math.max(0, ...run.executions.filter(({ operations }) => operations.length > 0).map(({ seq }) => seq));
-    if (own.some(({ seq }) => seq === newest) && !entriesOf(now, id).some(({ seq }) => seq === newest))
+    // A fetched state replaces the entries on a card.
+    const hasFetched = !truth.all("executed").some(({ replica, seq }) => replica === id && seq === lastExecuted);
+    if (!hasFetched && own.some(({ seq }) => seq === newest) && !entriesOf(now, id).some(({ seq }) => seq === newest))
       yield `lacks number ${newest} on the card of replica ${id}`;
   }
   for (const [asked, value] of matches(headline, '^"([^"]*)" was answered with "([^"]*)"'))

@@ -67,6 +67,7 @@ export class Truth {
     const operations = this.run.contents.get(digest) ?? [];
     if (copied !== undefined)
       return operations.length === 3 + Number(more) && operations.slice(0, 3).every((each) => isShownAs(each, copied));
+    if (operations.length === 2 && bare(name) === `${operations[0]} and 1 more`) return true;
     return isShownAs(bare(this.#contentOf(digest)), bare(name));
   }
 

@@ -227,14 +227,16 @@ function clausesOf(account: Account): Clauses {
   const change = round && changeBefore(account, round);
   const isRoutine = liars.length === 0 && change === undefined;
   const isDenied = lackOfReplies(account) !== null;
+  // After "but not answered", a count would seem to be that of the missing replies.
+  const namesExecutors = isRoutine && down.length === 0 && !isDenied;
   const more = truthy([
     took !== null && span(` in ${timeSpan(took)}`),
     isDenied && span("but not answered", "warn"),
     liars.length > 0 && span(`${isDenied ? "while" : "although"} ${replicasNamed(liars)} lied`, "lying"),
     change !== undefined && span(`after ${changeName(account, change)}`, "warn"),
     down.length > 0 && span(`without ${replicasNamed(down)}`),
-    isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
-    isRoutine && down.length === 0 && late.length > 0 && span(`later by ${replicasNamed(distinct(late))}`),
+    namesExecutors && span(`${value === null ? "" : "executed"} by ${by}`),
+    namesExecutors && late.length > 0 && span(`later by ${replicasNamed(distinct(late))}`),
   ]);
   const usual = isInternal(account) ? "minor" : "routine";
   if (skip === undefined) return { result: [subject, ...result], more, weight: isRoutine ? usual : "event" };
