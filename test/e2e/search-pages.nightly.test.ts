@@ -26,13 +26,16 @@ const PBFT_PASS = `no violation found in …
   depth      exhaustive only for the safety of the first sequence number within 1 view, …
   next       --views 2 tries everything within 2 views; not tried here: later views, …`;
 
+/** Rows of a summary without their texts. */
+const labelsOf = (rows: string) => [...rows.matchAll(/^ {2}\S+(?: \S+)?/gm)].map(([label]) => `${label} …`).join("\n");
+
 /** The example of a page, with short budgets, and without the lines that depend on them. */
 function exampleOf(page: PageName): string {
   return withWork(readFileSync(inManual(page), "utf8"), 2)
     .replace(/^## (?:Reference|Simulate random faults).*/ms, "")
     .replace(/^```yaml\n.*?\n```$/gms, "")
     .replace(/^passed: .*/gm, "$&…")
-    .replace(/^ {2}searched .*?(?=\n```)/ms, "  searched …\n  never ran …\n  not tried …")
+    .replace(/^ {2}searched .*?(?=\n```)/ms, labelsOf)
     .replace(/^ {2}depth +samples .*\n.*/m, "  depth …");
 }
 

@@ -17,8 +17,8 @@ const LOADS = {
 };
 
 const TIMEOUT_MS = scaled(5_000, 10_000);
-/** Even without an overload, one closed loop can be a quarter slower than another. So a new seed needs several. */
-const LOOPS = scaled(1, 3);
+/** One closed loop can be a third faster than another, so the capacity with a new seed is the mean of several. */
+const LOOPS = scaled(1, 8);
 /** A request goes to each replica, is resent to each, and is relayed by each. */
 const COPIES_PER_REPLICA_MAX = 3;
 
@@ -34,8 +34,7 @@ function breachesOf({ open, ...trial }: Trial & { open: number }): readonly stri
     programs.drain();
     return perSecond;
   };
-  const speed = () => meanOf(range(LOOPS).map(closedLoop));
-  const capacity = speed();
+  const capacity = meanOf(range(LOOPS).map(closedLoop));
   const before = { ...counts };
 
   // A closed loop would need half of the timeout for these calls.
@@ -52,7 +51,7 @@ function breachesOf({ open, ...trial }: Trial & { open: number }): readonly stri
   const copies = (counts.copies - before.copies) / (counts.requests - before.requests);
   // The requests of the last calls that have timed out are still in the cluster.
   programs.wait(2_000);
-  const afterwards = speed() / capacity;
+  const afterwards = closedLoop() / capacity;
 
   return truthy([
     counts.viewChanges > 0 && `views: replicas gave up on a leader ${counts.viewChanges} times`,

@@ -58,7 +58,7 @@ function played(drawn: Plan) {
     },
   });
   const { reached } = world.milestones;
-  const isKnownStall = violation?.checker === "liveness" && !reached.has("change of rules") && mayStallByHead(plan);
+  const isKnownStall = violation?.checker === "liveness" && !reached.has("change of rules") && mayStallByHead(drawn);
   const command = `bft sim replay --protocol ${drawn.protocol} --set mode=mixed --seed ${plan.seed}`;
   if (!isKnownStall) expect(violation, command).to.equal(null);
   const has = (kind: TraceEvent["kind"]) => events.some((event) => event.kind === kind);
