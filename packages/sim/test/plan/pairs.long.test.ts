@@ -25,15 +25,6 @@ function showsRest({ input, honest, machine }: Step, previous: Step | undefined,
   return ["heartbeat", "tick"].includes(input.timer) && isAnswered && isSilent && machine.inspect().isPrimary;
 }
 
-/**
- * Until a cluster of 0.6.0 has switched to leaders by stake, small liars can lead in a third of the rounds or more.
- * Mysticeti then promises only safety (docs/start/upgrading.md), and promises.long.test.ts shows such a stall.
- */
-function mayStallByHead({ protocol, settings, stakes, liars, replicas, heal }: Plan): boolean {
-  const isByHead = settings.began === "earlier" && new Set(stakes).size > 1;
-  return protocol === "mysticeti" && isByHead && liars.length > 0 && 3 * (replicas - heal.core.length) >= replicas;
-}
-
 /** Plays the plan, and returns what has really happened, not what was planned. */
 function played(drawn: Plan) {
   const { toleratesLies, replicasFor } = protocolNamed(drawn.protocol);
@@ -57,10 +48,8 @@ function played(drawn: Plan) {
       hasMacs ||= signed.kind === "reply" && plan.settings.auth === "macs";
     },
   });
+  expect(violation, `bft sim replay --protocol ${drawn.protocol} --set mode=mixed --seed ${plan.seed}`).to.equal(null);
   const { reached } = world.milestones;
-  const isKnownStall = violation?.checker === "liveness" && !reached.has("change of rules") && mayStallByHead(drawn);
-  const command = `bft sim replay --protocol ${drawn.protocol} --set mode=mixed --seed ${plan.seed}`;
-  if (!isKnownStall) expect(violation, command).to.equal(null);
   const has = (kind: TraceEvent["kind"]) => events.some((event) => event.kind === kind);
   const faults = events.flatMap((event) => (event.kind === "fault" ? event : []));
   const hasStopped = (words: string) =>
