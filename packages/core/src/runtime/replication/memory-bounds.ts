@@ -19,7 +19,8 @@ import { CLAIM_BYTES_MAX, WIRE_LIMITS } from "./messages.ts";
 // - `states`, whose size depends on the service. A state includes the last `clientWindow` results of each client.
 // - What a protocol of one file itself remembers, asks for (one-file/replica/fetching.ts), or gives as proof of a
 //   decision.
-// - One message that is larger than `heard` allows for all. Each pile keeps its latest message.
+// - The excess of one message that is larger than `heard` allows for all. Each pile keeps its latest message.
+// - The small messages in `heard`, such as votes, of which only the number is limited.
 // - Oversized batches and votes from the time of an earlier release (one-file/replica/earlier-forms.ts).
 // - About a megabyte for the digests of small records (one-file/replica/hashes.ts).
 // - A few numbers for each client (active-clients.ts).
@@ -125,7 +126,12 @@ export const MEMORY_BOUNDS = {
    * Each sender's latest messages (one-file/replica/heard.ts). A liar can displace only its own.
    * Of a kind with `counts: "first"`, the hashes of so many `displaced` ones stay (first-votes.ts).
    */
-  heard: { keptIn: "one-file", count: perLiar, bytes: heardBytes, also: { messages: 256, ofKind: 32, displaced: 256 } },
+  heard: {
+    keptIn: "one-file",
+    count: perLiar,
+    bytes: heardBytes,
+    also: { messages: 256, ofKind: 32, displaced: 256, smallBytes: KIB },
+  },
   /** The decided batches after the stable checkpoint. */
   decisions: { keptIn: "one-file", count: (config) => slots(config) + SPARE_BATCHES, bytes: largestBatch },
   /** What each replica says that it has executed (one-file/replica/witnesses.ts). */
