@@ -41,6 +41,17 @@ describe("a chain that ends like an earlier one", () => {
     for (const needs of [[], [BID]]) expect(after(failing, needs).add("a wrong hash", failing).isNew).to.equal(false);
   });
 
+  it("is new only a few times, even if each finding needs other messages", () => {
+    const sightings = new Sightings();
+    const areNew = [..."ABCDEF"].map((letter) => {
+      const kind = `toy.v1.Msg${letter}`;
+      const { isNew } = sightings.add("a wrong hash", chain(tx(kind)));
+      sightings.explain("a wrong hash", chain(tx(kind)), ["luck", kind]);
+      return isNew;
+    });
+    expect(areNew).to.deep.equal([true, true, true, true, false, false]);
+  });
+
   it("is not new while the first one is being examined", () => {
     const sightings = new Sightings();
     expect([1, 2].map(() => sightings.add("a wrong hash", chain()).isNew)).to.deep.equal([true, false]);
